@@ -13,7 +13,7 @@ self.fetchFile = (url) =>
 
 const root = document.documentElement;
 const loadVersions = () => import("./versions.js").catch(console.warn);
-// The app calls this, too.
+// Also called from Rust.
 self.forwardRun = async (run) => (await loadVersions())?.forwardRun(run);
 if (!root.dataset.failed) {
   if (location.hash.startsWith("#run=")) await forwardRun(location.hash);

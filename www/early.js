@@ -36,7 +36,7 @@
     styles.rel = "stylesheet";
     styles.href = "./submissions.css";
     document.head.append(styles);
-    // This route has no cluster.
+    // This view needs no worker.
     return;
   }
 

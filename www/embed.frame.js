@@ -29,7 +29,7 @@ export function fetchThroughPage(address, error) {
   });
 }
 
-// The result does not depend on the current height, which prevents a resize loop with the host.
+// Computes the content height. Ignores the current height, to avoid a resize loop with the host.
 function neededHeight() {
   const embed = document.querySelector(".app.embed");
   if (!embed) return 0;

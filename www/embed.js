@@ -13,7 +13,7 @@
   ];
   // These take either a built-in ID or a file URL.
   const SCENARIO_ATTRIBUTES = ["lesson", "scenario"];
-  // Attributes of the element itself.
+  // Attributes not sent to the frame.
   const OWN_ATTRIBUTES =
     /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
   // Initial height in pixels, used until the frame reports its own, and the height limits.
@@ -151,7 +151,7 @@
         return this.#overflow((box) => box.offsetHeight !== heights.get(box));
       };
       if (excess() === null) return;
-      // A deck that centers its slides moves this one up, and then back.
+      // Let a deck that centers slides redo its layout.
       dispatchEvent(new Event("resize"));
       style.height = `${Math.max(this.#height - excess(), MIN_HEIGHT)}px`;
       dispatchEvent(new Event("resize"));
@@ -201,7 +201,7 @@
       try {
         if (text.startsWith(VERSION)) message = JSON.parse(text.slice(VERSION.length));
       } catch {
-        // Reported below.
+        // Logged below.
       }
       if (typeof message !== "object" || !message) {
         console.warn("<raft-playground> got an invalid message; embed.js may be out of date.");

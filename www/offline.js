@@ -98,7 +98,7 @@ const respond = async (url, request) =>
 // Windows that open at the same time, such as embeds, get the same build.
 let choosing = null;
 async function handleNavigation(request) {
-  // Only a reload uses this cache mode.
+  // Only reloads use `no-cache`.
   const choice = (choosing ??= chooseBuild(request.cache === "no-cache"));
   // If this fails, for example without storage, everything is still served from the host.
   await choice.catch(console.warn);
@@ -112,7 +112,7 @@ addEventListener("fetch", (event) => {
   const { request } = event;
   const url = baseUrl(request);
   if (request.method !== "GET" || !url.startsWith(PAGE)) return;
-  // An engine's directory below the front page of a release.
+  // Skip engine directories: each has its own service worker.
   if (/^e\d+\//.test(url.slice(PAGE.length))) return;
   if (isPage(url) && request.mode === "navigate") event.respondWith(handleNavigation(request));
   if (request.mode === "navigate") return;

@@ -16,5 +16,5 @@ try {
   const { ENGINE, newestEngine } = await import("./versions.js");
   if ((await newestEngine()) === ENGINE) await requestCaching("../");
 } catch {
-  // Without a network there is no newer build. Some browsers deny storage.
+  // Caching is optional: ignore network and storage errors.
 }

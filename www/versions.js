@@ -10,7 +10,7 @@ export const ENGINE = Number(root.dataset.engine);
 const IS_RELEASED = new URL("./", import.meta.url).pathname.endsWith(`/e${ENGINE}/`);
 const QUERY = new URLSearchParams(location.search);
 const IS_EMBED = QUERY.get("embed") === "1";
-// The header of a chunk, and more than enough for the three numbers after it, in bytes.
+// Sizes in bytes of a chunk header, and of the prefix read to find the engine version.
 const [HEADER_BYTES, PREFIX_BYTES] = [26, 48];
 // The engine whose databases have no version in their names.
 const UNNUMBERED_ENGINE = 13;
@@ -179,11 +179,11 @@ export async function showVersionNotice() {
     if (!older || removeBanner || localStorage.getItem(CLUSTERS_NOTICE_KEY)) return;
     showBanner("clusters", older, () => localStorage.setItem(CLUSTERS_NOTICE_KEY, "yes"));
   } catch {
-    // Without storage there are no clusters.
+    // Skip the banner if storage is denied.
   }
 }
 
-// Removes the banner. `null` until one was shown.
+// Removes the banner, or is `null` if none was shown.
 let removeBanner = null;
 
 /** Shows the banner at the bottom of the page, and shrinks the page to make room. */

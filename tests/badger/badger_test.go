@@ -76,7 +76,7 @@ func compareStores(t *testing.T, random *rand.Rand) {
 			open = append(open[:at], open[at+1:]...)
 		case 11:
 			if random.Intn(20) == 0 {
-				ingest(t, real, fake, random)
+				ingestIntoBoth(t, real, fake, random)
 			}
 		}
 	}
@@ -95,8 +95,8 @@ func randomKey(random *rand.Rand) []byte {
 	return key
 }
 
-// ingest adds a file with the same rows to both databases.
-func ingest(t *testing.T, real *badger.DB, fake *kit.DB, random *rand.Rand) {
+// ingestIntoBoth adds a file with the same rows to both databases.
+func ingestIntoBoth(t *testing.T, real *badger.DB, fake *kit.DB, random *rand.Rand) {
 	files := [2]*os.File{}
 	for i := range files {
 		file, err := os.CreateTemp(t.TempDir(), "rows")
@@ -111,25 +111,25 @@ func ingest(t *testing.T, real *badger.DB, fake *kit.DB, random *rand.Rand) {
 	second := table.NewExternalTableBuilder(files[1], nil, kit.DefaultOptions.TableBuilderOptions)
 	for i := 0; i < 5; i++ {
 		key, value := []byte{'b', byte('a' + i), 'c'}, randomKey(random)
-		check(t, first.Add(key, realy.ValueStruct{Value: value}))
-		check(t, second.Add(key, y.ValueStruct{Value: value}))
+		requireNoError(t, first.Add(key, realy.ValueStruct{Value: value}))
+		requireNoError(t, second.Add(key, y.ValueStruct{Value: value}))
 	}
-	check(t, first.Finish())
-	check(t, second.Finish())
+	requireNoError(t, first.Finish())
+	requireNoError(t, second.Finish())
 	for _, file := range files {
 		_, err := file.Seek(0, 0)
-		check(t, err)
+		requireNoError(t, err)
 	}
 	count, err := real.IngestExternalFiles(files[:1])
-	check(t, err)
+	requireNoError(t, err)
 	same, err := fake.IngestExternalFiles(files[1:])
-	check(t, err)
+	requireNoError(t, err)
 	if count != same {
 		t.Fatalf("Badger ingested %d files, the kit ingested %d", count, same)
 	}
 }
 
-func check(t *testing.T, err error) {
+func requireNoError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -142,7 +142,7 @@ func openReal(t *testing.T) *badger.DB {
 	options.ValueDir = options.Dir
 	options.SyncWrites = false
 	db, err := badger.Open(options)
-	check(t, err)
+	requireNoError(t, err)
 	return db
 }
 
@@ -150,7 +150,7 @@ func openKit(t *testing.T) *kit.DB {
 	options := kit.DefaultOptions
 	options.Dir = t.TempDir()
 	db, err := kit.Open(options)
-	check(t, err)
+	requireNoError(t, err)
 	return db
 }
 

@@ -6,7 +6,7 @@ mod transfer;
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
-use tests::harness::{Fixture, log_line, target};
+use tests::harness::{Fixture, log_line, target_dir};
 
 /// A named benchmark result.
 struct Measurement {
@@ -25,7 +25,8 @@ impl Measurement {
     }
 }
 
-/// Prints figures and saves them. `suffix` distinguishes the file from those of other benchmarks.
+/// Prints the measurements and saves them to a file. `suffix` distinguishes the file from those of
+/// other benchmarks.
 fn save_measurements(fixture: &Fixture, suffix: &str, figures: &[Measurement]) -> Result<()> {
     let list: Vec<Value> = figures
         .iter()
@@ -40,7 +41,7 @@ fn save_measurements(fixture: &Fixture, suffix: &str, figures: &[Measurement]) -
             fixture.kind.name()
         ));
     }
-    let file = target("bench")?.join(format!("{}{suffix}.json", fixture.kind.name()));
+    let file = target_dir("bench")?.join(format!("{}{suffix}.json", fixture.kind.name()));
     let text = serde_json::to_string_pretty(&list)?;
     std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))
 }

@@ -20,7 +20,7 @@ use crate::{Measurement, save_measurements};
 const SAMPLES: usize = 10;
 /// How many keys are written while memory is measured.
 const KEY_COUNT: usize = 50;
-/// Number of seeks measured for each kind of moment.
+/// Number of seeks measured for each kind of seek target.
 const SEEK_COUNT: u64 = 40;
 /// How long CPU usage is measured.
 const SAMPLE_WINDOW: Duration = Duration::from_secs(6);
@@ -28,7 +28,7 @@ const SAMPLE_WINDOW: Duration = Duration::from_secs(6);
 const WRITE_DURATION: Duration = Duration::from_secs(300);
 /// Measurement time for a hidden page, where an idle cluster is suspended after ten seconds.
 const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
-/// Time by which a first visit has cached the page for offline use.
+/// Time to wait after a first visit until the page has been cached for offline use.
 const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
 /// Waits in the page until it shows a leader. Returns [`LoadTimings`].
 const WAIT_FOR_LEADER: &str = "
@@ -56,7 +56,7 @@ const RESTART_STORE: &str = "
     }
     return performance.now() - started;";
 
-/// Counts frames until `window.frames_drawn` is read.
+/// Starts counting animation frames in `window.frames_drawn`.
 const COUNT_FRAMES: &str = "
     window.frames_drawn = 0;
     const next = () => { window.frames_drawn += 1; requestAnimationFrame(next); };
@@ -86,8 +86,8 @@ const TIME_SEEKS: &str = "
     }
     return times;";
 
-/// Drops a log of `a[0]` megabytes on the page: state lines with many elections, and free text.
-/// Returns the milliseconds until it is fully checked.
+/// Generates a log of `a[0]` megabytes, containing free text and state lines with many elections,
+/// and drops it on the page. Returns the milliseconds until it is fully checked.
 const TIME_LOG_CHECK: &str = "
     const parts = [];
     for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
@@ -159,7 +159,7 @@ const TIME_TIMELINE_SEEKS: &str = "
     }
     return times;";
 
-/// Milliseconds since navigation.
+/// When each stage of the page load completed, in milliseconds since navigation.
 #[derive(Debug, Deserialize)]
 struct LoadTimings {
     stage: f64,
@@ -190,7 +190,7 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
                 .url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
             session.driver.goto(url.as_str()).await?;
             let page = Page::new(session.clone(), &url);
-            loads.push(page.task(WAIT_FOR_LEADER, &[]).await?);
+            loads.push(page.eval_async(WAIT_FOR_LEADER, &[]).await?);
         }
         let page = Page::new(session.clone(), &fixture.page_url(""));
         page.open().await?;
@@ -203,7 +203,10 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
             let victim = victims[i % victims.len()];
             page.crash(victim).await?;
             page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
-            restart.push(page.task(RESTART_STORE, &[json!(victim.get())]).await?);
+            restart.push(
+                page.eval_async(RESTART_STORE, &[json!(victim.get())])
+                    .await?,
+            );
         }
         let median_of = |field: fn(&LoadTimings) -> f64| median(loads.iter().map(field));
         let figures = [
@@ -223,9 +226,11 @@ struct PageCost {
     load: f64,
     /// Main thread time per drawn frame, in milliseconds.
     frame: f64,
-    /// Frames, layouts and style recalculations per second.
+    /// Frames drawn per second.
     frames: f64,
+    /// Layouts per second.
     layouts: f64,
+    /// Style recalculations per second.
     styles: f64,
 }
 
@@ -233,12 +238,12 @@ impl PageCost {
     async fn sample(page: &Page, session: &Session) -> Result<Self> {
         let (before, first): (_, f64) = (
             session.metrics().await?,
-            page.script(GET_FRAME_COUNT, &[]).await?,
+            page.eval(GET_FRAME_COUNT, &[]).await?,
         );
         let load = session.cpu_usage(SAMPLE_WINDOW).await;
         let (after, last): (_, f64) = (
             session.metrics().await?,
-            page.script(GET_FRAME_COUNT, &[]).await?,
+            page.eval(GET_FRAME_COUNT, &[]).await?,
         );
         let value = |name: &str| {
             let get = |metrics: &BTreeMap<String, f64>| metrics.get(name).copied();
@@ -275,11 +280,11 @@ async fn open_cluster(
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
-    page.task::<LoadTimings>(WAIT_FOR_LEADER, &[]).await?;
+    page.eval_async::<LoadTimings>(WAIT_FOR_LEADER, &[]).await?;
     Ok(page)
 }
 
-const fn percent(name: &'static str, value: f64) -> Measurement {
+const fn cpu_percent(name: &'static str, value: f64) -> Measurement {
     Measurement::new(name, value, "% of a core")
 }
 
@@ -296,7 +301,7 @@ async fn measure_open_page_cost() -> Result<()> {
         let mut figures = measure_idle_page(&page, session).await?;
         let memory = || session.page_memory().unwrap_or_default();
         figures.push(Measurement::new("memory, at the start", memory(), "MB"));
-        write_for(&page, WRITE_DURATION).await?;
+        run_write_workload(&page, WRITE_DURATION).await?;
         figures.push(Measurement::new("memory, after writes", memory(), "MB"));
         figures.extend(measure_seeks(&page).await?);
         figures.push(Measurement::new("memory, after seeks", memory(), "MB"));
@@ -308,14 +313,14 @@ async fn measure_open_page_cost() -> Result<()> {
 /// The cost of a visible page while the cluster only sends heartbeats.
 async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measurement>> {
     tokio::time::sleep(Duration::from_secs(10)).await;
-    let long: Vec<f64> = page.task(GET_LONG_TASKS, &[]).await?;
+    let long: Vec<f64> = page.eval_async(GET_LONG_TASKS, &[]).await?;
     let idle = PageCost::sample(page, session).await?;
     // Frames are counted separately, because requesting them makes the browser draw.
-    page.task::<Value>(COUNT_FRAMES, &[]).await?;
+    page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
     let five = PageCost::sample(page, session).await?;
     let longest = long.iter().copied().fold(0.0, f64::max);
     Ok(vec![
-        percent("CPU, idle", idle.load),
+        cpu_percent("CPU, idle", idle.load),
         per_second("layouts, idle", idle.layouts),
         Measurement::new("frames", five.frames, "per second, more is better"),
         Measurement::ms("main thread per frame, 5 stores", five.frame),
@@ -331,7 +336,7 @@ async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measure
 /// Measures the replay worker's 95th percentile seek time. The cluster is paused, as it is whenever
 /// the user views the past.
 async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
-    page.task::<Value>("window.stop_writes = true;", &[])
+    page.eval_async::<Value>("window.stop_writes = true;", &[])
         .await?;
     page.pause().await?;
     let now = page.frame().await?.now.get();
@@ -346,7 +351,7 @@ async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
         ("random seek", far.collect()),
         ("one step back", back.collect()),
     ] {
-        let times = page.task(TIME_SEEKS, &[json!(targets)]).await?;
+        let times = page.eval_async(TIME_SEEKS, &[json!(targets)]).await?;
         figures.push(Measurement::ms(name, percentile_95(times)));
     }
     Ok(figures)
@@ -358,7 +363,7 @@ fn percentile_95(mut times: Vec<f64>) -> f64 {
 }
 
 /// Lets the page's client write for some time, and checks that the cluster keeps up.
-async fn write_for(page: &Page, time: Duration) -> Result<()> {
+async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
     let put = |i| Action::Submit {
         command: Command::put(format!("key-{i}"), "a value"),
         via: None,
@@ -366,7 +371,8 @@ async fn write_for(page: &Page, time: Duration) -> Result<()> {
     let puts: Vec<String> = (0..KEY_COUNT)
         .map(|i| serde_json::to_string(&put(i)))
         .collect::<Result<_, _>>()?;
-    page.task::<Value>(START_WRITES, &[json!(puts)]).await?;
+    page.eval_async::<Value>(START_WRITES, &[json!(puts)])
+        .await?;
     tokio::time::sleep(time).await;
     page.put("the last", "write").await
 }
@@ -383,24 +389,24 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
         tokio::time::sleep(OFFLINE_CACHE_DELAY).await;
         let paused = session.cpu_usage(SAMPLE_WINDOW).await;
         page.play().await?;
-        // Another visible tab would count, too.
+        // Minimize the window instead of opening another tab, whose CPU usage would be counted too.
         session.driver.minimize_window().await?;
         tokio::time::sleep(Duration::from_secs(12)).await;
         let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
         let page = open_cluster(&fixture, &browser, 9).await?;
-        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
         let nine = PageCost::sample(&page, session).await?;
         let mut figures = vec![
             per_second("layouts, paused", cost.layouts),
             per_second("style recalculations, paused", cost.styles),
-            percent("CPU, paused", paused),
-            percent("CPU, hidden", hidden),
+            cpu_percent("CPU, paused", paused),
+            cpu_percent("CPU, hidden", hidden),
             Measurement::ms("main thread per frame, 9 stores", nine.frame),
         ];
         let page = open_cluster(&fixture, &browser, 5).await?;
         for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
-            let read = page.task(TIME_LOG_CHECK, &[json!(size)]).await?;
+            let read = page.eval_async(TIME_LOG_CHECK, &[json!(size)]).await?;
             figures.push(Measurement::ms(name, read));
         }
         save_measurements(&fixture, "-rest", &figures)
@@ -449,7 +455,7 @@ async fn measure_ten_minute_workload() -> Result<()> {
         tokio::time::sleep(until(110)).await;
         let early = mean_memory(session).await;
         let early_retained = retained_memory(session).await?;
-        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
         let frames = PageCost::sample(&page, session).await?.frames;
         tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
         let late = mean_memory(session).await;
@@ -477,9 +483,9 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
-        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
         tokio::time::sleep(SAMPLE_WINDOW).await;
-        let frames: f64 = page.script(GET_FRAME_COUNT, &[]).await?;
+        let frames: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
         let name = "frames, during student tests";
         save_measurements(
             &fixture,
@@ -525,9 +531,9 @@ async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     );
     page.open().await?;
     page.find(&by("own-file")).await?;
-    page.task::<Value>(TIME_RUN_LOAD, &[]).await?;
+    page.eval_async::<Value>(TIME_RUN_LOAD, &[]).await?;
     choose_file(&page, file).await?;
-    let opened = page.task("return await window.opened;", &[]).await?;
+    let opened = page.eval_async("return await window.opened;", &[]).await?;
     Ok((page, opened))
 }
 
@@ -536,7 +542,8 @@ async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
     let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
     Ok(percentile_95(
-        page.task(TIME_TIMELINE_SEEKS, &[json!(moments)]).await?,
+        page.eval_async(TIME_TIMELINE_SEEKS, &[json!(moments)])
+            .await?,
     ))
 }
 
@@ -547,11 +554,11 @@ async fn measure_long_student_runs_on_stage() -> Result<()> {
         let minute = record_long_run(dir.path(), 60).await?;
         let two_minutes = record_long_run(dir.path(), 120).await?;
         let (page, opened) = open_run(&fixture, &minute).await?;
-        // The last jump ends far enough from the end to play from there.
+        // The last seek lands far enough from the end of the run to measure playback from there.
         let any_moment = measure_timeline_seeks(&page, 60).await?;
         page.click(&by("speed-1000")).await?;
         page.click(&by("transport-play")).await?;
-        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
         let frames = PageCost::sample(&page, &page.session).await?.frames;
         let memory = page.session.page_memory().unwrap_or_default();
         page.click(&by("transport-play")).await?;

@@ -1,4 +1,4 @@
-//! The time that it takes to transfer a large snapshot.
+//! Measures how long it takes to transfer a large snapshot.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -12,11 +12,14 @@ use crate::{Measurement, save_measurements};
 
 /// The size of a value in bytes.
 const VALUE_BYTES: u64 = 16 << 10;
-/// The latency is minimal, because the per-chunk link latency would otherwise dominate the time.
+/// Cluster settings. The link latency is minimal, because it applies to each chunk and would
+/// otherwise dominate the measurement.
 const SETTINGS: &str = "&scheduler=on&replicas=3&latency_ms_min=1&latency_ms_max=1";
-/// Number of concurrent writes. Frames contain the latest operations with their values.
+/// Number of concurrent writes. It is kept low because each frame includes the values of the latest
+/// operations.
 const CONCURRENT_WRITES: u64 = 32;
-/// Number of operations in a frame. This many small writes push the large ones out.
+/// Number of recent operations that a frame includes. This many small writes evict the large values
+/// from the frame.
 const OPERATIONS_PER_FRAME: u64 = 64;
 
 /// Puts the keys from `a[0]` up to but not including `a[1]`, with `a[2]` bytes each. Waits until no
@@ -71,21 +74,21 @@ struct TransferStats {
     chunks: u64,
 }
 
-async fn fill(page: &Page, values: u64) -> Result<()> {
+async fn fill_region(page: &Page, values: u64) -> Result<()> {
     for from in (0..values).step_by(CONCURRENT_WRITES as usize) {
         let args = [
             json!(from),
             json!(from + CONCURRENT_WRITES),
             json!(VALUE_BYTES),
         ];
-        let _: serde_json::Value = page.task(FILL_SCRIPT, &args).await?;
+        let _: serde_json::Value = page.eval_async(FILL_SCRIPT, &args).await?;
     }
     let args = [
         json!(values),
         json!(values + OPERATIONS_PER_FRAME),
         json!(1),
     ];
-    let _: serde_json::Value = page.task(FILL_SCRIPT, &args).await?;
+    let _: serde_json::Value = page.eval_async(FILL_SCRIPT, &args).await?;
     Ok(())
 }
 
@@ -104,13 +107,13 @@ async fn add_peer_and_wait(
         json!(database.name()),
         json!(values + OPERATIONS_PER_FRAME),
     ];
-    page.task(TRANSFER_SCRIPT, &args).await
+    page.eval_async(TRANSFER_SCRIPT, &args).await
 }
 
 /// Fills a region with `values` values, then adds a peer.
 async fn run_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
     let page = fixture.live_page(SETTINGS).await?;
-    fill(&page, values).await?;
+    fill_region(&page, values).await?;
     let stores = page.frame().await?.stores;
     let spare = stores.iter().find(|store| store.peer.is_none());
     let to = spare.context("every store has a peer")?.id;

@@ -1,4 +1,4 @@
-//! Stands in for the conductor's worker: the same engine, but synchronous and without real time.
+//! A fake conductor worker. It runs the real engine, but synchronously and only in virtual time.
 
 use cluster::{
     HistoryChecker, Server,
@@ -56,17 +56,17 @@ impl FakeConductor {
                 return Some(FromConductor::Acted { id, result });
             }
             ToConductor::Query { id, query } => {
-                let result = self.answer(query);
+                let result = self.answer_query(query);
                 return Some(FromConductor::Answer { id, result });
             }
-            ToConductor::Run(run) => self.run(run),
-            ToConductor::Show(region) => self.sim.conductor_mut().show(region),
+            ToConductor::Run(run) => self.apply_run_command(run),
+            ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
             _ => {}
         }
         None
     }
 
-    fn run(&mut self, run: Run) {
+    fn apply_run_command(&mut self, run: Run) {
         let (running, until) = match run {
             Run::Play => (true, None),
             Run::Until(until) => (true, Some(until)),
@@ -75,10 +75,10 @@ impl FakeConductor {
             Run::Speed(permille) => return self.pace.requested_permille = permille,
         };
         self.pace.running = running;
-        self.sim.conductor_mut().run_until(until);
+        self.sim.conductor_mut().set_stop_event(until);
     }
 
-    fn answer(&mut self, query: Query) -> Result<Answer, QueryError> {
+    fn answer_query(&mut self, query: Query) -> Result<Answer, QueryError> {
         match query {
             Query::Store(store) => {
                 let running = self.sim.node(store).and_then(Server::store);
@@ -96,7 +96,7 @@ impl FakeConductor {
     }
 
     /// Returns the next frame, preceded by the first violation if one has just occurred.
-    pub(crate) fn report(&mut self) -> Vec<FromConductor> {
+    pub(crate) fn take_updates(&mut self) -> Vec<FromConductor> {
         let conductor = self.sim.conductor_mut();
         let violation = conductor.violation().filter(|_| !self.is_violated).cloned();
         self.is_violated |= violation.is_some();

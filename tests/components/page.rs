@@ -96,7 +96,7 @@ impl Component for Root {
         let send = Callback::from(move |msg| model.borrow_mut().emitted.push_back(msg));
         let state = &ctx.props().model.borrow().state;
         state.appearance.lang.pick(&EN, &ZH).with(|locale| {
-            view::page(ViewContext {
+            view::render_page(ViewContext {
                 state,
                 locale,
                 terms: Some(locale),
@@ -219,7 +219,7 @@ impl Page {
     }
 
     fn deliver_frame(&mut self) {
-        for message in self.conductor.report() {
+        for message in self.conductor.take_updates() {
             self.receive(message);
         }
     }
@@ -259,9 +259,9 @@ impl Page {
     }
 }
 
-/// The cluster.
+/// Methods that inspect and drive the simulated cluster.
 impl Page {
-    /// The latest frame.
+    /// Returns the latest frame that the page has received.
     pub(crate) fn frame(&self) -> Rc<Frame> {
         let frame = self.model.borrow().state.frame.clone();
         frame.expect("the cluster is open")
@@ -329,7 +329,8 @@ impl Page {
     }
 }
 
-/// The DOM. Every method takes a CSS selector, and panics if it needs an element and none matches.
+/// Methods that inspect the DOM and send events to it. Those that take a CSS selector panic if they
+/// need an element and none matches.
 impl Page {
     pub(crate) fn all(&self, selector: &str) -> Vec<Element> {
         let nodes = self.root.query_selector_all(selector);

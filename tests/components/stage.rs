@@ -1,4 +1,4 @@
-//! The stores on the stage.
+//! Tests of the stage, the view that draws the stores.
 
 use types::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,4 +1,4 @@
-//! Tests of the first two seconds of a visit.
+//! Smoke tests: a new cluster elects a leader and serves writes and reads.
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
@@ -32,7 +32,7 @@ async fn elects_leader_and_reads_back_put() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         let leader = page.leader().await?;
-        let elapsed_ms: f64 = page.script("return performance.now()", &[]).await?;
+        let elapsed_ms: f64 = page.eval("return performance.now()", &[]).await?;
         log_line(&format!(
             "{} became leader {:.2} s after navigation",
             leader.id,

@@ -30,7 +30,7 @@ async fn check_put_and_get(page: &Page) -> Result<()> {
 /// Checks that the page reports that its disks are in memory, and why.
 async fn check_memory_banner(page: &Page) -> Result<()> {
     let disks: String = page
-        .script("return document.documentElement.dataset.disks ?? ''", &[])
+        .eval("return document.documentElement.dataset.disks ?? ''", &[])
         .await?;
     ensure!(disks == "memory", "unexpected disk mode {disks:?}");
     page.find(&by("banner-memory")).await?;
@@ -107,7 +107,7 @@ async fn wait_for_startup_error(page: &Page, expected: &str) -> Result<()> {
         const seen = failed && getComputedStyle(failed).display !== 'none';
         return [document.documentElement.dataset.failed ?? '', seen ? failed.innerText : ''];";
     until(format!("the page reports {expected}"), TIMEOUT, || async {
-        let (failed, text): (String, String) = page.script(script, &[]).await?;
+        let (failed, text): (String, String) = page.eval(script, &[]).await?;
         Ok((failed == expected && text.trim().len() > 20).then_some(()))
     })
     .await
@@ -144,7 +144,8 @@ async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
     .await
 }
 
-/// Records the locks while another tab takes the cluster over. Ends when `window.e2eOver` is set.
+/// Samples the held Web Locks while another tab takes over the cluster, until `window.e2eOver` is
+/// set.
 const WATCH_LOCKS: &str = "
     const samples = window.e2eSamples = [];
     (async () => {
@@ -164,7 +165,7 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
         let lock_prefix = storage_name(&fixture.cluster("c"));
         let held = "return (await navigator.locks.query()).held
             .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
-        let before: Vec<String> = first.task(held, &[json!(lock_prefix)]).await?;
+        let before: Vec<String> = first.eval_async(held, &[json!(lock_prefix)]).await?;
         ensure!(
             before.len() == 5,
             "the first tab's stores hold {} locks",
@@ -181,12 +182,12 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
             second.is_visible(&by("blocking-screen")).await?,
             "the second tab shows no blocking screen"
         );
-        let _: serde_json::Value = second.script(WATCH_LOCKS, &[json!(lock_prefix)]).await?;
+        let _: serde_json::Value = second.eval(WATCH_LOCKS, &[json!(lock_prefix)]).await?;
         second.click(&by("take-over")).await?;
         second.wait_until_open().await?;
         check_put_and_get(&second).await?;
         let samples = "window.e2eOver = true; return window.e2eSamples";
-        let samples: Vec<Vec<String>> = second.script(samples, &[]).await?;
+        let samples: Vec<Vec<String>> = second.eval(samples, &[]).await?;
         let is_first_tab = |client: &String| before.contains(client);
         let overlap = samples
             .iter()
@@ -217,9 +218,9 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
         let page = fixture.live_page("").await?;
         let store = page.leader().await?.id;
         page.put("kept", "1").await?;
-        page.hook(Hook::PanicStore { store }).await?;
+        page.inject_fault(Hook::PanicStore { store }).await?;
         let message = page
-            .frame_with("the store is shown as stopped", |frame| {
+            .wait_for_frame("the store is shown as stopped", |frame| {
                 let found = frame
                     .stores
                     .iter()
@@ -255,12 +256,12 @@ async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
         page.leader().await?;
         page.put("kept", "1").await?;
         let before = page.frame().await?.event.segment;
-        page.hook(Hook::PanicConductor).await?;
+        page.inject_fault(Hook::PanicConductor).await?;
         page.wait_for_phase("died").await?;
         page.text(&by("blocked-message")).await?;
         page.click(&by("restart")).await?;
         page.wait_until_open().await?;
-        let after = page.frame_with("the conductor has restarted", |frame| {
+        let after = page.wait_for_frame("the conductor has restarted", |frame| {
             (frame.event.segment > before).then_some(frame.event.segment)
         });
         ensure!(after.await? == before + 1);
@@ -276,7 +277,7 @@ async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
 async fn check_no_csp_violations(page: &Page, server: &Server) -> Result<()> {
     // When this request is answered, all earlier reports have arrived.
     let _: u16 = page
-        .task("return (await fetch('./boot.js')).status", &[])
+        .eval_async("return (await fetch('./boot.js')).status", &[])
         .await?;
     let reports = server
         .requests()
@@ -319,7 +320,7 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
             }
             check_no_csp_violations(&page, &server).await?;
             let names = "return performance.getEntriesByType('resource').map((e) => e.name)";
-            let names: Vec<String> = page.script(names, &[]).await?;
+            let names: Vec<String> = page.eval(names, &[]).await?;
             let is_own =
                 |name: &&String| name.starts_with(&server.url("/")) || is_blob_or_data_url(name);
             let external: Vec<_> = names.iter().filter(|name| !is_own(name)).collect();

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target};
+use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target_dir};
 
 /// Requests are counted until this long after the first leader is elected.
 const REQUEST_WINDOW: Duration = Duration::from_secs(30);
 /// Maximum number of requests in that period.
 const MAX_REQUESTS: usize = 50;
-/// How long layouts are counted.
+/// Length of the period over which layouts are counted.
 const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
 /// Maximum layouts and style recalculations per second on a paused page.
 const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
@@ -26,7 +26,7 @@ const WAIT_FOR_STAGE: &str = "
 
 /// Opens the default cluster in a new browser. Returns the paths that were fetched until the stage
 /// was drawn.
-async fn first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<String>)> {
+async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<String>)> {
     let options = Options {
         throttle_background: true,
         ..Options::default()
@@ -35,10 +35,10 @@ async fn first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<St
     let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster("c")));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session, &url);
-    let mut fetched: Vec<String> = page.task(WAIT_FOR_STAGE, &[]).await?;
+    let mut fetched: Vec<String> = page.eval_async(WAIT_FOR_STAGE, &[]).await?;
     fetched.retain(|path| is_production_path(path));
     page.wait_until_open().await?;
-    page.frame_with("a leader is elected", crate::rows::leader)
+    page.wait_for_frame("a leader is elected", crate::rows::leader)
         .await?;
     Ok((page, fetched))
 }
@@ -51,7 +51,7 @@ fn checked_request_paths(server: &Server) -> Result<Vec<String>> {
     Ok(all)
 }
 
-/// Only tests load the hooks.
+/// Returns whether real users also request `path`. Only tests load the `/hooks` files.
 fn is_production_path(path: &str) -> bool {
     !path.starts_with("/hooks")
 }
@@ -61,24 +61,24 @@ async fn initial_load_makes_few_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.leader().await?;
-        // The page loads the rest when the cluster runs.
+        // Wait for the files that the page loads lazily once the cluster is running.
         tokio::time::sleep(Duration::from_secs(2)).await;
         checked_request_paths(&fixture.server).map(drop)
     })
     .await
 }
 
-/// Also saves the requested paths, whose sizes `cargo xtask figures --check` compares with their
-/// limits.
+/// Checks the number of requests during a first visit. Also saves the requested paths, so that
+/// `cargo xtask figures --check` can compare the file sizes with their limits.
 #[tokio::test]
 #[ignore = "slow: takes 30 seconds"]
 async fn first_visit_makes_few_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let server = fixture.serve(Hosting::default()).await?;
-        let (_page, until_stage) = first_visit(&fixture, &server).await?;
+        let (_page, until_stage) = open_as_first_visit(&fixture, &server).await?;
         tokio::time::sleep(REQUEST_WINDOW).await;
         let fetched = json!({ "until_stage": until_stage, "all": checked_request_paths(&server)? });
-        let file = target("bench")?.join("fetched.json");
+        let file = target_dir("bench")?.join("fetched.json");
         Ok(std::fs::write(file, fetched.to_string())?)
     })
     .await
@@ -88,7 +88,7 @@ async fn first_visit_makes_few_requests() -> Result<()> {
 async fn paused_page_does_not_recompute_layout() -> Result<()> {
     run_parallel(|fixture| async move {
         let server = fixture.serve(Hosting::default()).await?;
-        let (page, _) = first_visit(&fixture, &server).await?;
+        let (page, _) = open_as_first_visit(&fixture, &server).await?;
         page.pause().await?;
         // Transitions that have already started must finish first.
         tokio::time::sleep(LAYOUT_WINDOW).await;

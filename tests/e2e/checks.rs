@@ -17,7 +17,7 @@ use types::workload::Workload;
 /// An injected bug must be reported within this time.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// An attribute of a verdict's panel.
+/// A named value in the panel that reports a violation.
 #[derive(Debug, Deserialize)]
 struct VerdictField {
     field: String,
@@ -43,7 +43,7 @@ async fn inject_bug(page: &Page, store: StoreId, rule: &str) -> Result<()> {
         .select_by_value(rule)
         .await?;
     let what = format!("{store} uses the rule {rule:?}");
-    page.frame_with(&what, |frame| {
+    page.wait_for_frame(&what, |frame| {
         let found = frame.stores.iter().find(|other| other.id == store)?;
         (found.rules_in_force.as_deref().unwrap_or_default() == rule).then_some(())
     })
@@ -107,13 +107,14 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
         );
         page.wait_for_data(&by("check-invariants"), "state", "broken")
             .await?;
-        // After selecting a store, the user can still see why no store responds.
+        // The stores do not respond while the cluster is paused by the violation. Check that the
+        // explanation is still reachable after selecting one.
         page.click(&store_card).await?;
         page.find(&by("inspector")).await?;
         page.click(&by("banner-stopped").inside("banner-why"))
             .await?;
         page.click(&by("verdict-go-on")).await?;
-        page.frame_with("the simulation resumes", |later| {
+        page.wait_for_frame("the simulation resumes", |later| {
             (later.event > frame.event && later.checks.broken == Some(broken)).then_some(())
         })
         .await?;
@@ -145,7 +146,7 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
             request,
         };
         page.act(compact).await?;
-        page.frame_with("the leader lacks entries that the store needs", |frame| {
+        page.wait_for_frame("the leader lacks entries that the store needs", |frame| {
             let find_store = |id| frame.stores.iter().find(|store| store.id == id);
             (find_store(leader)?.truncated.index > find_store(store)?.last.index).then_some(())
         })
@@ -175,7 +176,7 @@ async fn same_faults_without_bug_report_no_violation() -> Result<()> {
         page.run(Run::Speed(5_000)).await?;
         let deadline = page.frame().await?.now.plus(5_000_000);
         let later = page
-            .frame_with("five seconds pass", |frame| {
+            .wait_for_frame("five seconds pass", |frame| {
                 (frame.now >= deadline).then(|| frame.clone())
             })
             .await?;
@@ -216,7 +217,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
 }
 
 async fn wait_for_history_check(page: &Page, operations: u64) -> Result<Frame> {
-    page.frame_with("the history is checked", |frame| {
+    page.wait_for_frame("the history is checked", |frame| {
         let history = &frame.checks.history;
         (history.checked >= operations && history.behind == 0).then(|| frame.clone())
     })
@@ -234,12 +235,13 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         page.wait_for_data(&by("check-history"), "state", "yes")
             .await?;
-        page.end_replay().await?;
+        page.stop_replay_worker().await?;
         page.put("key", "2").await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
         let frame = wait_for_history_check(&page, 4).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
-        // A key from before the reload has a value that no recorded operation wrote.
+        // After a reload, the key holds a value that no operation in the new history wrote. The
+        // checker must accept it.
         page.open().await?;
         page.leader().await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
@@ -265,9 +267,9 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
         page.run(Run::Speed(5_000)).await?;
         // By now the checker state has been saved, and the conductor has dropped the first events.
         let is_long = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
-        page.frame_with("1,100 operations are checked", is_long)
+        page.wait_for_frame("1,100 operations are checked", is_long)
             .await?;
-        page.end_replay().await?;
+        page.stop_replay_worker().await?;
         page.act(Action::Workload(None)).await?;
         page.put("the last", "write").await?;
         let done = page.frame().await?.load.done;
@@ -332,19 +334,19 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
         page.put("key", "1").await?;
         for panics in [false, true] {
             let ms = if panics { 1_000 } else { 20_000 };
-            page.hook(Hook::BusyReplay { ms }).await?;
+            page.inject_fault(Hook::BusyReplay { ms }).await?;
             if panics {
-                page.hook(Hook::PanicReplay).await?;
+                page.inject_fault(Hook::PanicReplay).await?;
             }
             let event = page.frame().await?.event;
             let moment = ReplayMoment { event, now: None };
             let job = page.start_replay(ReplayJob::Replay(moment)).await?;
             if !panics {
-                page.frame_with("the cluster advances during a replay", |frame| {
+                page.wait_for_frame("the cluster advances during a replay", |frame| {
                     (frame.event.seq > event.seq + 20).then_some(())
                 })
                 .await?;
-                page.end_replay().await?;
+                page.stop_replay_worker().await?;
             }
             let result = page.replay_result(&job).await?;
             ensure!(

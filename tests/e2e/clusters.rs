@@ -22,9 +22,9 @@ async fn open_tab(page: &Page, url: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// The page URL. Firefox returns `None` during navigation.
+/// Returns the page's URL, or `None` while Firefox is navigating.
 async fn current_url(page: &Page) -> Result<Option<String>> {
-    page.script("return location.href", &[]).await
+    page.eval("return location.href", &[]).await
 }
 
 /// Branches from the shown moment and returns the URL of the new cluster.
@@ -59,7 +59,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
         driver.switch_to_window(second_window.clone()).await?;
         let second_url = create_branch(&second).await?;
         driver.switch_to_window(first_window).await?;
-        // The branch replays its recording.
+        // Reopening the branch replays its recording, which must restore the write.
         driver.goto(first_url.as_str()).await?;
         first.wait_until_open().await?;
         first.leader().await?;
@@ -116,7 +116,7 @@ const WRITE_NEWER_SEGMENT: &str = "
     await new Promise((resolve) => { transaction.oncomplete = resolve; });
     database.close();";
 
-/// The segment that is saved in the database `a[0]` of a cluster.
+/// Returns the segment number that is saved in the cluster database `a[0]`.
 const READ_SAVED_SEGMENT: &str = "
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
@@ -136,12 +136,12 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
         let page = fixture.live_page("").await?;
         page.leader().await?;
         let database = [json!(storage_name(&fixture.cluster("c")))];
-        let _: Value = page.task(WRITE_NEWER_SEGMENT, &database).await?;
-        // Every action is saved at once.
+        let _: Value = page.eval_async(WRITE_NEWER_SEGMENT, &database).await?;
+        // Each action triggers an immediate save, which must be rejected.
         page.put("late", "1").await?;
         page.put("later", "2").await?;
         page.find(&by("notice").with("notice", "Unsaved")).await?;
-        let segment: u32 = page.task(READ_SAVED_SEGMENT, &database).await?;
+        let segment: u32 = page.eval_async(READ_SAVED_SEGMENT, &database).await?;
         ensure!(segment == 99, "segment {segment} is saved");
         Ok(())
     })
@@ -176,7 +176,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.put("kept", "1").await?;
         page.wait_for_convergence().await?;
         let worker: String = page
-            .task("return (await fetch('worker.js')).text()", &[])
+            .eval_async("return (await fetch('worker.js')).text()", &[])
             .await?;
         let full = format!("{SIMULATE_FULL_STORAGE}{worker}").into_bytes();
         server.reconfigure(Hosting {
@@ -197,7 +197,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.click(&by("banner-delete-yes")).await?;
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
         until("the other cluster is deleted", TIMEOUT, || async {
-            let names: Vec<String> = page.task(names, &[]).await?;
+            let names: Vec<String> = page.eval_async(names, &[]).await?;
             let exists = names
                 .iter()
                 .any(|name| name.starts_with(&storage_name("other")));

@@ -15,8 +15,8 @@ use crate::rows::{
     wait_for_region_row, wait_for_row, wait_for_term_after, wait_for_truncation,
 };
 
-/// Virtual time runs faster here, because most of it is spent waiting for elections and for the
-/// scheduler.
+/// The simulation speed in these tests. It is faster than real time because they mostly wait for
+/// elections and for the scheduler.
 const FAST_SPEED: Run = Run::Speed(3_000);
 
 /// Opens the page with several regions, in fast virtual time.
@@ -34,7 +34,7 @@ enum Input {
     Key(&'static str),
 }
 
-/// The button of a command.
+/// Returns the selector of the button that runs `command`.
 fn command_button(command: &str) -> Selector {
     match command {
         "crash" | "start" => by(&format!("inspector-{command}")),
@@ -45,8 +45,8 @@ fn command_button(command: &str) -> Selector {
     }
 }
 
-/// Runs a command on a store.
-async fn run_in_tab(
+/// Runs a command on a store. `tab` is the inspector tab that contains the command's button.
+async fn run_command_in_tab(
     page: &Page,
     store: StoreId,
     command: &str,
@@ -69,12 +69,12 @@ async fn run_in_tab(
 
 /// Runs a command on a store's process or machine.
 async fn run_store_command(page: &Page, store: StoreId, command: &str, input: Input) -> Result<()> {
-    run_in_tab(page, store, command, input, "tab-store").await
+    run_command_in_tab(page, store, command, input, "tab-store").await
 }
 
 /// Runs a command on a store's peer of the shown region.
 async fn run_peer_command(page: &Page, store: StoreId, command: &str, input: Input) -> Result<()> {
-    run_in_tab(page, store, command, input, "tab-raft").await
+    run_command_in_tab(page, store, command, input, "tab-raft").await
 }
 
 /// Runs a command that targets no store, using a button or an entry in `menu`.
@@ -136,7 +136,7 @@ async fn check_stop_and_resume(
 }
 
 #[tokio::test]
-async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
+async fn crash_start_pause_resume_work_by_button_menu_and_key() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = open_fast_page(&fixture, "").await?;
         let ctx = (&*fixture, &page);
@@ -152,7 +152,7 @@ async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
         };
         check_stop_and_resume(ctx, ("crash", "start"), inputs("k", "r")).await?;
         check_stop_and_resume(ctx, ("pause", "pause"), inputs("z", "z")).await?;
-        let (follower, ..) = followers(&page).await?;
+        let (follower, ..) = two_followers_and_term(&page).await?;
         for (input, rate) in [
             (Input::Button, ClockRate::HALF),
             (Input::Menu, ClockRate::NORMAL),
@@ -163,7 +163,8 @@ async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
                 stores.find(|store| store.id == follower && store.clock_rate == rate)?;
                 Some(())
             };
-            page.frame_with("the clock rate changes", has_rate).await?;
+            page.wait_for_frame("the clock rate changes", has_rate)
+                .await?;
         }
         Ok(())
     })
@@ -180,7 +181,7 @@ async fn wait_for_animations(page: &Page) -> Result<()> {
         await painted();
         return document.getAnimations().some((it) => it.transitionProperty === 'transform');";
     until("all animations have ended", TIMEOUT, || async {
-        let is_moving: bool = page.task(body, &[]).await?;
+        let is_moving: bool = page.eval_async(body, &[]).await?;
         Ok((!is_moving).then_some(()))
     })
     .await
@@ -212,9 +213,9 @@ async fn draw_partition_around(page: &Page, store: StoreId) -> Result<()> {
         const end = (sign) => [between(0) + sign * half(0), between(1) + sign * half(1)];
         return [...end(-1), ...end(1)].map(Math.round);";
     let number = serde_json::json!(store.get().to_string());
-    let [x, y, to_x, to_y]: [i64; 4] = page.script(script, &[number]).await?;
+    let [x, y, to_x, to_y]: [i64; 4] = page.eval(script, &[number]).await?;
     page.session
-        .pointer()
+        .action_chain()
         .move_to(x, y)
         .click_and_hold()
         .move_to((x + to_x) / 2, (y + to_y) / 2)
@@ -259,15 +260,16 @@ async fn heal_network(page: &Page, input: Input) -> Result<()> {
     }
     let is_healed =
         |frame: &Frame| (frame.cut.is_empty() && frame.blocked.is_empty()).then_some(());
-    page.frame_with("the network is healed", is_healed).await
+    page.wait_for_frame("the network is healed", is_healed)
+        .await
 }
 
 #[tokio::test]
-async fn partition_and_heal_via_all_inputs() -> Result<()> {
+async fn partition_and_heal_work_by_button_menu_and_key() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = open_fast_page(&fixture, "").await?;
         let ctx = (&*fixture, &page);
-        // The next partition separates another leader, which shows that the network was healed.
+        // Each iteration deposes the new leader, which works only if the network was healed.
         for (input, heal) in [
             (Input::Button, Input::Button),
             (Input::Menu, Input::Menu),
@@ -302,14 +304,14 @@ async fn partition_and_heal_via_all_inputs() -> Result<()> {
             wait_for_term_after(ctx, leader.id, leader.term.get()).await?;
             heal_network(&page, Input::Menu).await?;
         }
-        let (follower, ..) = followers(&page).await?;
+        let (follower, ..) = two_followers_and_term(&page).await?;
         put_and_wait(ctx, follower, "whole").await
     })
     .await
 }
 
-/// Two followers, and the leader's term.
-async fn followers(page: &Page) -> Result<(StoreId, StoreId, u64)> {
+/// Returns two running followers and the leader's term.
+async fn two_followers_and_term(page: &Page) -> Result<(StoreId, StoreId, u64)> {
     let leader = stable_leader(page).await?;
     let others = running_members(page, &[leader.id]).await?;
     ensure!(others.len() >= 2, "too few followers: {others:?}");
@@ -326,12 +328,12 @@ async fn max_commit_index(page: &Page) -> Result<u64> {
 async fn check_campaign_and_transfer(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
     for input in [Input::Button, Input::Menu, Input::Key("e")] {
-        let (target, other, term) = followers(page).await?;
+        let (target, other, term) = two_followers_and_term(page).await?;
         run_peer_command(page, target, "campaign", input).await?;
         wait_for_term_after(ctx, other, term).await?;
     }
     for input in [Input::Button, Input::Menu, Input::Key("t")] {
-        let (target, other, term) = followers(page).await?;
+        let (target, other, term) = two_followers_and_term(page).await?;
         let peer = peer_on(page, target).await?;
         run_peer_command(page, target, "lead", input).await?;
         let vote = wait_for_term_after(ctx, other, term).await?;
@@ -345,7 +347,7 @@ async fn check_compaction(ctx: TestEnv<'_>) -> Result<()> {
     for input in [Input::Button, Input::Menu, Input::Key("c")] {
         page.put("apple", "2").await?;
         let before = max_commit_index(page).await?;
-        let (target, other, _) = followers(page).await?;
+        let (target, other, _) = two_followers_and_term(page).await?;
         match input {
             Input::Menu => run_global_command(page, "compact", input, "region-menu").await?,
             input => run_peer_command(page, target, "compact", input).await?,
@@ -383,7 +385,7 @@ async fn observe_snapshot_stage(
 /// applied. Returns whether both stages were observed.
 async fn send_and_observe_snapshot(ctx: TestEnv<'_>, input: Input) -> Result<bool> {
     let page = ctx.1;
-    let (target, other, _) = followers(page).await?;
+    let (target, other, _) = two_followers_and_term(page).await?;
     page.put("apple", "3").await?;
     let before = max_commit_index(page).await?;
     page.run(Run::Speed(100)).await?;
@@ -407,7 +409,7 @@ async fn send_and_observe_snapshot(ctx: TestEnv<'_>, input: Input) -> Result<boo
     })
     .await?;
     wait_for_key(ctx, target, "apple").await?;
-    // No other store lost a part of its log.
+    // Check that the other follower's log was not truncated.
     let row =
         wait_for_region_row(ctx, other, "raft_apply_state", "its apply state", |_| true).await?;
     ensure!(numeric_field(&row, "truncated_state.index") < before);
@@ -428,7 +430,7 @@ async fn check_snapshots(ctx: TestEnv<'_>) -> Result<()> {
 async fn check_add_and_remove_peer(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
     for input in [Input::Button, Input::Menu] {
-        let (follower, ..) = followers(page).await?;
+        let (follower, ..) = two_followers_and_term(page).await?;
         let store = store_without_peer(page).await?;
         run_peer_command(page, store, "add-peer", input).await?;
         wait_for_membership(ctx, follower, store, true).await?;
@@ -450,7 +452,7 @@ async fn check_add_and_remove_peer(ctx: TestEnv<'_>) -> Result<()> {
 /// Replaces a follower in one step, and checks that the stage shows the joint configuration.
 async fn check_joint_consensus(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
-    let (removed, ..) = followers(page).await?;
+    let (removed, ..) = two_followers_and_term(page).await?;
     let added = store_without_peer(page).await?;
     press(page, "j").await?;
     for store in [removed, added] {
@@ -487,14 +489,14 @@ async fn check_splits(ctx: TestEnv<'_>) -> Result<()> {
     ] {
         let first = page.frame().await?.region.id;
         let count = page.frame().await?.regions.len();
-        let (target, other, _) = followers(page).await?;
+        let (target, other, _) = two_followers_and_term(page).await?;
         match input {
             Input::Menu => run_global_command(page, "split", input, "region-menu").await?,
             input => run_peer_command(page, target, "split", input).await?,
         }
         page.fill(&by("split-key"), key).await?;
         page.click(&by("split-apply")).await?;
-        let new = page.frame_with("the new region appears", |frame| {
+        let new = page.wait_for_frame("the new region appears", |frame| {
             let is_new = |it: &&types::frame::RegionFrame| it.region.start == key.as_bytes();
             let new = frame.regions.iter().find(is_new)?;
             (frame.regions.len() == count + 1).then_some(new.region.id)
@@ -507,9 +509,9 @@ async fn check_splits(ctx: TestEnv<'_>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn region_commands_via_all_inputs() -> Result<()> {
+async fn region_commands_work_by_button_menu_and_key() -> Result<()> {
     run_parallel(|fixture| async move {
-        // Small chunks, so that a snapshot takes a while.
+        // Use small chunks, so that a snapshot transfer lasts long enough to observe.
         let page = open_fast_page(&fixture, "&snapshot_chunk_bytes=16").await?;
         let ctx = (&*fixture, &page);
         page.put("apple", "1").await?;
@@ -536,7 +538,7 @@ async fn wait_for_store_meta(ctx: TestEnv<'_>, store: StoreId) -> Result<()> {
 
 /// Waits for a store that is not in `before`.
 async fn wait_for_new_store(page: &Page, before: &[StoreId]) -> Result<StoreId> {
-    page.frame_with("a new store is up", |frame| {
+    page.wait_for_frame("a new store is up", |frame| {
         let mut stores = frame.stores.iter();
         let new =
             stores.find(|store| !before.contains(&store.id) && store.life == ProcessStatus::Up)?;
@@ -550,7 +552,7 @@ async fn store_ids(page: &Page) -> Result<Vec<StoreId>> {
     Ok(stores.iter().map(|store| store.id).collect())
 }
 
-async fn confirm(page: &Page) -> Result<()> {
+async fn confirm_dialog(page: &Page) -> Result<()> {
     page.click(&by("confirm-yes")).await
 }
 
@@ -562,7 +564,7 @@ async fn check_wipe_store(ctx: TestEnv<'_>) -> Result<()> {
         run_store_command(page, store, "crash", Input::Menu).await?;
         page.wait_for_state(store, &ProcessStatus::Crashed).await?;
         run_store_command(page, store, "wipe", input).await?;
-        confirm(page).await?;
+        confirm_dialog(page).await?;
         let replacement = wait_for_new_store(page, &before).await?;
         wait_for_store_meta(ctx, replacement).await?;
         wait_for_empty_disk(ctx, store).await?;
@@ -570,7 +572,7 @@ async fn check_wipe_store(ctx: TestEnv<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the page shows this state of balancing.
+/// Waits until the scheduler's `data-balance` attribute equals `expected`.
 async fn wait_for_balance_state(page: &Page, expected: &str) -> Result<()> {
     page.wait_for_data(&by("scheduler"), "balance", expected)
         .await
@@ -617,7 +619,7 @@ async fn drain_store(ctx: TestEnv<'_>, store: StoreId, other: StoreId, input: In
     run_store_command(ctx.1, store, "empty", input).await?;
     wait_for_membership(ctx, other, store, false).await?;
     ctx.1
-        .frame_within("the store has no replicas", 3 * TIMEOUT, |frame| {
+        .wait_for_frame_within("the store has no replicas", 3 * TIMEOUT, |frame| {
             let mut stores = frame.stores.iter();
             let drained = stores.find(|candidate| candidate.id == store)?;
             (drained.regions == 0).then_some(())
@@ -625,26 +627,27 @@ async fn drain_store(ctx: TestEnv<'_>, store: StoreId, other: StoreId, input: In
         .await
 }
 
-/// Drains a store with repair on, uses it again, drains it again, and then removes it.
+/// With replica repair enabled, drains a store, returns it to service, drains it again, and then
+/// removes it.
 async fn check_drain_and_remove_store(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
     run_global_command(page, "repair", Input::Menu, "scheduler-menu").await?;
-    page.frame_with("replica repair is enabled", |frame| {
+    page.wait_for_frame("replica repair is enabled", |frame| {
         (frame.settings.repair).then_some(())
     })
     .await?;
     for input in [Input::Button, Input::Menu] {
-        let (store, other, _) = followers(page).await?;
+        let (store, other, _) = two_followers_and_term(page).await?;
         drain_store(ctx, store, other, input).await?;
         run_store_command(page, store, "reuse", input).await?;
-        // This store has the fewest replicas, so it gets the missing one.
+        // Remove another replica. The drained store has the fewest, so it gets the replacement.
         let leader = stable_leader(page).await?.id;
         let rest = running_members(page, &[leader, other]).await?;
         run_peer_command(page, rest[0], "remove-peer", Input::Menu).await?;
         wait_for_membership(ctx, other, store, true).await?;
         drain_store(ctx, store, other, input).await?;
         run_store_command(page, store, "remove-store", input).await?;
-        confirm(page).await?;
+        confirm_dialog(page).await?;
         wait_for_empty_disk(ctx, store).await?;
         ensure!(
             !store_ids(page).await?.contains(&store),
@@ -658,14 +661,14 @@ async fn check_reset(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
     for input in [Input::Button, Input::Menu] {
         page.put("absent", "1").await?;
-        let (follower, ..) = followers(page).await?;
+        let (follower, ..) = two_followers_and_term(page).await?;
         wait_for_key(ctx, follower, "absent").await?;
         if input == Input::Button {
             page.click(&by("settings-open")).await?;
         }
         run_global_command(page, "reset", input, "cluster-menu").await?;
-        confirm(page).await?;
-        page.frame_with("the cluster is reset", |frame| {
+        confirm_dialog(page).await?;
+        page.wait_for_frame("the cluster is reset", |frame| {
             (frame.stores.len() == 5 && frame.operations.is_empty()).then_some(())
         })
         .await?;
@@ -678,20 +681,20 @@ async fn check_reset(ctx: TestEnv<'_>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn add_wipe_and_balance_stores_via_all_inputs() -> Result<()> {
+async fn add_wipe_and_balance_work_by_button_menu_and_key() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = open_fast_page(&fixture, "").await?;
         let ctx = (&*fixture, &page);
         stable_leader(&page).await?;
         page.put("apple", "1").await?;
-        // The part after the key gets the new id, and the page still shows the first part.
+        // A split gives the new region ID to the right half, so the page keeps showing the leftmost
+        // region.
         for key in ["f", "e", "d", "c", "b"] {
             crate::rows::split_region(&page, key).await?;
         }
         check_add_store_and_balance(ctx).await?;
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
-        // This comes last: for a while, the scheduler still assigns replicas to stores that are
-        // gone.
+        // Wipe last, because the scheduler keeps assigning replicas to a wiped store for a while.
         check_wipe_store(ctx).await
     })
     .await
@@ -715,7 +718,7 @@ async fn remove_stores_and_reset_via_button_and_menu() -> Result<()> {
 async fn wait_virtual_ms(page: &Page, ms: u64) -> Result<()> {
     let deadline = page.frame().await?.now.get() + ms * 1_000;
     let has_passed = |frame: &Frame| (frame.now.get() >= deadline).then_some(());
-    page.frame_with("virtual time reaches the deadline", has_passed)
+    page.wait_for_frame("virtual time reaches the deadline", has_passed)
         .await
 }
 
@@ -730,7 +733,7 @@ async fn isolated_scheduler_defers_requests_without_blocking_cluster() -> Result
             page.put("apple", "1").await?;
             run_global_command(&page, "cut-scheduler", input, "scheduler-menu").await?;
             page.wait_for_data(&by("scheduler"), "cut", "true").await?;
-            let (follower, ..) = followers(&page).await?;
+            let (follower, ..) = two_followers_and_term(&page).await?;
             let store = store_without_peer(&page).await?;
             run_peer_command(&page, store, "add-peer", input).await?;
             // A leader sends ten region heartbeats in this time, so the scheduler would have

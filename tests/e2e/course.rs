@@ -3,7 +3,7 @@
 use anyhow::Result;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
-/// Waits until the caption names this step.
+/// Waits until the caption shows that the course test is at `step`.
 async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
     page.wait_for_data(&by("course-caption"), "step", step)
         .await

@@ -10,7 +10,8 @@ use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{
-    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel, target, until,
+    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel, target_dir,
+    until,
 };
 use types::disk::Table;
 use types::frame::{OperationState, ProcessStatus, StoreFrame};
@@ -34,7 +35,7 @@ struct InspectorRow {
     bytes: String,
 }
 
-/// A field of a region's states as the inspector shows it.
+/// A field of a region's persisted state, as the inspector shows it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 struct StateField {
     table: String,
@@ -76,7 +77,7 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
         TIMEOUT,
         || async {
             let (count, rows): (usize, Vec<InspectorRow>) =
-                page.script(script, &[json!(top.get())]).await?;
+                page.eval(script, &[json!(top.get())]).await?;
             for row in rows {
                 let table = Table::ALL
                     .iter()
@@ -272,7 +273,7 @@ async fn count_aborted_transactions(
                 } if loaded == store => Some(*cycle),
                 _ => None,
             });
-        // The first load of a store belongs to its first incarnation.
+        // Skip the store's initial load and the loads that followed its earlier crashes.
         let found = loads
             .nth(before + 1)
             .context("the store was not reloaded after its crash")?;
@@ -311,14 +312,14 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
         while crashes.len() < min_crashes
             || (hits(&crashes) < min_hits && crashes.len() < 4 * min_crashes)
         {
-            writer.progress(WRITES_BETWEEN_CRASHES).await?;
+            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
             let round = crashes.len();
             let crash = crash_one_store(&page, round % 4 == 0, round).await?;
             crashes.push(crash);
             page.start(crash.0).await?;
             page.wait_for_state(crash.0, &ProcessStatus::Up).await?;
         }
-        writer.progress(WRITES_BETWEEN_CRASHES).await?;
+        writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;
         let open = hits(&crashes);
         log_line(&format!(
@@ -343,7 +344,7 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
         }
         page.pause().await?;
         let disks = page.disks().await?;
-        let file = target("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
+        let file = target_dir("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
         std::fs::write(&file, types::export::encode(&disks))?;
         let writes = acknowledged.into_iter().map(|key| Acknowledged {
             cf: ColumnFamily::Default,

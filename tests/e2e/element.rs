@@ -20,7 +20,7 @@ const WAIT_FOR_NEW_LEADER: &str = "
         await new Promise((resolve) => setTimeout(resolve, 50));
     }";
 
-/// Sends the command `a[0]`.
+/// Script that sends the command `a[0]` to the embed and returns the response.
 const SEND_COMMAND: &str = "return await document.querySelector('raft-playground').ask(a[0]);";
 
 /// Replaces the embed with one that has the attributes `a[0]`, and records its goal events.
@@ -33,7 +33,8 @@ const REPLACE_EMBED: &str = "
     cluster.addEventListener('state', (event) => window.times.push(event.detail.time));
     document.querySelector('raft-playground').replaceWith(cluster);";
 
-/// Runs for 3 s or until the goal is decided, and returns the outcome.
+/// Script that runs the cluster for 3 s or until the goal is reached or missed, and returns the
+/// recorded goal outcomes.
 const WATCH_GOAL: &str = "
     const cluster = document.querySelector('raft-playground');
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
@@ -54,7 +55,7 @@ const FLOOD_FRAME: &str = "
         frame.postMessage(message, '*');
     }
     for (let nth = 0; nth < 5000; nth += 1) frame.postMessage('raft-playground/1 0 state', '*');
-    // A window that is not the embed's parent.
+    // Also post from a window that is not the embed's parent.
     const other = document.createElement('iframe');
     document.body.append(other);
     const send = other.contentWindow.Function('frame', `
@@ -65,7 +66,7 @@ const FLOOD_FRAME: &str = "
     await new Promise((resolve) => setTimeout(resolve, 1200));";
 
 /// Records when each embed is ready, in milliseconds since navigation.
-const READY_TIMER: &str = "<script>
+const RECORD_READY_TIMES: &str = "<script>
     window.ready = [];
     addEventListener('ready', () => ready.push(performance.now()), true);
     </script>";
@@ -107,18 +108,20 @@ async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
             addEventListener('goal', (event) => { window.goal = event.detail; }, true);
             </script>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        let first: u64 = page.task(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
+        let first: u64 = page.eval_async(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
         let send = "return await document.querySelector('raft-playground').ask(a[0]);";
         let crash = json!(format!("crash S{first}"));
-        page.task::<Value>(send, &[crash]).await?;
-        let second: u64 = page.task(WAIT_FOR_NEW_LEADER, &[json!(first)]).await?;
+        page.eval_async::<Value>(send, &[crash]).await?;
+        let second: u64 = page
+            .eval_async(WAIT_FOR_NEW_LEADER, &[json!(first)])
+            .await?;
         ensure!(first != second);
-        let link: String = page.task(send, &[json!("link")]).await?;
+        let link: String = page.eval_async(send, &[json!("link")]).await?;
         let prefix = fixture.server.url("/#run=");
         ensure!(link.starts_with(&prefix), "{link}");
         let goal = "return window.goal?.reached ?? null";
         let reached = until("the goal is decided", TIMEOUT, || async {
-            page.script::<Option<bool>>(goal, &[]).await
+            page.eval::<Option<bool>>(goal, &[]).await
         });
         ensure!(reached.await? == (first == 1));
         Ok(())
@@ -131,7 +134,7 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        page.task::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
+        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
             .await?;
         let lines = json!([
             "crash S9",
@@ -140,9 +143,9 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
             "wipe everything",
             "x".repeat(9_000)
         ]);
-        let errors: Vec<Option<String>> = page.task(COLLECT_ERRORS, &[lines]).await?;
+        let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
         ensure!(errors.iter().all(Option::is_some), "{errors:?}");
-        page.task::<Value>(FLOOD_FRAME, &[]).await?;
+        page.eval_async::<Value>(FLOOD_FRAME, &[]).await?;
         // A slow browser may still be processing the flood, and rejects requests until then.
         let all_running = "const cluster = document.querySelector('raft-playground');
             for (;;) {
@@ -151,12 +154,12 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
                 await new Promise((resolve) => setTimeout(resolve, 200));
             }";
         ensure!(
-            page.task::<bool>(all_running, &[]).await?,
+            page.eval_async::<bool>(all_running, &[]).await?,
             "a store was crashed"
         );
         page.session.driver.enter_frame(0).await?;
         let notices = "return document.querySelectorAll('[data-notice=Host]').length";
-        ensure!(page.script::<u64>(notices, &[]).await? > 0);
+        ensure!(page.eval::<u64>(notices, &[]).await? > 0);
         Ok(())
     })
     .await
@@ -174,21 +177,21 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
             term: u64,
         }
         let get_state = "return document.querySelector('raft-playground').ask('state');";
-        let state: State = page.task(get_state, &[]).await?;
+        let state: State = page.eval_async(get_state, &[]).await?;
         ensure!((state.leader, state.term) == (1, 8));
         let height = "return document.querySelector('raft-playground').firstChild.offsetHeight;";
         until("the frame fits its content", TIMEOUT, || async {
-            let height: f64 = page.script(height, &[]).await?;
+            let height: f64 = page.eval(height, &[]).await?;
             Ok((height > 500.0).then_some(()))
         })
         .await?;
-        // The rest of the paper's figure: S1 crashes, and S5 overwrites the entry.
+        // Play the rest of Figure 8 of the Raft paper: S1 crashes, and S5 overwrites the entry.
         let play = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('speed 2');
             await cluster.ask('play');";
-        page.task::<Value>(play, &[]).await?;
+        page.eval_async::<Value>(play, &[]).await?;
         until("S5 is the leader", TIMEOUT, || async {
-            let state: Value = page.task(get_state, &[]).await?;
+            let state: Value = page.eval_async(get_state, &[]).await?;
             Ok((state["leader"] == 5).then_some(()))
         })
         .await
@@ -197,13 +200,13 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
 }
 
 #[tokio::test]
-async fn link_embed_operates_on_linked_run() -> Result<()> {
+async fn embed_with_share_link_resumes_run() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"5\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        let send = async |line: &str| page.task::<Value>(SEND_COMMAND, &[json!(line)]).await;
+        let send = async |line: &str| page.eval_async::<Value>(SEND_COMMAND, &[json!(line)]).await;
         let replace =
-            async |attributes: Value| page.task::<Value>(REPLACE_EMBED, &[attributes]).await;
+            async |attributes: Value| page.eval_async::<Value>(REPLACE_EMBED, &[attributes]).await;
         let goals = "return window.goals";
         for line in ["leaders = 1", "put color = red", "crash S5", "leaders = 1"] {
             send(line).await?;
@@ -211,17 +214,17 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
         let link = send("link").await?;
         let goal = "up(S5); leaders = 1";
         replace(json!({ "link": link, "goal": goal, "hooks": 1 })).await?;
-        let reached: Vec<bool> = page.task(WATCH_GOAL, &[]).await?;
+        let reached: Vec<bool> = page.eval_async(WATCH_GOAL, &[]).await?;
         ensure!(reached.is_empty(), "the goal was decided: {reached:?}");
         let state = send("state").await?;
         ensure!(state["stores"][4]["runs"] == false, "{state}");
         send("restart S5").await?;
         until("the goal is reached", TIMEOUT, || async {
-            let reached: Vec<bool> = page.script(goals, &[]).await?;
+            let reached: Vec<bool> = page.eval(goals, &[]).await?;
             Ok((reached == [true]).then_some(()))
         })
         .await?;
-        // A moment of the continued run can be shared again.
+        // The resumed run can be shared again, and the new link opens in the same state.
         send("pause").await?;
         let link = send("link").await?;
         let hashes = async || {
@@ -236,7 +239,8 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
         send("state").await?;
         let reopened = hashes().await?;
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
-        // A scenario opened at another time is also live, and matches the recorded scene.
+        // A scenario opened with the `at` attribute is also live, and its state matches the
+        // recorded scene at that time.
         let scene = "figure-8";
         replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         send("state").await?;
@@ -250,7 +254,7 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
         for line in ["speed 1", "play", "leads(S5)"] {
             send(line).await?;
         }
-        let times: Vec<f64> = page.script("return window.times", &[]).await?;
+        let times: Vec<f64> = page.eval("return window.times", &[]).await?;
         ensure!(times.iter().all(|time| *time >= 0.5), "{times:?}");
         Ok(())
     })
@@ -262,16 +266,16 @@ async fn embed_enforces_allow_list() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        page.task::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
+        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
             .await?;
         let lines = json!(["crash S1", "pause S2", "put a = 1"]);
-        let errors: Vec<Option<String>> = page.task(COLLECT_ERRORS, &[lines]).await?;
+        let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
         let is_rejected = errors.iter().map(Option::is_some);
         ensure!(is_rejected.eq([false, true, true]), "{errors:?}");
         let running = "const cluster = document.querySelector('raft-playground');
             return (await cluster.ask('state')).stores.map((store) => store.runs);";
         until("only S1 is down", TIMEOUT, || async {
-            let running: Vec<bool> = page.task(running, &[]).await?;
+            let running: Vec<bool> = page.eval_async(running, &[]).await?;
             Ok((running == [false, true, true]).then_some(()))
         })
         .await
@@ -289,7 +293,7 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
         let script = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('crash S1');
             return await cluster.ask('go 0.5');";
-        page.task::<Value>(script, &[]).await?;
+        page.eval_async::<Value>(script, &[]).await?;
         for (frame, shown) in [
             (0, by("past")),
             (1, by("notice").with("notice", "NoRecording")),
@@ -307,7 +311,7 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
+async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"three-of-five\" show=\"stage client controls\">\
@@ -323,7 +327,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
             return [text, text.closest('.em-side')].some((box) =>
                 box.scrollHeight > box.clientHeight + 1);";
         let hidden = until("the step is ready", TIMEOUT * 3, || async {
-            page.script::<Option<bool>>(hidden, &[]).await
+            page.eval::<Option<bool>>(hidden, &[]).await
         });
         ensure!(!hidden.await?, "the text is clipped");
         page.click(&by("do-partition")).await?;
@@ -334,7 +338,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
         page.find(&by("island").with("stores", "1 2")).await?;
         driver.enter_default_frame().await?;
         let scroll = "document.querySelector('[scenario]').scrollIntoView(); return null";
-        page.script::<Value>(scroll, &[]).await?;
+        page.eval::<Value>(scroll, &[]).await?;
         until("the scene's frame exists", TIMEOUT, || async {
             Ok(driver.enter_frame(1).await.ok())
         })
@@ -359,14 +363,15 @@ async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
         );
         let embeds = embed.repeat(EMBED_COUNT);
         let body = format!(
-            "{READY_TIMER}<div style=\"display: grid; grid-template-columns: repeat(5, 1fr)\">\
+            "{RECORD_READY_TIMES}\
+             <div style=\"display: grid; grid-template-columns: repeat(5, 1fr)\">\
              {embeds}</div><p style=\"height: 9000px\">"
         );
         let (_outer, page) = open_course_page(&fixture, &body, &Options::default()).await?;
         let crash = "const all = [...document.querySelectorAll('raft-playground')];
             await Promise.all(all.map((cluster) => cluster.ask('crash S2')));
             return window.ready;";
-        let ready: Vec<f64> = page.task(crash, &[]).await?;
+        let ready: Vec<f64> = page.eval_async(crash, &[]).await?;
         ensure!(ready.len() == EMBED_COUNT, "{ready:?}");
         Ok(())
     })

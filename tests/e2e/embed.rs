@@ -39,7 +39,7 @@ async fn open_embed(page: &Page) -> Result<()> {
 }
 
 async fn cluster_name(page: &Page) -> Result<String> {
-    page.script("return document.documentElement.dataset.cluster", &[])
+    page.eval("return document.documentElement.dataset.cluster", &[])
         .await
 }
 
@@ -101,7 +101,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         page.leader().await?;
         page.put("apple", "1").await?;
         let first = cluster_name(&page).await?;
-        // Opens a second tab with the same course page.
+        // Open a second tab with the same course page.
         let driver = &page.session.driver;
         let first_tab = driver.window().await?;
         let second_tab = driver.new_tab().await?;
@@ -120,10 +120,10 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
             "wrong cluster restored"
         );
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
-        // The user resets the cluster with its button.
+        // The reset button clears the cluster.
         page.click(&by("do-reset")).await?;
         page.click(&by("confirm-yes")).await?;
-        page.frame_with("the cluster is reset", |frame| {
+        page.wait_for_frame("the cluster is reset", |frame| {
             frame.operations.is_empty().then_some(())
         })
         .await?;
@@ -155,11 +155,11 @@ async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
             "the value is not shown as text: {text:?}"
         );
         let images: u32 = page
-            .script("return document.querySelectorAll('img').length", &[])
+            .eval("return document.querySelectorAll('img').length", &[])
             .await?;
         ensure!(images == 0, "the value was injected as HTML");
         let disks: Option<String> = page
-            .script("return document.documentElement.dataset.disks ?? null", &[])
+            .eval("return document.documentElement.dataset.disks ?? null", &[])
             .await?;
         ensure!(disks.is_none(), "a cluster was opened");
         Ok(())

@@ -67,18 +67,18 @@ async fn plain_html_example_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/course.html").await?;
         ensure!(
-            page.task::<u64>(COUNT_STORES, &[json!("#election")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("#election")])
                 .await?
                 == 3
         );
         let scroll = "document.querySelector('#task').scrollIntoView(); return null";
-        page.script::<Value>(scroll, &[]).await?;
+        page.eval::<Value>(scroll, &[]).await?;
         let term = "return (await document.querySelector('#task').ask('state')).term";
-        ensure!(page.task::<u64>(term, &[]).await? == 1);
+        ensure!(page.eval_async::<u64>(term, &[]).await? == 1);
         let scroll = "document.querySelector('[scenario=figure-8]').scrollIntoView(); return null";
-        page.script::<Value>(scroll, &[]).await?;
+        page.eval::<Value>(scroll, &[]).await?;
         ensure!(
-            page.task::<u64>(COUNT_STORES, &[json!("[scenario=figure-8]")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("[scenario=figure-8]")])
                 .await?
                 == 5
         );
@@ -92,7 +92,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/slides.html#/1").await?;
         ensure!(
-            page.task::<u64>(COUNT_STORES, &[json!("raft-playground")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")])
                 .await?
                 == 5
         );
@@ -100,7 +100,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             const frame = edge('raft-playground iframe');
             return [frame.height > 300, frame.bottom <= edge('.slides').bottom + 1];";
         until("the frame fits into the slide", TIMEOUT, || async {
-            let edges: [bool; 2] = page.script(edges, &[]).await?;
+            let edges: [bool; 2] = page.eval(edges, &[]).await?;
             Ok((edges == [true, true]).then_some(()))
         })
         .await?;
@@ -114,18 +114,18 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             page.find(&store).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
             let args = [json!(store.to_string())];
-            page.script::<Value>(focus, &args).await?;
+            page.eval::<Value>(focus, &args).await?;
             press(&page, key).await?;
             driver.enter_default_frame().await?;
             until(format!("slide {expected} is shown"), TIMEOUT, || async {
-                Ok((page.script::<u64>(slide, &[]).await? == expected).then_some(()))
+                Ok((page.eval::<u64>(slide, &[]).await? == expected).then_some(()))
             })
             .await?;
             // Use a fresh embed for the next key. A reload could open the other slide, because the
             // deck updates the URL after a delay.
             driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
-            page.task::<u64>(COUNT_STORES, &[json!("raft-playground")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")])
                 .await?;
         }
         Ok(())
@@ -134,7 +134,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
 }
 
 #[tokio::test]
-async fn notebook_example_shows_manual_figure() -> Result<()> {
+async fn notebook_example_matches_manual_and_runs() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
     let code = lines.concat().replace("../", PLACEHOLDER_URL);
@@ -157,7 +157,7 @@ async fn mdbook_example_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/book/election.html").await?;
         ensure!(
-            page.task::<u64>(COUNT_STORES, &[json!("main raft-playground")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("main raft-playground")])
                 .await?
                 == 3
         );
@@ -180,7 +180,7 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
             return [document.getElementById('lines').textContent, field.checkVisibility()];";
         let choose = async |name: &str, value: &str| {
             let args = [json!(name), json!(value)];
-            page.script::<(String, bool)>(choose, &args).await
+            page.eval::<(String, bool)>(choose, &args).await
         };
         let (snippet, _) = choose("scenario", "election").await?;
         ensure!(
@@ -188,7 +188,7 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
             "{snippet}"
         );
         ensure!(
-            page.task::<u64>(COUNT_STORES, &[json!("#shown raft-playground")])
+            page.eval_async::<u64>(COUNT_STORES, &[json!("#shown raft-playground")])
                 .await?
                 == 5
         );

@@ -29,7 +29,11 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         page.click(&by("dock-client")).await?;
         page.click(&by("why-operation")).await?;
         let name = leader.to_string();
-        wait_for_reasons(&page, &["sent put color = red", &name, "It is committed."]).await?;
+        wait_for_reasons(
+            &page,
+            &["sent put color = red", &name, "entry is committed."],
+        )
+        .await?;
         page.click(&by("why-close")).await?;
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
@@ -38,13 +42,13 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
                 .await?;
         }
         page.submit(Command::put("color", "blue"), None).await?;
-        // The newest operation comes first.
+        // Operations are listed newest first, so the click below selects the pending write.
         let has_entry = |frame: &Frame| {
             let mut stores = frame.stores.iter();
             let leader_frame = stores.find(|store| store.id == leader)?;
             (leader_frame.last.index > leader_frame.commit).then_some(())
         };
-        page.frame_with("the leader has an uncommitted entry", has_entry)
+        page.wait_for_frame("the leader has an uncommitted entry", has_entry)
             .await?;
         page.click(&by("why-operation")).await?;
         wait_for_reasons(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
@@ -80,7 +84,7 @@ async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
 #[tokio::test]
 async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
     run_parallel(|fixture| async move {
-        // The user's own cluster has no leader yet.
+        // Start paused, so that the user's own cluster has not elected a leader yet.
         let page = fixture
             .page("&bug=vote_given_before_it_is_durable&paused=1")
             .await?;

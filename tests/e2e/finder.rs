@@ -1,4 +1,5 @@
-//! Tests of *My test fails*: pasted lines, the catalog, and demos.
+//! Tests of the symptom finder (*My test fails*): pasted error messages, the symptom catalog, and
+//! bug demos.
 
 use anyhow::{Result, ensure};
 use tests::harness::{TIMEOUT, by, run_parallel, until};
@@ -6,16 +7,16 @@ use types::frame::Frame;
 
 use crate::rows::press;
 
-/// The files of the finder that the page has loaded so far.
+/// Script that lists the symptom finder's JavaScript and WebAssembly files loaded so far.
 const LIST_FINDER_FILES: &str = "return performance.getEntriesByType('resource')
     .map((entry) => entry.name).filter((name) => /finder(_bg)?\\.(js|wasm)/.test(name));";
 
 #[tokio::test]
-async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
+async fn pasted_error_finds_cause_and_injects_bug() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.leader().await?;
-        let early: Vec<String> = page.script(LIST_FINDER_FILES, &[]).await?;
+        let early: Vec<String> = page.eval(LIST_FINDER_FILES, &[]).await?;
         ensure!(early.is_empty(), "the finder loaded eagerly: {early:?}");
 
         press(&page, "w").await?;
@@ -36,22 +37,23 @@ async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
             let store = stores.find(|store| store.rules_in_force.as_deref() == Some(bug))?;
             Some(store.id)
         };
-        let store = page.frame_with("a store has the bug", has_bug).await?;
+        let store = page.wait_for_frame("a store has the bug", has_bug).await?;
         page.click(&by("guide-step").with("step", "cut-off"))
             .await?;
         let is_isolated = |frame: &Frame| frame.cut.contains(&vec![store]).then_some(());
-        page.frame_with("the store is isolated", is_isolated)
+        page.wait_for_frame("the store is isolated", is_isolated)
             .await?;
 
         page.click(&by("guide-remove")).await?;
         let is_correct = |frame: &Frame| has_bug(frame).is_none().then_some(());
-        page.frame_with("no store has the bug", is_correct).await
+        page.wait_for_frame("no store has the bug", is_correct)
+            .await
     })
     .await
 }
 
 #[tokio::test]
-async fn show_me_plays_bug_until_violation() -> Result<()> {
+async fn bug_demo_plays_until_violation() -> Result<()> {
     run_parallel(|fixture| async move {
         let line = "lastIndex%209%20%3C%20appliedIndex%2026";
         let page = fixture.page(&format!("&stores=5&symptom={line}")).await?;
@@ -63,7 +65,7 @@ async fn show_me_plays_bug_until_violation() -> Result<()> {
         page.find(&card).await?;
         page.wait_for_data(&by("check-invariants"), "state", "broken")
             .await?;
-        // With the correct rules, the same run violates no invariant.
+        // With the bug disabled, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;
         page.wait_for_data(&by("shown-bug"), "hasBug", "false")
             .await?;
@@ -84,7 +86,7 @@ async fn show_me_plays_bug_until_violation() -> Result<()> {
 }
 
 #[tokio::test]
-async fn user_can_guess_cause_of_run() -> Result<()> {
+async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&symptom=find%20no%20region").await?;
         page.click(&by("finder-guess")).await?;
@@ -105,7 +107,7 @@ async fn user_can_guess_cause_of_run() -> Result<()> {
 }
 
 #[tokio::test]
-async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
+async fn unknown_symptom_offers_catalog_and_own_raft() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture
             .page("&symptom=nothing%20works%20today&lang=zh")
@@ -123,7 +125,7 @@ async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
         let select = "const list = document.querySelector('[data-testid=finder-tests]');
             list.value = 'TestSpeed3A';
             return list.dispatchEvent(new Event('change', { bubbles: true }));";
-        let _: bool = page.script(select, &[]).await?;
+        let _: bool = page.eval(select, &[]).await?;
         page.wait_for_data(&by("finder-tests"), "value", "TestSpeed3A")
             .await?;
         let unrelated = by("finder-symptom").with("symptom", "no-leader");

@@ -39,7 +39,7 @@ async fn welcome_shows_only_on_first_visit() -> Result<()> {
     run_parallel(|fixture| async move {
         let with_hooks = fixture.page("").await?;
         ensure!(!with_hooks.is_visible(&by("welcome")).await?);
-        // Without hooks, this is the page that visitors get.
+        // Open the page without test hooks, as a real visitor would.
         let url = fixture
             .server
             .url(&format!("/?cluster={}", fixture.cluster("v")));
@@ -107,7 +107,7 @@ async fn error_pasted_into_search_opens_finder() -> Result<()> {
             return true;";
         let line =
             json!("panic: [region 1] 2 unexpected raft log index: lastIndex 9 < appliedIndex 26");
-        let _: bool = page.script(paste, &[line]).await?;
+        let _: bool = page.eval(paste, &[line]).await?;
         page.find(&by("finder-found").with("symptom", "last-below-applied"))
             .await?;
         Ok(())
@@ -116,7 +116,7 @@ async fn error_pasted_into_search_opens_finder() -> Result<()> {
 }
 
 #[tokio::test]
-async fn new_cluster_keeps_old_one() -> Result<()> {
+async fn creating_cluster_preserves_previous_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.leader().await?;
@@ -129,7 +129,7 @@ async fn new_cluster_keeps_old_one() -> Result<()> {
         page.wait_for_data(&by("preset"), "value", "etcd").await?;
         page.wait_until_open().await?;
         let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
-        page.frame_with("there are three stores", has_three_stores)
+        page.wait_for_frame("there are three stores", has_three_stores)
             .await?;
         page.leader().await?;
         ensure!(

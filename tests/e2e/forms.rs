@@ -24,17 +24,17 @@ pub(crate) async fn select_option(page: &Page, list: &Selector, value: &str) -> 
         list.dispatchEvent(new Event('change', { bubbles: true }));
         return true;";
     let args = [list.to_string().into(), value.into()];
-    let _: bool = page.script(script, &args).await?;
+    let _: bool = page.eval(script, &args).await?;
     Ok(())
 }
 
-/// Waits until a list or a field shows this value.
+/// Waits until a dropdown or an input has the value `expected`.
 async fn wait_for_value(page: &Page, field: &Selector, expected: &str) -> Result<()> {
     let script = "return document.querySelector(arguments[0])?.value ?? null";
     let what = format!("{field} shows {expected:?}");
     until(what, TIMEOUT, || async {
         let args = [field.to_string().into()];
-        let value: Option<String> = page.script(script, &args).await?;
+        let value: Option<String> = page.eval(script, &args).await?;
         Ok((value.as_deref() == Some(expected)).then_some(()))
     })
     .await
@@ -49,7 +49,7 @@ async fn split_uses_quickly_typed_key() -> Result<()> {
             page.put(key, "1").await?;
         }
         press(&page, &format!("sk{ENTER}")).await?;
-        page.frame_with("a region starts at the typed key", |frame| {
+        page.wait_for_frame("a region starts at the typed key", |frame| {
             let mut regions = frame.regions.iter();
             regions.any(|entry| entry.region.start == "k").then_some(())
         })
@@ -64,7 +64,7 @@ async fn two_stores_can_be_isolated_at_once() -> Result<()> {
         let page = fixture.page("&stores=5").await?;
         page.leader().await?;
         press(&page, "4x5xkr").await?;
-        page.frame_with("S4 and S5 are isolated and S5 has restarted", |frame| {
+        page.wait_for_frame("S4 and S5 are isolated and S5 has restarted", |frame| {
             let is_isolated = |id| frame.cut.contains(&vec![StoreId::new(id)]);
             let mut stores = frame.stores.iter();
             let last = stores.find(|store| store.id == StoreId::new(5))?;
@@ -92,7 +92,7 @@ async fn bug_dropdown_follows_selected_store() -> Result<()> {
         select_store(&page, first).await?;
         wait_for_value(&page, &list, "votes_for_everybody").await?;
         select_option(&page, &list, "").await?;
-        page.frame_with("no store has an injected bug", |frame| {
+        page.wait_for_frame("no store has an injected bug", |frame| {
             let mut stores = frame.stores.iter();
             stores
                 .all(|store| store.rules_in_force.is_none())
@@ -145,7 +145,7 @@ async fn store_positions(page: &Page) -> Result<BTreeMap<String, String>> {
     let script = "return Object.fromEntries(Array.from(
         document.querySelectorAll('[data-testid=store]'),
         (store) => [store.dataset.store, store.style.transform]))";
-    page.script(script, &[]).await
+    page.eval(script, &[]).await
 }
 
 #[tokio::test]

@@ -28,7 +28,7 @@ async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
         serde_json::json!(list.to_string()),
         serde_json::json!(to.get().to_string()),
     ];
-    let chosen: bool = page.script(script, &args).await?;
+    let chosen: bool = page.eval(script, &args).await?;
     ensure!(chosen, "the menu has no list of stores");
     Ok(())
 }
@@ -91,7 +91,8 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
             .await?;
         let leader = stable_leader(&page).await?.id;
         page.put("zebra", "1").await?;
-        // Its peer moves to a store without one, and the disks of the others show that.
+        // Move the crashed store's peer to a store that has none, and verify the change on the
+        // disks of the leader and the target.
         let target = store_without_peer(&page).await?;
         move_peer(&page, crashed, target).await?;
         wait_for_membership(ctx, leader, crashed, false).await?;
@@ -103,7 +104,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         })
         .await?;
         // The page may still show the peer a moment after the disk has removed it.
-        page.frame_with("the peer is gone from the stage", |frame| {
+        page.wait_for_frame("the peer is gone from the stage", |frame| {
             let mut stores = frame.stores.iter();
             stores.find(|store| store.id == crashed && store.peer.is_none())?;
             Some(())

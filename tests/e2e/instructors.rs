@@ -19,7 +19,7 @@ const COURSE_URL: &str = "https://your.course/";
 const PAGE_DOWN: &str = "\u{e00f}";
 const PAGE_UP: &str = "\u{e00e}";
 
-/// A lesson in one language.
+/// A lesson file that has only English text.
 const LESSON: &str = r#"
 [lesson]
 title = "Mine"
@@ -32,7 +32,7 @@ alone = "Crash a store."
 text = "Only in English."
 "#;
 
-/// The code blocks of the manual in this language, in order.
+/// Returns the manual's code blocks that are tagged with `language`, in order.
 fn snippets(language: &str) -> Vec<&'static str> {
     let blocks = MANUAL.split("```").skip(1).step_by(2);
     let code = |block: &'static str| block.strip_prefix(language)?.strip_prefix('\n');
@@ -75,7 +75,7 @@ async fn open_url(fixture: &Fixture, url: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// The `nth` URL in the manual, 0-based.
+/// Returns the `nth` URL in the manual, counting from 0.
 pub(crate) fn snippet_url(fixture: &Fixture, nth: usize) -> String {
     let url = snippets("text")[nth].trim();
     url.replace(PLAYGROUND_URL, &fixture.server.url("/"))
@@ -99,10 +99,11 @@ async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Res
 async fn send_command(page: &Page, line: &str) -> Result<Value> {
     let script = "await customElements.whenDefined('raft-playground');
         return await document.querySelector('raft-playground').ask(a[0]);";
-    page.task(script, &[json!(line)]).await
+    page.eval_async(script, &[json!(line)]).await
 }
 
-/// Waits until the first matching element contains `wanted`. Tolerates navigation.
+/// Waits until the first matching element contains `expected`. Keeps polling while the page is
+/// navigating.
 async fn wait_for_text(page: &Page, selector: &str, expected: &str) -> Result<()> {
     let text = "return document.querySelector(arguments[0])?.textContent ?? ''";
     until(
@@ -110,7 +111,7 @@ async fn wait_for_text(page: &Page, selector: &str, expected: &str) -> Result<()
         TIMEOUT * 2,
         || async {
             let text: String = page
-                .script(text, &[json!(selector)])
+                .eval(text, &[json!(selector)])
                 .await
                 .unwrap_or_default();
             Ok(text.contains(expected).then_some(()))
@@ -139,7 +140,7 @@ fn example_files_match_manual() {
 }
 
 #[tokio::test]
-async fn figure_opens_by_url_and_in_course_page() -> Result<()> {
+async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = serve_course_page(&fixture, snippets("html")[0], &[], false).await?;
         let page = open_snippet_url(&fixture, 0, &site).await?;
@@ -178,7 +179,7 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
         let can_fetch = "return await fetchFile(a[0]).then(() => true, () => false)";
         for (file, is_allowed) in [("/week5.toml", true), ("/grades.toml", false)] {
             ensure!(
-                page.task::<bool>(can_fetch, &[json!(site.url(file))])
+                page.eval_async::<bool>(can_fetch, &[json!(site.url(file))])
                     .await?
                     == is_allowed
             );
@@ -220,8 +221,8 @@ async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
         ] {
             let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
             let show = "document.body.innerHTML = arguments[0]; return null";
-            page.script::<Value>(show, &[element]).await?;
-            // The cluster runs in every case.
+            page.eval::<Value>(show, &[element]).await?;
+            // The cluster responds whether or not the lesson file loaded.
             send_command(&page, "state").await?;
             enter_embed(&page).await?;
             wait_for_text(&page, selector, expected).await?;
@@ -256,7 +257,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         open_scenario(&page, &edited).await?;
         wait_for_text(&page, "[data-testid=file]", "Week 5").await?;
         page.wait_until_open().await?;
-        page.frame_with("the script has ended", |frame| {
+        page.wait_for_frame("the script has ended", |frame| {
             frame.pace.running.then_some(())
         })
         .await?;
@@ -304,7 +305,7 @@ async fn remote_control_navigates_playlist() -> Result<()> {
         let press_until = async |key: &str, chapter: &str| {
             until(format!("{chapter} is shown"), TIMEOUT * 2, || async {
                 let shown: Option<String> =
-                    page.script(GET_CHAPTER, &[json!(CURRENT_CHAPTER)]).await?;
+                    page.eval(GET_CHAPTER, &[json!(CURRENT_CHAPTER)]).await?;
                 match shown {
                     Some(shown) if shown.starts_with(chapter) => return Ok(Some(())),
                     Some(_) => press(&page, key).await?,

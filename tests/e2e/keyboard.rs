@@ -10,20 +10,21 @@ const ESCAPE: &str = "\u{e00c}";
 const TAB: &str = "\u{e004}";
 const ARROW_LEFT: &str = "\u{e012}";
 
-/// Waits until the element with this test id has the focus; `BODY` if no element has it.
+/// Waits until the element with the test ID `expected` is focused. Pass `BODY` to wait until no
+/// element is focused.
 async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
     let script = "const { dataset, tagName } = document.activeElement;
         return dataset.testid ?? tagName;";
     until(format!("{expected} has the focus"), TIMEOUT, || async {
-        let actual: String = page.script(script, &[]).await?;
+        let actual: String = page.eval(script, &[]).await?;
         Ok((actual == expected).then_some(()))
     })
     .await
 }
 
-async fn focus(page: &Page, id: &str) -> Result<()> {
+async fn focus_element(page: &Page, id: &str) -> Result<()> {
     let script = "document.querySelector(`[data-testid='${arguments[0]}']`).focus()";
-    let _: serde_json::Value = page.script(script, &[id.into()]).await?;
+    let _: serde_json::Value = page.eval(script, &[id.into()]).await?;
     wait_for_focus(page, id).await
 }
 
@@ -38,7 +39,8 @@ async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
         let paused = |frame: &types::frame::Frame| {
             (!frame.pace.running && frame.pace.requested_permille == 500).then_some(())
         };
-        page.frame_with("the simulation is paused", paused).await
+        page.wait_for_frame("the simulation is paused", paused)
+            .await
     })
     .await
 }
@@ -47,15 +49,15 @@ async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
 async fn dialog_traps_and_restores_focus() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        focus(&page, "settings-open").await?;
+        focus_element(&page, "settings-open").await?;
         press(&page, ENTER).await?;
         wait_for_focus(&page, "dialog").await?;
         press(&page, TAB).await?;
         wait_for_focus(&page, "dialog-close").await?;
-        // Focus wraps from the dialog's first element to its last, and back.
+        // Pressing Tab on the dialog's last button wraps the focus around to its first button.
         let focus_last = "const all = [...document.querySelectorAll('.dialog button')];
             all[all.length - 1].focus();";
-        let _: serde_json::Value = page.script(focus_last, &[]).await?;
+        let _: serde_json::Value = page.eval(focus_last, &[]).await?;
         press(&page, TAB).await?;
         wait_for_focus(&page, "dialog-close").await?;
         press(&page, ESCAPE).await?;
@@ -69,13 +71,13 @@ async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.leader().await?;
-        focus(&page, "speed-1000").await?;
+        focus_element(&page, "speed-1000").await?;
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "speed-500").await?;
         let slower =
             |frame: &types::frame::Frame| (frame.pace.requested_permille == 500).then_some(());
-        page.frame_with("the speed is 0.5x", slower).await?;
-        focus(&page, "tab-raft").await?;
+        page.wait_for_frame("the speed is 0.5x", slower).await?;
+        focus_element(&page, "tab-raft").await?;
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "tab-store").await?;
         page.find(&by("inspector").inside("inspector-rules"))

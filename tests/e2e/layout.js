@@ -4,13 +4,14 @@
 // if a `title` has the full text.
 const minFontSize = arguments[0];
 const problems = new Set();
-// Dialogs and menus cover the page on purpose. So do the label of the newest moment, and the
-// questions below a panel that scrolls.
+// Elements that may cover other content: dialogs, menus, the timeline's current time label, and the
+// buttons pinned below a scrolling panel.
 const OVERLAYS = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .own-ask, .mobile .partition-preview';
-// Messages pass each other, and the live timeline scrolls below its labels and out of view.
+// Moving elements, which may overlap or be clipped: messages cross each other, and the live
+// timeline scrolls under its labels and out of view.
 const MOVING = '#messages, #lanes-ground';
-// The distance of a message from its link (`geometry::LANE`), and half the size of one with a
-// two-digit label, in pixels.
+// `LANE` is the offset of a message from its link (`geometry::LANE`). `PILL` is half the size of a
+// message with a two-digit label. Both are in pixels.
 const LANE = 8;
 const PILL = { x: 22, y: 10 };
 const style = new Map();
@@ -25,8 +26,8 @@ const describe = (element) => {
 const VISIBILITY = { opacityProperty: true, visibilityProperty: true };
 const hasArea = (item) => item.right - item.left > 1 && item.bottom - item.top > 1;
 
-// The part of a box that its parents do not clip. The text is cut off if scrolling cannot show the
-// rest. Only the window clips `fixed` boxes.
+// Returns the part of `box` that the element's ancestors do not clip. `clippedBy` is the ancestor
+// that hides content which scrolling cannot reveal. Only the window clips `fixed` boxes.
 function visiblePart(element, box) {
   let { left, top, right, bottom } = box;
   let clippedBy = null;
@@ -59,7 +60,7 @@ function screenScale(element) {
   }
   const { width } = element.getBoundingClientRect();
   const { offsetWidth } = element;
-  // `offsetWidth` is rounded, which matters for narrow text: this is the largest possible scale.
+  // `offsetWidth` is rounded, which matters for narrow text, so assume the largest possible scale.
   return Math.abs(width - offsetWidth) < 1 ? 1 : width / Math.max(offsetWidth - 0.5, 0.5);
 }
 
@@ -117,10 +118,10 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     if (edge && hasArea(part) && Math.max(edge.left - part.left, part.right - edge.right) > 1.5) {
       problems.add(`wider than its frame: ${what}`);
     }
-    // Line boxes are taller than their glyphs.
+    // Line boxes are taller than their glyphs, so trim the top and bottom.
     const slack = (part.bottom - part.top) * 0.18;
     const item = { element, what, ...part, top: part.top + slack, bottom: part.bottom - slack };
-    // Two SVG labels that touch read as one word.
+    // Require a gap after SVG labels, because two labels that touch read as one word.
     if (element instanceof SVGElement && hasArea(part)) item.right += 3;
     items.push(item);
   }
@@ -131,7 +132,7 @@ for (const element of document.querySelectorAll(SOLID)) {
   if (element.closest('.store') || !element.checkVisibility(VISIBILITY)) continue;
   const part = visiblePart(element, element.getBoundingClientRect());
   items.push({ element, what: `control (${describe(element)})`, ...part });
-  // The text of a form control is not in a text node that has a box.
+  // Measure form controls separately, because their text has no text node with a layout box.
   const [text, width] = element.matches('select')
     ? [element.selectedOptions[0]?.text, selectWidth]
     : [!element.value && element.placeholder, placeholderWidth];
@@ -169,7 +170,7 @@ const distance = (box, { x, y }) => ({
   y: Math.max(box.top - y, y - box.bottom, 0),
 });
 
-// Links are straight lines.
+// Check that no link or message crosses a label, by sampling points along each straight link.
 for (const link of document.querySelectorAll('#stage .link')) {
   const matrix = link.getScreenCTM();
   const length = link.getTotalLength();
@@ -198,7 +199,7 @@ for (const link of document.querySelectorAll('#stage .link')) {
   }
 }
 
-// Dials are opaque discs.
+// Check that no store's dial, which is an opaque disc, covers other content on the stage.
 const onStage = shown.filter(
   (item) => item.element.closest('#stage') && layerOf(item) === document.body,
 );

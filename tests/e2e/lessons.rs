@@ -1,19 +1,19 @@
-//! Tests of lessons: a reader completes one with real clicks, and the page shows scenes.
+//! Tests of completing a lesson with real clicks, and of playing recorded scenes.
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
-/// The data attributes of the shown step.
+/// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 struct Step {
     step: String,
     state: String,
 }
 
-/// Waits until the script has prepared this step, and returns its state.
+/// Waits until the lesson's setup script for `step` has finished, and returns the step's state.
 pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
-    // On a busy machine, the script can be slow.
+    // Use a longer timeout, because the setup script can be slow on a busy machine.
     until(format!("step {step} is ready"), TIMEOUT * 3, || async {
         let shown: Vec<Step> = page.data(&by("lesson-step")).await?;
         let ready = shown
@@ -62,17 +62,17 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
 }
 
 #[tokio::test]
-async fn timeline_shows_crash_from_before_step() -> Result<()> {
+async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=four-disks&step=3").await?;
         wait_for_lesson_step(&page, 2).await?;
-        // The present is at the right edge.
+        // The timeline's right edge is the current time, so the crash must start well left of it.
         let script = "const lanes = document.getElementById('lanes');
             const bar = document.querySelector('[data-testid=\"lane\"][data-store=\"5\"] .ln-down');
             const left = (element) => element?.getBoundingClientRect().left ?? Infinity;
             return (lanes?.getBoundingClientRect().right ?? 0) - left(bar) > 20";
         until("the timeline shows the earlier crash", TIMEOUT, || async {
-            let is_past: bool = page.script(script, &[]).await?;
+            let is_past: bool = page.eval(script, &[]).await?;
             Ok(is_past.then_some(()))
         })
         .await
@@ -90,7 +90,7 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
         page.find(&by("lesson-who-leads")).await?;
         let links = "return Array.from(document.querySelectorAll('.ls-list li a[data-testid]'), \
             (link) => link.dataset.testid.slice('lesson-'.length))";
-        let lessons: Vec<String> = page.script(links, &[]).await?;
+        let lessons: Vec<String> = page.eval(links, &[]).await?;
         ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
         for lesson in lessons {
             let url = fixture.page_url(&format!("&lesson={lesson}"));
@@ -125,15 +125,15 @@ async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
         page.click(&by("scene-election")).await?;
         page.find(&by("scene")).await?;
         let clock = "return document.querySelector('[data-testid=clock]').textContent";
-        let first: String = page.script(clock, &[]).await?;
+        let first: String = page.eval(clock, &[]).await?;
         page.click(&by("transport-play")).await?;
         until("the scene plays", TIMEOUT, || async {
-            let now: String = page.script(clock, &[]).await?;
+            let now: String = page.eval(clock, &[]).await?;
             Ok((now != first).then_some(()))
         })
         .await?;
         page.click(&by("past-live")).await?;
-        page.frame_with("the user's cluster resumes", |frame| {
+        page.wait_for_frame("the user's cluster resumes", |frame| {
             (frame.now > before).then_some(())
         })
         .await

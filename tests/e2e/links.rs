@@ -1,4 +1,4 @@
-//! Tests of links with settings, and of the settings form.
+//! Tests of URLs that contain cluster settings, and of the settings form.
 
 use anyhow::{Result, ensure};
 use tests::harness::{Page, by, run_parallel};
@@ -23,7 +23,7 @@ async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
         page.click(&by("do-reset-as-asked")).await?;
         page.click(&by("confirm-yes")).await?;
         let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
-        page.frame_with("there are three stores", has_three_stores)
+        page.wait_for_frame("there are three stores", has_three_stores)
             .await?;
         page.leader().await?;
         ensure!(
@@ -50,7 +50,7 @@ async fn latency_range_applies_after_both_ends_are_typed() -> Result<()> {
             let range = (settings.latency_ms_min, settings.latency_ms_max);
             (range == (50, 80)).then_some(())
         };
-        page.frame_with("latencies are 50 to 80 ms", has_range)
+        page.wait_for_frame("latencies are 50 to 80 ms", has_range)
             .await
     })
     .await

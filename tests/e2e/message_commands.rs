@@ -13,7 +13,7 @@ use crate::rows::press;
 /// Nearly uniform latency, so that all messages arrive before the leader sends again.
 const UNIFORM_LATENCY: &str = "&latency_ms_min=40&latency_ms_max=45";
 
-/// The appends that contain this entry.
+/// Returns the in-flight append messages that contain the entry at `index`.
 fn appends_with_entry(frame: &Frame, index: LogIndex) -> Vec<MessageFrame> {
     let carries = |message: &&MessageFrame| {
         let carried = match message.detail {
@@ -25,7 +25,7 @@ fn appends_with_entry(frame: &Frame, index: LogIndex) -> Vec<MessageFrame> {
     frame.messages.iter().filter(carries).cloned().collect()
 }
 
-/// Steps through single events until `find` accepts a frame.
+/// Steps one event at a time until `find` returns `Some` for a frame, and returns that value.
 async fn step_until<T>(page: &Page, what: &str, find: impl Fn(&Frame) -> Option<T>) -> Result<T> {
     for _ in 0..200 {
         let frame = page.frame().await?;
@@ -33,7 +33,7 @@ async fn step_until<T>(page: &Page, what: &str, find: impl Fn(&Frame) -> Option<
             return Ok(found);
         }
         page.run(Run::Step).await?;
-        page.frame_with("the next event is processed", |next| {
+        page.wait_for_frame("the next event is processed", |next| {
             (next.event > frame.event).then_some(())
         })
         .await?;
@@ -71,7 +71,7 @@ async fn dropping_append_affects_only_that_message() -> Result<()> {
         page.click_center(&selector().inside("pill")).await?;
         page.wait_for_data(&selector(), "picked", "true").await?;
         page.click(&by("menu-drop")).await?;
-        page.frame_with("the message is dropped", |frame| {
+        page.wait_for_frame("the message is dropped", |frame| {
             let by_user = |lost: &&types::frame::LostMessage| lost.reason == LossReason::User;
             let mut lost = frame.lost.iter().filter(by_user);
             lost.any(|lost| lost.message.id == dropped.id).then_some(())
@@ -108,14 +108,14 @@ async fn keyboard_selects_delays_holds_and_releases_message() -> Result<()> {
         .await?;
         press(&page, "n").await?;
         page.click(&by("menu-delay-2000")).await?;
-        page.frame_with("a message is delayed by 2 s", |frame| {
+        page.wait_for_frame("a message is delayed by 2 s", |frame| {
             let is_late = |message: &MessageFrame| message.due > message.sent.plus(2_000_000);
             frame.messages.iter().any(is_late).then_some(())
         })
         .await?;
         press(&page, "n").await?;
         page.click(&by("menu-hold")).await?;
-        let held = page.frame_with("a message is held", |frame| {
+        let held = page.wait_for_frame("a message is held", |frame| {
             let mut messages = frame.messages.iter();
             messages
                 .find(|message| message.held.is_some())
@@ -125,10 +125,10 @@ async fn keyboard_selects_delays_holds_and_releases_message() -> Result<()> {
         let selector = || by("message").with("name", &held.to_string());
         page.wait_for_data(&selector(), "held", "hand").await?;
         page.click_center(&selector().inside("pill")).await?;
-        // The disabled command shows the reason.
+        // Wait for the message's menu to open.
         page.find(&by("menu-delay")).await?;
         page.click(&by("menu-release")).await?;
-        page.frame_with("the message is released", |frame| {
+        page.wait_for_frame("the message is released", |frame| {
             let mut messages = frame.messages.iter();
             let is_held = messages.any(|message| message.id == held && message.held.is_some());
             (!is_held).then_some(())

@@ -18,7 +18,7 @@ async fn partition_stores(page: &Page, minority: &[StoreId]) -> Result<Frame> {
         page.wait_for_data(&store, "far", "true").await?;
     }
     page.click(&by("partition-apply")).await?;
-    page.frame_with("the network is partitioned", |frame| {
+    page.wait_for_frame("the network is partitioned", |frame| {
         (!frame.cut.is_empty()).then(|| frame.clone())
     })
     .await
@@ -41,7 +41,7 @@ async fn wait_for_majority_leader(
     old: &StoreFrame,
     minority: &[StoreId],
 ) -> Result<StoreFrame> {
-    page.frame_with("the majority elects a new leader", |frame| {
+    page.wait_for_frame("the majority elects a new leader", |frame| {
         let is_new_leader = |store: &&StoreFrame| {
             store.role == Role::Leader
                 && store.life == ProcessStatus::Up
@@ -53,7 +53,7 @@ async fn wait_for_majority_leader(
     .await
 }
 
-/// Sends a put and a get through a store that cannot respond.
+/// Checks that a put and a get time out when they are sent to the store `via`.
 async fn check_requests_time_out(page: &Page, via: StoreId) -> Result<()> {
     let put = Command::put("lost", "2");
     let get = Command::get("before");
@@ -135,7 +135,7 @@ async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
         );
 
         page.click(&by("heal")).await?;
-        page.frame_with("the network is healed", |frame| {
+        page.wait_for_frame("the network is healed", |frame| {
             frame.cut.is_empty().then_some(())
         })
         .await?;
@@ -154,7 +154,7 @@ async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
 /// Waits until this store starts a pre-vote, because its election timer expired after `since`.
 async fn wait_for_pre_vote(page: &Page, store: StoreId, since: VirtualTime) -> Result<StoreFrame> {
     let what = format!("{store} starts a pre-vote after {since}");
-    page.frame_with(&what, |frame| {
+    page.wait_for_frame(&what, |frame| {
         let found = find_store(frame, store).ok()?;
         let started = found.timer.map(|(started, _)| started)?;
         (found.role == Role::PreCandidate && started > since).then_some(found)
@@ -192,7 +192,7 @@ async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
 
         let current = page.leader().await?;
         page.click(&by("heal")).await?;
-        let rejoined = page.frame_with("the store is a follower again", |frame| {
+        let rejoined = page.wait_for_frame("the store is a follower again", |frame| {
             let found = find_store(frame, isolated.id).ok()?;
             (found.role == Role::Follower && found.leader.is_some()).then_some(found)
         });
@@ -211,7 +211,7 @@ async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
 }
 
 #[tokio::test]
-async fn clicking_link_opens_its_latency() -> Result<()> {
+async fn clicking_link_opens_latency_settings() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.leader().await?;
@@ -224,7 +224,7 @@ async fn clicking_link_opens_its_latency() -> Result<()> {
                 let expected = latency.into_iter().flat_map(|ms| [ms; 2]);
                 actual.eq(expected).then_some(())
             };
-            page.frame_with("the link latency changes", has_latency)
+            page.wait_for_frame("the link latency changes", has_latency)
                 .await?;
             if latency.is_some() {
                 let label = page.text(&by("link-own")).await?;

@@ -22,8 +22,8 @@ pub(crate) const WAIT_FOR_CACHE: &str = "
         await new Promise((resolve) => setTimeout(resolve, 100));
     }";
 
-/// Creates another build: tags the page and a script with its name, and updates their hashes in the
-/// file list. `a[1]` is code to prepend to the script.
+/// Script that creates a build named `a[0]`: it tags the page and `boot.js` with that name, and
+/// updates their hashes in the file list. `a[1]` is code to prepend to `boot.js`.
 const CREATE_BUILD: &str = "
     const hash = async (text) => {
         const bytes = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
@@ -55,7 +55,8 @@ struct Build {
 }
 
 impl Build {
-    /// Hosts this build. Omitting its script simulates a partial upload.
+    /// Returns a server configuration that serves this build. Omitting the script simulates a
+    /// partial upload.
     fn to_hosting(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
@@ -88,21 +89,18 @@ fn static_host() -> Hosting {
 /// command would bypass the service worker in Firefox.
 async fn reload_page(page: &Page) -> Result<[String; 2]> {
     let reload = "window.isOld = true; location.reload(); return null;";
-    page.script::<Value>(reload, &[]).await?;
+    page.eval::<Value>(reload, &[]).await?;
     until("the page has reloaded", TIMEOUT, || async {
         let is_new = "return !window.isOld || null";
-        Ok(page
-            .script::<Option<bool>>(is_new, &[])
-            .await
-            .ok()
-            .flatten())
+        Ok(page.eval::<Option<bool>>(is_new, &[]).await.ok().flatten())
     })
     .await?;
     page.wait_for_phase("open").await?;
-    page.script(READ_BUILD_NAMES, &[]).await
+    page.eval(READ_BUILD_NAMES, &[]).await
 }
 
-/// Reloads until the page is this build. The old build is served while the host is too slow.
+/// Reloads until the page comes from `build`. The service worker may serve the cached build first
+/// if the host responds slowly.
 async fn wait_for_build(page: &Page, build: &str) -> Result<()> {
     until(
         format!("the page is the {build} build"),
@@ -134,20 +132,21 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
         let server = fixture.serve(static_host()).await?;
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
-        // Any file on the host works as a context for creating a build.
+        // Open a static file, so that the build script runs on the host's origin without loading
+        // the page.
         let file = server.url(&format!("{SUB_PATH}offline.js"));
         page.session.driver.goto(file.as_str()).await?;
         let fast = [json!("fast"), json!(FAST_TIMERS)];
-        let fast: Build = page.task(CREATE_BUILD, &fast).await?;
+        let fast: Build = page.eval_async(CREATE_BUILD, &fast).await?;
         server.reconfigure(fast.to_hosting(true));
 
         page.session.driver.goto(page.url.as_str()).await?;
         page.wait_for_phase("open").await?;
-        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         ensure!(reload_offline(&page, &server).await? == ["fast", "fast"]);
         let leader = "return document.querySelector('[data-leader]')?.dataset.leader || null";
         let leader = until("a leader is elected", TIMEOUT, || async {
-            page.script::<Option<String>>(leader, &[]).await
+            page.eval::<Option<String>>(leader, &[]).await
         });
         leader.await?;
         Ok(())
@@ -163,13 +162,13 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         let page = Page::new(session, &server.url(SUB_PATH));
         page.session.driver.goto(page.url.as_str()).await?;
         page.wait_for_phase("open").await?;
-        page.task::<Value>(CACHE_NOW, &[]).await?;
-        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        page.eval_async::<Value>(CACHE_NOW, &[]).await?;
+        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         let second: Build = page
-            .task(CREATE_BUILD, &[json!("second"), json!("")])
+            .eval_async(CREATE_BUILD, &[json!("second"), json!("")])
             .await?;
         let third: Build = page
-            .task(CREATE_BUILD, &[json!("third"), json!("")])
+            .eval_async(CREATE_BUILD, &[json!("third"), json!("")])
             .await?;
 
         // While a build is only partially uploaded, the first one stays cached.
@@ -179,8 +178,8 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
 
         server.reconfigure(second.to_hosting(true));
         wait_for_build(&page, "second").await?;
-        page.task::<Value>(CACHE_NOW, &[]).await?;
-        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        page.eval_async::<Value>(CACHE_NOW, &[]).await?;
+        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         ensure!(reload_offline(&page, &server).await? == ["second", "second"]);
 
         // Simulate a development server at the same URL.
@@ -190,7 +189,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         });
         wait_for_build(&page, "third").await?;
         let count_caches = "return (await caches.keys()).length;";
-        ensure!(page.task::<u64>(count_caches, &[]).await? == 0);
+        ensure!(page.eval_async::<u64>(count_caches, &[]).await? == 0);
         Ok(())
     })
     .await

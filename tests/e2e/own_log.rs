@@ -1,5 +1,5 @@
-//! Tests of the log checker: from a dropped file to the violated invariant, and on to a run that
-//! demonstrates such a bug.
+//! Tests of the log checker: dropping a log file, reporting the violated invariant, and opening a
+//! run that demonstrates the bug.
 
 use anyhow::{Result, ensure};
 use serde_json::json;
@@ -15,14 +15,14 @@ pub(crate) const DROP_LOG: &str = "
     document.body.dispatchEvent(new DragEvent('drop', options));
     return null;";
 
-/// S1 replaces an entry that it had committed.
+/// A log in which S1 overwrites an entry that it has committed.
 pub(crate) const REPLACED_ENTRY_LOG: &str = r#"
 {"us":10,"id":1,"life":1,"term":3,"vote":2,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
 {"us":20,"id":2,"life":1,"term":3,"leads":true,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
 {"us":30,"id":1,"life":1,"term":4,"vote":2,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}
 "#;
 
-/// S1 votes twice in a term.
+/// A log in which S1 votes twice in one term.
 const DOUBLE_VOTE_LOG: &str = r#"
 {"id":0,"life":1,"term":2,"vote":0,"leads":true}
 {"id":1,"life":1,"term":2,"vote":0}
@@ -39,7 +39,7 @@ async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.leader().await?;
-        let _: serde_json::Value = page.task(DROP_LOG, &[json!(DOUBLE_VOTE_LOG)]).await?;
+        let _: serde_json::Value = page.eval_async(DROP_LOG, &[json!(DOUBLE_VOTE_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "broken");
         page.find(&report).await?;
         page.find(&by("own-log-proof").with("rule", "R9")).await?;
@@ -55,7 +55,7 @@ async fn uncheckable_log_suggests_kit() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.leader().await?;
-        let _: serde_json::Value = page.task(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
+        let _: serde_json::Value = page.eval_async(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "nothing");
         page.find(&report).await?;
         page.click(&by("own-log-own-raft")).await?;
@@ -73,11 +73,11 @@ async fn example_log_shows_violation() -> Result<()> {
         page.click(&by("own-log-open")).await?;
         page.click(&by("own-log-example")).await?;
         page.find(&by("own-log-proof").with("rule", "R9")).await?;
-        // Its run plays on the stage, where the second line is marked.
+        // Replay the log on the stage, which marks the violating store and both relevant events.
         page.click(&by("own-log-run")).await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         let marks = "return document.querySelectorAll('[data-testid=timeline-moment]').length;";
-        ensure!(page.task::<u32>(marks, &[]).await? == 2);
+        ensure!(page.eval_async::<u32>(marks, &[]).await? == 2);
         wait_for_text(&page, "own-fields", "vote").await?;
         audit_page(&page, fixture.kind, "the run in a log").await?;
         page.click(&by("own-back")).await?;

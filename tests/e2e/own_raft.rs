@@ -1,4 +1,5 @@
-//! Tests of *Run your own Raft*: from the first screen to the first invariant violation, and back.
+//! Tests of *Run your own Raft*: loading a student's build, finding failures, and returning to the
+//! cluster.
 
 use std::time::Duration;
 
@@ -13,12 +14,12 @@ use types::frame::Frame;
 
 use crate::{rows::press, screens::audit_page};
 
-/// A server grants its vote to every candidate.
+/// An `(old, new)` source patch that makes a server grant its vote to every candidate.
 const DOUBLE_VOTE_BUG: (&str, &str) = (
     "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
     "canVote := true",
 );
-/// The line that such a server should not reach.
+/// The source line that must be reported for `DOUBLE_VOTE_BUG`.
 const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The expected cards for `tests/lab/failures`: each title, and text that the card must contain.
 const EXPECTED_CARDS: [(&str, &str); 8] = [
@@ -48,7 +49,7 @@ pub(crate) const DROP_FILE: &str = "
     document.body.dispatchEvent(new DragEvent('drop', options));
     return null;";
 
-/// A module without any function.
+/// A WebAssembly module with no functions.
 const EMPTY_MODULE: &[u8] = b"\0asm\x01\0\0\0";
 
 /// Encodes a short WebAssembly section.
@@ -95,14 +96,17 @@ fn module_from_other_kit() -> Vec<u8> {
     .concat()
 }
 
-/// Stops the search, which would otherwise take a CPU core from other tests for minutes.
+/// Stops the search for failing schedules, which would otherwise take a CPU core from other tests
+/// for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
     page.find_within(&by("own-stop"), TIMEOUT * 4).await?;
     page.click(&by("own-stop")).await
 }
 
 async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
-    let _: serde_json::Value = page.task(DROP_FILE, &[json!(name), json!(bytes)]).await?;
+    let _: serde_json::Value = page
+        .eval_async(DROP_FILE, &[json!(name), json!(bytes)])
+        .await?;
     Ok(())
 }
 
@@ -168,13 +172,15 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
         page.click(&by("own-raft-open")).await?;
         page.find(&by("own-kit")).await?;
         let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
-        let now = page.frame_with("the cluster is paused", paused_at).await?;
+        let now = page
+            .wait_for_frame("the cluster is paused", paused_at)
+            .await?;
         // Shortcuts do not affect the hidden cluster.
         press(&page, " ").await?;
         ensure!(page.frame().await?.now == now);
         page.click(&by("own-raft-leave")).await?;
         let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
-        page.frame_with("time advances", has_advanced).await?;
+        page.wait_for_frame("time advances", has_advanced).await?;
         ensure!(page.leader().await?.term == leader.term);
         ensure!(page.get("apple").await?.as_deref() == Some("red"));
         Ok(())
@@ -186,7 +192,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
 async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        copy_dir(&root().join("tests/lab"), dir.path())?;
+        copy_dir(&repo_root().join("tests/lab"), dir.path())?;
         for file in ["config.go", "persister.go", "raft.go"] {
             let from = dir.path().join("mutex").join(file);
             std::fs::copy(from, dir.path().join("failures").join(file))?;
@@ -197,7 +203,7 @@ async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
         let read_cards = "return [...document.querySelectorAll('[data-testid=own-bug]')]
             .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
         let cards = until("every failure has a card", SEARCH_TIMEOUT, || async {
-            let cards: Vec<String> = page.task(read_cards, &[]).await?;
+            let cards: Vec<String> = page.eval_async(read_cards, &[]).await?;
             Ok((cards.len() >= EXPECTED_CARDS.len()).then_some(cards))
         })
         .await?;
@@ -233,14 +239,14 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         page.click(&by("own-moment")).await?;
         wait_for_text(&page, "own-output", "0.").await?;
         wait_for_text(&page, "own-fields", "votedFor").await?;
-        // Clicks control the run, not the background cluster.
+        // The playback buttons control the student's run, not the cluster in the background.
         page.click(&by("own-play")).await?;
         page.find(&by("transport-play").with("running", "true"))
             .await?;
         page.click(&by("own-back")).await?;
         wait_for_text(&page, "own-title", "found").await?;
         audit_page(&page, fixture.kind, "the tests").await?;
-        // The new build arrives while a run of the old one is on the stage.
+        // Load the fixed build while a run of the buggy build is on the stage.
         page.click(&by("own-watch")).await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         choose_file(&page, &good).await?;
@@ -259,7 +265,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
 }
 
 #[tokio::test]
-async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
+async fn cli_exit_code_reflects_test_outcome() -> Result<()> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let dir = tempfile::tempdir()?;
@@ -291,7 +297,7 @@ async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
 }
 
 #[tokio::test]
-async fn page_does_not_pass_an_inconclusive_test() -> Result<()> {
+async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let signature = "func TestReElection3A(t *testing.T) {";

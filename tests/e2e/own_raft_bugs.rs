@@ -5,16 +5,16 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
-use tests::harness::{build_patched_lab, root, run_parallel};
+use tests::harness::{build_patched_lab, repo_root, run_parallel};
 use tokio::process::Command;
 
 /// A mistake in a file of our lab.
 struct Mistake {
-    /// `mutex/raft.go`, or the service above it.
+    /// The file to patch: `RAFT_FILE` or `SERVICE_FILE`.
     file: &'static str,
-    /// Tests with this in their name must find it: a part of the lab, or one test.
+    /// A substring of the names of the tests that must expose the mistake: a lab part or one test.
     test_filter: &'static str,
-    /// Number of runs needed to find it.
+    /// Number of runs needed to expose the mistake.
     runs: u32,
     /// Replacements to apply to the solution, as `(old, new)`.
     changes: &'static [(&'static str, &'static str)],
@@ -128,7 +128,7 @@ const SENT_ENTRIES_MUTATED: Mistake = Mistake {
         ),
         ("rf.log[:kept:kept]", "rf.log[:kept]"),
     ],
-    kind: "A message contains entries newer than its term",
+    kind: "A message carries entries from a later term",
     line: "entries := rf.log[previous+1-rf.lastIncludedIndex:]",
 };
 
@@ -194,7 +194,7 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
 
 /// Searches for the mistake as a student would, and checks the report.
 async fn assert_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
-    let code = std::fs::read_to_string(root().join("tests/lab").join(mistake.file))?;
+    let code = std::fs::read_to_string(repo_root().join("tests/lab").join(mistake.file))?;
     let mut source = code.clone();
     for (old, new) in mistake.changes {
         ensure!(source.contains(old), "`{old}` not found in the solution");

@@ -11,7 +11,7 @@ use tests::harness::{Hosting, Options, Page, build_lab, run_parallel, until};
 use tokio::process::Command;
 use types::codec;
 
-/// Fifty schedules take a minute on a busy machine.
+/// Timeout for running all schedules. Fifty of them take a minute on a busy machine.
 const LONG_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// The URL path of the program on the page's host.
@@ -62,7 +62,8 @@ async fn run_in_node(program: &Path, count: usize) -> Result<Vec<RunSummary>> {
     command.args(["--schedules", &count.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
     let stderr = String::from_utf8_lossy(&output.stderr);
-    // A few schedules do not cover every test, which gives exit code 3.
+    // Accept exit code 3 (some tests did not run), because `count` may be too small to cover them
+    // all.
     ensure!(
         matches!(output.status.code(), Some(0 | 3)),
         "check-raft rejected the correct solution: {stderr}"
@@ -105,11 +106,11 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
             })
         };
         let requests: Vec<Vec<u8>> = runs.iter().map(encode_request).collect();
-        page.task::<Value>(RUN_SCHEDULES, &[json!(PROGRAM_PATH), json!(requests)])
+        page.eval_async::<Value>(RUN_SCHEDULES, &[json!(PROGRAM_PATH), json!(requests)])
             .await?;
         let results = until("all runs have finished", LONG_TIMEOUT, || async {
             let read_results = "return window.responses.length === a[0] ? window.responses : null;";
-            page.task::<Option<Vec<Vec<u8>>>>(read_results, &[json!(count)])
+            page.eval_async::<Option<Vec<Vec<u8>>>>(read_results, &[json!(count)])
                 .await
         })
         .await?;

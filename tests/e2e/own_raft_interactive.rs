@@ -29,9 +29,9 @@ use crate::{
 };
 
 const LAUNCHER: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
-/// A leader keeps its role when it learns of a newer term.
+/// An `(old, new)` source patch that stops a leader from stepping down when it sees a newer term.
 const NO_STEP_DOWN: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
-/// A test of our lab, and its index in the test list.
+/// The lab test to run. `TEST_INDEX` is its position in the test list.
 const TEST_NAME: &str = "TestFailAgree3B";
 const TEST_INDEX: u16 = 4;
 const FIVE_SERVERS: OtherRun = OtherRun::Servers {
@@ -40,7 +40,7 @@ const FIVE_SERVERS: OtherRun = OtherRun::Servers {
     seed: 1,
 };
 
-/// The worker, in a process that is killed on drop.
+/// The lab worker, running in a Node process that is killed on drop.
 struct LabWorker {
     _process: Child,
     stdin: ChildStdin,
@@ -125,7 +125,7 @@ fn leader(frame: &Frame) -> Result<StoreId> {
 }
 
 /// Returns the partition that isolates `server`.
-fn isolate(frame: &Frame, server: StoreId) -> Action {
+fn isolation_action(frame: &Frame, server: StoreId) -> Action {
     let others = frame.stores.iter().map(|store| store.id);
     let others = others.filter(|store| *store != server).collect();
     Action::Partition {
@@ -150,7 +150,7 @@ async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     worker.replay(ToConductor::Watch { id: 1, run }).await?;
     let (initial, _) = worker.seek(1_500).await?;
     let first = leader(&initial)?;
-    worker.act(isolate(&initial, first)).await??;
+    worker.act(isolation_action(&initial, first)).await??;
     let (partitioned, _) = worker.seek(3_500).await?;
     let second = leader(&partitioned)?;
     ensure!(
@@ -179,7 +179,8 @@ async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     Ok(vec![initial, partitioned, written, crashed, recovered])
 }
 
-/// The user crashes the leader in the middle of a test. The run is unchanged up to that point.
+/// Crashes the leader in the middle of a lab test, and checks that the run is unchanged up to that
+/// point.
 async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &Path) -> Result<()> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
@@ -251,15 +252,15 @@ async fn interactive_session_is_deterministic() -> Result<()> {
     .await
 }
 
-/// A held message stays in flight while time passes, until the user releases it.
-async fn hold_and_release(page: &Page) -> Result<()> {
+/// Checks that a held message stays in flight while time passes, until the user releases it.
+async fn check_message_hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
     page.wait_for_data(&play, "running", "false").await?;
     // Heartbeats are sent together, so an extra step is harmless.
     until("a message is in flight", TIMEOUT, || async {
         page.click(&by("past-forward")).await?;
-        Ok((!page.dots().await?.is_empty()).then_some(()))
+        Ok((!page.message_dots().await?.is_empty()).then_some(()))
     })
     .await?;
     press(page, "n").await?;
@@ -269,7 +270,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         page.click(&play).await?;
         page.wait_for_data(&play, "running", running).await?;
     }
-    // Another message may be covering it. If so, advance time.
+    // Another message may be covering the held one. If so, advance time until it can be clicked.
     let pill = held.clone().inside("pill");
     let is_on_top = "const pill = document.querySelector(a[0]);
         const { x, y, width, height } = pill.getBoundingClientRect();
@@ -277,7 +278,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         return pill.closest('[data-testid=message]').contains(top);";
     until("the held message is on top", TIMEOUT, || async {
         let is_on_top: bool = page
-            .task(is_on_top, &[serde_json::json!(pill.to_string())])
+            .eval_async(is_on_top, &[serde_json::json!(pill.to_string())])
             .await?;
         if !is_on_top {
             page.click(&by("past-forward")).await?;
@@ -294,7 +295,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
+async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
@@ -307,8 +308,9 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
         page.find(&by("own-fields").with("server", "1")).await?;
         page.click(&by("own-command-send")).await?;
         wait_for_text(&page, "own-fields", "commitIndex 1").await?;
-        // Before the crash, because a message to a crashed server may be lost already.
-        hold_and_release(&page).await?;
+        // Hold a message before crashing a server, because messages to a crashed server may be
+        // lost.
+        check_message_hold_and_release(&page).await?;
         page.click(&by("transport-play")).await?;
         page.click(&by("store").with("store", "1")).await?;
         page.find(&by("own-fields").with("server", "1")).await?;
@@ -333,7 +335,7 @@ async fn violation_stops_interactive_servers() -> Result<()> {
         worker.replay(ToConductor::Watch { id: 1, run }).await?;
         let (initial, _) = worker.seek(1_500).await?;
         let first = leader(&initial)?;
-        worker.act(isolate(&initial, first)).await??;
+        worker.act(isolation_action(&initial, first)).await??;
         let (_, early) = worker.seek(3_500).await?;
         worker.act(Action::Heal).await??;
         let (end, violated) = worker.seek(9_000).await?;

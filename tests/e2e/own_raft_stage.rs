@@ -1,4 +1,5 @@
-//! A recorded run on the stage: the lesson *Find the line*, *Why?*, and its frames.
+//! Tests of a student's recorded run on the stage: its frames, the *Find the line* lesson, and the
+//! *Why?* explanations.
 
 use anyhow::{Context, Result, ensure};
 use lab::SavedRun;
@@ -6,7 +7,7 @@ use lab_protocol::{FromLab, StageRequest, ToLab};
 use lab_worker::Player;
 use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
-use tests::harness::{by, root, run_parallel};
+use tests::harness::{by, repo_root, run_parallel};
 use types::{codec, time::VirtualTime};
 
 use crate::{own_raft::wait_for_text, screens::audit_page};
@@ -29,7 +30,7 @@ const HASH_WORKER_RESPONSE: &str = "
 #[tokio::test]
 async fn trace_frames_match_native_frames() -> Result<()> {
     run_parallel(|fixture| async move {
-        let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.lesson.run"))?)?;
+        let run = SavedRun::read(&std::fs::read(repo_root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {
             lines: run.result.lines,
             at: VirtualTime::new(2_516_747),
@@ -54,7 +55,9 @@ async fn trace_frames_match_native_frames() -> Result<()> {
         ]);
         let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
         let page = fixture.page("&own_raft=1").await?;
-        let hash: u32 = page.task(HASH_WORKER_RESPONSE, &[json!(request)]).await?;
+        let hash: u32 = page
+            .eval_async(HASH_WORKER_RESPONSE, &[json!(request)])
+            .await?;
         ensure!(hash == native.iter().fold(2_166_136_261, fnv_step));
         Ok(())
     })
@@ -62,13 +65,13 @@ async fn trace_frames_match_native_frames() -> Result<()> {
 }
 
 #[tokio::test]
-async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
+async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.
         let evidence = "return document.querySelector('#own-evidence').textContent";
-        let evidence: String = page.script(evidence, &[]).await?;
+        let evidence: String = page.eval(evidence, &[]).await?;
         ensure!(
             evidence.contains("LastLogTerm") && evidence.contains("votedFor"),
             "{evidence}"
@@ -88,7 +91,7 @@ async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
             ("rf.votedFor = args.CandidateId", "near"),
             ("isUpToDate :=", "found"),
         ] {
-            let _: serde_json::Value = page.task(CLICK_LINE, &[line.into()]).await?;
+            let _: serde_json::Value = page.eval_async(CLICK_LINE, &[line.into()]).await?;
             page.find(&by("own-guess").with("guess", guess)).await?;
         }
         audit_page(&page, fixture.kind, "the lesson").await?;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Fixture, Page, by, choose_file, root, run_parallel};
+use tests::harness::{Fixture, Page, by, choose_file, repo_root, run_parallel};
 use tokio::process::Command;
 
 use crate::{
@@ -11,11 +11,11 @@ use crate::{
     screens::audit_page,
 };
 
-/// Both tests run on the course's own network, and one of them with delays. The kit's own test
-/// runs after the first two, because they pass.
+/// Number of schedules to run: both tests on the course's own network, one of them again with
+/// delays, and the kit's own test, which runs once the first two have passed.
 const SCHEDULES: &str = "4";
 
-/// Both parts share one build.
+/// Covers both the search and manual commands, so that the program is built only once.
 #[tokio::test]
 async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
     run_parallel(|fixture| async move {
@@ -27,14 +27,15 @@ async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
     .await
 }
 
-/// Unlike the 6.824 labs, a TinyKV store reads and writes files.
+/// Builds the TinyKV fixture and checks that `check-raft` finds no failure. Unlike the 6.824 labs,
+/// a TinyKV store reads and writes files.
 async fn build_and_search(program: &Path) -> Result<()> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let mut build = Command::new("go");
     build.arg("run").arg(Path::new(&page).join("raftkit.go"));
     build.arg("-o").arg(program).arg("kv");
-    build.current_dir(root().join("tests/tinykv"));
+    build.current_dir(repo_root().join("tests/tinykv"));
     let output = build.output().await.context("failed to run go")?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{stderr}");
@@ -47,7 +48,8 @@ async fn build_and_search(program: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A put reaches the disk of a store, and a get finds it after the store has crashed.
+/// Checks that a put reaches a store's disk, and that a get returns the value after that store has
+/// crashed.
 async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> {
     let page = fixture.page("&own_raft=1").await?;
     choose_file(&page, program).await?;
@@ -70,7 +72,7 @@ async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> 
     audit_page(&page, fixture.kind, "live stores").await
 }
 
-/// Store 4 leaves the region and joins it again, and the region splits between two keys.
+/// Removes store 4 from the region, adds it back, and splits the region between two keys.
 async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.fill(&by("own-key"), "shape").await?;
     page.click(&by("own-put")).await?;

@@ -36,22 +36,22 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
         for (const id of ['event', 'run-hash', 'in-flight'])
             shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
         return shown;";
-    page.script(script, &[]).await
+    page.eval(script, &[]).await
 }
 
-/// Waits until the page shows the moment of this event.
+/// Waits until the page has finished seeking and shows `event`.
 async fn wait_for_event(page: &Page, event: &str) -> Result<()> {
     page.wait_for_data(&by("past"), "moving", "false").await?;
     page.wait_for_data(&by("event"), "value", event).await
 }
 
-/// Shows the next event, in the present or in the past.
-async fn step(page: &Page) -> Result<()> {
+/// Advances by one event, in either the live cluster or a replay.
+async fn step_forward(page: &Page) -> Result<()> {
     press(page, ".").await
 }
 
 /// Commits a write, pauses, and steps forward. Returns the entry's index and what was shown after
-/// each of `count` events. `disturb` runs partway through.
+/// each of `count` events. `fault` is injected halfway through.
 async fn record_moments(
     page: &Page,
     watched: StoreId,
@@ -72,7 +72,7 @@ async fn record_moments(
         (is_reached && !frame.pace.running).then_some(frame.event)
     };
     let mut event = page
-        .frame_with("the write is committed", paused_event)
+        .wait_for_frame("the write is committed", paused_event)
         .await?;
     let mut moments = Vec::new();
     for step_index in 0..count {
@@ -82,10 +82,10 @@ async fn record_moments(
             page.act(action.clone()).await?;
         }
         if step_index > 0 {
-            step(page).await?;
+            step_forward(page).await?;
             let is_next = |frame: &Frame| (frame.event > event).then_some(frame.event);
             event = page
-                .frame_with("the next event is processed", is_next)
+                .wait_for_frame("the next event is processed", is_next)
                 .await?;
         }
         page.wait_for_data(&by("event"), "value", &event.to_string())
@@ -114,7 +114,7 @@ async fn record_moments(
     Ok((index, moments))
 }
 
-/// Waits until the page shows a moment as it was.
+/// Waits until the page's view state equals the recorded `moment`.
 async fn wait_for_moment(page: &Page, moment: &ViewState) -> Result<()> {
     wait_for_event(page, &moment["event"]).await?;
     let what = format!("the view matches event {}", moment["event"]);
@@ -129,13 +129,13 @@ async fn wait_for_moment(page: &Page, moment: &ViewState) -> Result<()> {
 }
 
 #[tokio::test]
-async fn replay_matches_live_moments() -> Result<()> {
+async fn replay_matches_live_view() -> Result<()> {
     compare_replay_with_live(3).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more replay positions"]
-async fn replay_matches_hundred_live_moments() -> Result<()> {
+async fn replay_matches_live_view_at_100_events() -> Result<()> {
     compare_replay_with_live(20).await
 }
 
@@ -170,16 +170,16 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
             key: Some(SPLIT_KEY.into()),
         };
         page.act(Action::Operator { request }).await?;
-        page.frame_with("there are two regions", |frame| {
+        page.wait_for_frame("there are two regions", |frame| {
             (frame.regions.len() == 2).then_some(())
         })
         .await?;
         select_store(&page, third).await?;
         phases.push(record_moments(&page, third, count, None).await?);
-        // The last moments before a reload may be lost.
+        // Run for two more seconds, because the last events before a reload may not be saved.
         page.play().await?;
         let now = page.frame().await?.now;
-        page.frame_with("the moments are saved", |frame| {
+        page.wait_for_frame("the moments are saved", |frame| {
             (frame.now.since(now) > 2_000_000).then_some(())
         })
         .await?;
@@ -204,7 +204,7 @@ async fn revisit_moments(page: &Page, phases: &[(LogIndex, Vec<ViewState>)]) -> 
         page.click(&by("until-last")).await?;
         wait_for_moment(page, &moments[0]).await?;
         for moment in &moments[1..] {
-            step(page).await?;
+            step_forward(page).await?;
             wait_for_moment(page, moment).await?;
         }
     }
@@ -223,18 +223,18 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         let page = fixture.page("&stores=5").await?;
         let first = page.leader().await?;
         let elected_at = page.frame().await?.now;
-        page.frame_with("the first leader has led for 2 s", |frame| {
+        page.wait_for_frame("the first leader has led for 2 s", |frame| {
             (frame.now.since(elected_at) > 2_000_000).then_some(())
         })
         .await?;
         page.crash(first.id).await?;
         page.leader().await?;
         let now = page.frame().await?.now;
-        page.frame_with("the second leader has led for 1 s", |frame| {
+        page.wait_for_frame("the second leader has led for 1 s", |frame| {
             (frame.now.since(now) > 1_000_000).then_some(())
         })
         .await?;
-        // 100 pixels are one second.
+        // The timeline's scale is 100 pixels per second.
         let back = page.frame().await?.now.since(elected_at) / 10_000;
         let click = "const lanes = document.getElementById('lanes');
             const area = lanes.getBoundingClientRect();
@@ -244,13 +244,13 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
             lanes.dispatchEvent(new MouseEvent('click', at));
             return true;";
         let _: bool = page
-            .script(click, &[(back.saturating_sub(50)).into()])
+            .eval(click, &[(back.saturating_sub(50)).into()])
             .await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let leader = by("store").with("store", &first.id.get().to_string());
         page.wait_for_data(&leader, "role", "leader").await?;
         page.wait_for_data(&leader, "life", "up").await?;
-        // The past cannot be changed.
+        // The crash shortcut has no effect while the page shows the past.
         press(&page, "k").await?;
         ensure!(
             page.wait_for_state(first.id, &ProcessStatus::Crashed)
@@ -261,7 +261,7 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         press(&page, " ").await?;
         page.wait_for_data(&leader, "life", "crashed").await?;
         let now = page.frame().await?.now;
-        page.frame_with("time advances again", |frame| {
+        page.wait_for_frame("time advances again", |frame| {
             (frame.now > now).then_some(())
         })
         .await
@@ -270,7 +270,7 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
 }
 
 #[tokio::test]
-async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
+async fn leader_explanation_links_to_causing_crash() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=5&replicas=5").await?;
         let first = page.leader().await?.id;
@@ -289,7 +289,7 @@ async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
             "{reasons}"
         );
         let _: bool = page
-            .script(
+            .eval(
                 "document.querySelector('.why-at').click(); return true;",
                 &[],
             )
@@ -334,7 +334,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
             student.click(&by("cluster-menu")).await?;
             student.click(&by("own-log-open")).await?;
             student.find(&by("own-log-file")).await?;
-            let _: bool = student.task(choose_file, &[bytes.into()]).await?;
+            let _: bool = student.eval_async(choose_file, &[bytes.into()]).await?;
             if corrupt {
                 student.find(&by("notice")).await?;
                 ensure!(!student.is_visible(&by("past")).await?);
@@ -377,12 +377,12 @@ async fn share_link_opens_same_moment() -> Result<()> {
         teacher.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
         let link = until("the share link is shown", TIMEOUT, || async {
-            teacher.script::<Option<String>>(read, &[]).await
+            teacher.eval::<Option<String>>(read, &[]).await
         })
         .await?;
         ensure!(link.len() < 2_000, "{} characters", link.len());
         let html = "return document.querySelector('[data-testid=share-html]')?.value ?? ''";
-        let html: String = teacher.script(html, &[]).await?;
+        let html: String = teacher.eval(html, &[]).await?;
         ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         let student = fixture.page(&format!("&stores=3#{run}")).await?;
@@ -396,11 +396,11 @@ async fn share_link_opens_same_moment() -> Result<()> {
         student
             .wait_for_data(&by("run-hash"), "value", &hash)
             .await?;
-        // The run continues from there as a new cluster.
+        // Branching continues the run from the shared moment as a new cluster.
         student.click(&by("past-branch")).await?;
         student.wait_until_open().await?;
         let frame = student
-            .frame_with("the run continues", |frame| {
+            .wait_for_frame("the run continues", |frame| {
                 (frame.now > moment.now).then(|| frame.clone())
             })
             .await?;
@@ -414,7 +414,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
 }
 
 #[tokio::test]
-async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
+async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&scene=figure-8").await?;
         page.find(&by("scene")).await?;

@@ -1,4 +1,4 @@
-//! Tests that a reload preserves the user's position.
+//! Tests that a reload restores the user's view: the paused state, lesson step, scene or exercise.
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
@@ -25,7 +25,7 @@ async fn wait_for_stores(page: &Page, expected: &[Value]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn paused_joint_phase_survives_reloads() -> Result<()> {
+async fn paused_joint_consensus_survives_reloads() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
@@ -80,7 +80,7 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &fixture.server.url(url));
         let wait_for_start = || {
-            page.frame_with("the exercise starts", |frame| {
+            page.wait_for_frame("the exercise starts", |frame| {
                 (frame.pace.running && frame.cut.is_empty()).then_some(())
             })
         };

@@ -1,4 +1,5 @@
-//! Tests that a recording is exact, and that a seed gives the same run everywhere.
+//! Tests that a recording replays exactly, and that a seed gives the same run in workers and
+//! natively.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -12,7 +13,7 @@ use protocol::{Hashes, Run};
 use raftstore::audit;
 use tests::harness::{
     ONE_REGION, Options, Page, SIMULATED, TIMEOUT, by, log_line, run_exclusive, run_parallel,
-    target, until,
+    target_dir, until,
 };
 use types::action::Action;
 use types::frame::{ProcessStatus, StoreFrame};
@@ -77,7 +78,7 @@ async fn download(page: &Page, entry: &str, dir: &Path, save_path: &Path) -> Res
     Ok(bytes)
 }
 
-/// Checks a file with `crates/dev/cli`.
+/// Runs a subcommand of the CLI on `file`, and fails if the CLI rejects the file.
 fn check_with_cli(subcommand: &str, file: &Path) -> Result<()> {
     let tools = std::env::var_os("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let output = std::process::Command::new(tools)
@@ -112,7 +113,7 @@ async fn run_fault_sequence(page: &Page) -> Result<()> {
         .collect();
     page.partition(&[vec![leader], others]).await?;
     let new = page
-        .frame_with("the others elect a leader", |frame| {
+        .wait_for_frame("the others elect a leader", |frame| {
             let is_new_leader =
                 |store: &&StoreFrame| store.role == Role::Leader && store.id != leader;
             frame
@@ -151,7 +152,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         page.run(Run::Step).await?;
         let shown = page.hashes().await?;
 
-        let path = target("e2e")?.join(format!("{}.recording", fixture.file_stem()));
+        let path = target_dir("e2e")?.join(format!("{}.recording", fixture.file_stem()));
         let bytes = download(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
             page.hashes().await? == shown,
@@ -172,7 +173,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         ensure!(end.stores.len() == 5, "not all stores are up: {end:?}");
         check_with_cli("replay", &path)?;
 
-        let path = target("e2e")?.join(format!("{}.disks", fixture.file_stem()));
+        let path = target_dir("e2e")?.join(format!("{}.disks", fixture.file_stem()));
         let bytes = download(&page, "menu-disks", dir.path(), &path).await?;
         let disks = types::export::decode(&bytes)?;
         let report = audit::check(&disks);
@@ -192,7 +193,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
 async fn run_live(page: &Page) -> Result<Option<Hashes>> {
     page.open().await?;
     page.run(Run::Speed(SPEED_PERMILLE)).await?;
-    page.frame_with("the run duration has elapsed", |frame| {
+    page.wait_for_frame("the run duration has elapsed", |frame| {
         (frame.now >= RUN_DURATION).then_some(())
     })
     .await?;
@@ -261,7 +262,7 @@ async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
             config.cluster.settings = settings;
             let mut native = Simulation::<Server>::new(config);
             native.run_until(live.now);
-            let (native, live) = (native.end(), to_segment_end(&live));
+            let (native, live) = (native.segment_end(), to_segment_end(&live));
             ensure!(
                 native == live,
                 "seed {seed}: natively {native:#?}, in workers {live:#?}"
@@ -315,7 +316,7 @@ async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
                 let file = wait_for_download(dir.path()).await?;
                 let bytes = std::fs::read(&file)?;
                 let path = format!("{}-{part}.{format}", fixture.file_stem());
-                std::fs::write(target("e2e")?.join(path), &bytes)?;
+                std::fs::write(target_dir("e2e")?.join(path), &bytes)?;
                 std::fs::remove_file(file)?;
                 let is_image = match format {
                     "png" => bytes.starts_with(b"\x89PNG") && bytes.len() > 20_000,

@@ -23,7 +23,7 @@ struct DrawnRegion {
 }
 
 /// Waits until the page shows `count` regions, each with its range, its epoch and its leader.
-async fn wait_for_ruler(page: &Page, count: usize) -> Result<()> {
+async fn wait_for_drawn_regions(page: &Page, count: usize) -> Result<()> {
     until("the ruler matches the regions", TIMEOUT, || async {
         let drawn: Vec<DrawnRegion> = page.data(&by("region")).await?;
         let frame = page.frame().await?;
@@ -58,11 +58,11 @@ async fn split_is_persisted_on_another_store() -> Result<()> {
         wait_for_region(env, store, second, (SPLIT_KEY, "")).await?;
         wait_for_key(env, store, "apple").await?;
         wait_for_key(env, store, "pear").await?;
-        wait_for_ruler(&page, 2).await?;
+        wait_for_drawn_regions(&page, 2).await?;
         // Check the presenter view too.
         press(&page, "f").await?;
         page.find(&by("presenter")).await?;
-        wait_for_ruler(&page, 2).await?;
+        wait_for_drawn_regions(&page, 2).await?;
         press(&page, "f").await?;
         show_region(&page, second).await?;
         page.put("zebra", "3").await?;
@@ -79,7 +79,7 @@ async fn added_peer_receives_region_data() -> Result<()> {
         let page = fixture.live_page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         page.put("apple", "1").await?;
-        let spare = page.frame_with("a store has no peer", |frame| {
+        let spare = page.wait_for_frame("a store has no peer", |frame| {
             let mut stores = frame
                 .stores
                 .iter()
@@ -95,7 +95,7 @@ async fn added_peer_receives_region_data() -> Result<()> {
         wait_for_key((&fixture, &page), store, "apple").await?;
         page.wait_for_data(&store_selector(store), "role", "follower")
             .await?;
-        page.frame_with("the region has four peers", |frame| {
+        page.wait_for_frame("the region has four peers", |frame| {
             (frame.region.peers.len() == 4).then_some(())
         })
         .await
@@ -110,7 +110,7 @@ async fn menu_transfers_leadership() -> Result<()> {
         wait_for_leader(&page).await?;
         let store = find_follower(&page).await?;
         click_store_menu(&page, store, "menu-lead").await?;
-        page.frame_with("the chosen store leads", |frame| {
+        page.wait_for_frame("the chosen store leads", |frame| {
             (leader(frame) == Some(store)).then_some(())
         })
         .await?;
@@ -145,7 +145,7 @@ async fn compaction_truncates_log_on_another_store() -> Result<()> {
         let leader = wait_for_leader(&page).await?;
         select_store(&page, leader).await?;
         page.click(&by("tab-log")).await?;
-        let truncated = page.frame_with("the leader's log is compacted", |frame| {
+        let truncated = page.wait_for_frame("the leader's log is compacted", |frame| {
             let mut stores = frame.stores.iter().filter(|store| store.id == leader);
             let truncated = stores.next()?.truncated.index.get();
             (truncated >= commit).then_some(truncated.to_string())
@@ -174,7 +174,7 @@ async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
         let old = wait_for_leader(&page).await?;
         page.crash(old).await?;
         page.wait_for_state(old, &ProcessStatus::Crashed).await?;
-        page.frame_with("another store leads the second region", |frame| {
+        page.wait_for_frame("another store leads the second region", |frame| {
             leader(frame).filter(|new| *new != old)
         })
         .await?;
@@ -220,7 +220,7 @@ async fn menu_explains_disabled_split_when_scheduler_is_down() -> Result<()> {
         page.click(&by("menu-region")).await?;
         page.click(&by("do-scheduler-power")).await?;
         page.wait_for_data(&by("scheduler"), "life", "up").await?;
-        // The store has its own disk.
+        // The scheduler persists the new region on its own disk.
         let second = split_region(&page, SPLIT_KEY).await?;
         let env = (&*fixture, &page);
         wait_for_row(env, StoreId::SCHEDULER, "the new region", |row| {

@@ -1,6 +1,6 @@
-//! Runs the registry's commands for voters, crashes, links, clocks, workloads and branches in
-//! simulated and live clusters, in an embed, and by touch. Then replays the run and exports it as a
-//! scenario.
+//! Runs the command registry's commands for voters, crashes, links, clocks, workloads and branches.
+//! Covers simulated and live clusters, an embed, and touch input. Each run is then replayed and
+//! exported as a scenario.
 
 use anyhow::{Result, ensure};
 use app_logic::{
@@ -45,7 +45,7 @@ async fn count_actions(page: &Page) -> Result<usize> {
         .count())
 }
 
-/// Runs a command from the search.
+/// Runs a command through the search dialog.
 pub(crate) async fn run_command(page: &Page, command: Command) -> Result<()> {
     press(page, "/").await?;
     page.click(&search_command(page, command).await?).await
@@ -71,7 +71,7 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
         const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
         return element.contains(document.elementFromPoint(x, y)) ? { x, y } : null;";
     let args = [json!(selector.to_string())];
-    let find_center = || page.script::<Option<Value>>(FIND_CENTER, &args);
+    let find_center = || page.eval::<Option<Value>>(FIND_CENTER, &args);
     let point = until(format!("{selector} can be tapped"), TIMEOUT, find_center).await?;
     let touch = async |kind, points| {
         let touch = json!({ "type": kind, "touchPoints": points });
@@ -103,10 +103,10 @@ async fn remove_follower(page: &Page) -> Result<()> {
         let is_gone = stores.any(|other| other.id == store && other.peer.is_none());
         is_gone.then_some(())
     };
-    page.frame_with("the store has left", has_left).await
+    page.wait_for_frame("the store has left", has_left).await
 }
 
-/// Steps back one event, and branches from there with the same values.
+/// Steps back one event, branches a new cluster from there, and checks that it keeps the data.
 async fn branch_from_past(page: &Page) -> Result<()> {
     page.pause().await?;
     run_command(page, STEP_BACK.command()).await?;
@@ -135,11 +135,11 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     page.play().await?;
     page.put("key", "2").await?;
     let recording = Recording::decode(&page.recording().await?)?;
-    let text = scenario::write(&recording, RULE_REGISTRIES);
+    let text = scenario::export_recording(&recording, RULE_REGISTRIES);
     ensure!(!text.contains("Not supported in scenarios"), "{text}");
     ensure!(text.contains("change R1 to"), "{text}");
     let written = Scenario::read("written", &text)?;
-    // Real disks have different latencies than those of a scenario.
+    // Rerun the scenario only for simulated clusters, because real disks have different latencies.
     if !is_live {
         scenario::run(&written, RULE_REGISTRIES, |_| ())?;
     }

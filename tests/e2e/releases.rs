@@ -21,8 +21,8 @@ use crate::{
     clusters::SIMULATE_FULL_STORAGE, offline::WAIT_FOR_CACHE, own_raft::DROP_FILE, screens,
 };
 
-const OLD: u32 = ENGINE_VERSION;
-const NEW: u32 = ENGINE_VERSION + 1;
+const OLD_ENGINE: u32 = ENGINE_VERSION;
+const NEW_ENGINE: u32 = ENGINE_VERSION + 1;
 /// A recording made by the current engine.
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
@@ -34,14 +34,15 @@ const LIST_CACHED_ENGINE_DIRS: &str = r"
         return [...new Set(files.map(({ url }) => /\/(e\d+\/)/.exec(url)?.[1] ?? ''))];
     }));";
 
-/// A site in a subdirectory of its host, and a browser.
+/// A release site served from a subdirectory, and the browser page that visits it.
 struct TestSite {
     server: Server,
     page: Page,
 }
 
 impl TestSite {
-    /// `site` is `both`, or `newest` to omit the current engine.
+    /// Serves a prebuilt site and opens a browser. Pass `both` as `site` to include both engines,
+    /// or `newest` to include only the next one.
     async fn new(fixture: &Fixture, site: &str, hosting: Hosting) -> Result<Self> {
         let sites = std::env::var_os("E2E_RELEASES").map(PathBuf::from);
         let sites =
@@ -69,8 +70,8 @@ impl TestSite {
             return location.href.startsWith(a[0]) && engine == a[1] && phase === 'open';";
         let args = [json!(self.url(&format!("e{engine}/"))), json!(engine)];
         until(format!("engine {engine} is open"), TIMEOUT, || async {
-            // Scripts fail during navigation.
-            let is_open = self.page.task::<bool>(script, &args).await;
+            // Ignore errors, because scripts fail while the page is navigating.
+            let is_open = self.page.eval_async::<bool>(script, &args).await;
             Ok(is_open.unwrap_or(false).then_some(()))
         })
         .await
@@ -82,7 +83,7 @@ impl TestSite {
     }
 
     /// Creates a share link in the page at `path`. Returns the link and the hash of its run.
-    async fn share(&self, path: &str, engine: u32) -> Result<(String, u64)> {
+    async fn create_share_link(&self, path: &str, engine: u32) -> Result<(String, u64)> {
         let page = &self.page;
         self.open(&format!("{path}?hooks=1{SIMULATED}"), engine)
             .await?;
@@ -92,22 +93,19 @@ impl TestSite {
         let hash = page.hashes().await?.run;
         page.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("the share link is shown", TIMEOUT, || {
-            page.script(read, &[])
-        })
-        .await?;
+        let link = until("the share link is shown", TIMEOUT, || page.eval(read, &[])).await?;
         Ok((link, hash))
     }
 }
 
-async fn wait_for_run(page: &Page, hash: u64) -> Result<()> {
+async fn wait_for_run_hash(page: &Page, hash: u64) -> Result<()> {
     page.wait_for_data(&by("past"), "moving", "false").await?;
     let hash = format!("{hash:016x}");
     page.wait_for_data(&by("run-hash"), "value", &hash).await
 }
 
-/// Waits for the line with this text, which must name the engine.
-async fn assert_engine_line(page: &Page, text: &str, engine: u32) -> Result<()> {
+/// Checks that the engine notice whose `data-text` attribute is `text` names `engine`.
+async fn assert_engine_notice(page: &Page, text: &str, engine: u32) -> Result<()> {
     let line = page.text(&by("engine-line").with("text", text)).await?;
     let name = format!("engine {engine}");
     ensure!(
@@ -150,17 +148,17 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
         let end = VirtualTime::new(golden::VIRTUAL_SECONDS * 1_000_000);
         let mut run = Simulation::<cluster::Server>::new(simulator::random_config(seed, end));
         run.run_until(end);
-        let relabeled = with_engine_version(run.recording(), NEW)?.encode();
+        let relabeled = with_engine_version(run.recording(), NEW_ENGINE)?.encode();
         let files = [("golden", run.recording().to_vec()), ("claimed", relabeled)];
         let site = TestSite::new(&fixture, "both", hosting_with_files(files)).await?;
 
-        site.open(&format!("?recording=golden{SIMULATED}"), OLD)
+        site.open(&format!("?recording=golden{SIMULATED}"), OLD_ENGINE)
             .await?;
-        wait_for_run(&site.page, hash).await?;
-        assert_engine_line(&site.page, "made", OLD).await?;
+        wait_for_run_hash(&site.page, hash).await?;
+        assert_engine_notice(&site.page, "made", OLD_ENGINE).await?;
 
         // The next engine produces a different run from the same seed and inputs.
-        site.open(&format!("?recording=claimed{SIMULATED}"), NEW)
+        site.open(&format!("?recording=claimed{SIMULATED}"), NEW_ENGINE)
             .await?;
         let notice = by("notice").with("notice", "NoRecording");
         let notice = site.page.text(&notice).await?;
@@ -176,19 +174,22 @@ async fn link_opens_in_original_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let page = &site.page;
-        let (link, hash) = site.share(&format!("e{OLD}/"), OLD).await?;
+        let (link, hash) = site
+            .create_share_link(&format!("e{OLD_ENGINE}/"), OLD_ENGINE)
+            .await?;
         let (dir, run) = link.split_once('#').context("the link has no fragment")?;
-        ensure!(dir == site.url(&format!("e{OLD}/")), "{link}");
+        ensure!(dir == site.url(&format!("e{OLD_ENGINE}/")), "{link}");
         // Links from before the first release have no engine directory.
-        site.open(&format!("?stores=3#{run}"), OLD).await?;
-        wait_for_run(page, hash).await?;
-        assert_engine_line(page, "made", OLD).await?;
+        site.open(&format!("?stores=3#{run}"), OLD_ENGINE).await?;
+        wait_for_run_hash(page, hash).await?;
+        assert_engine_notice(page, "made", OLD_ENGINE).await?;
 
-        let (link, hash) = site.share("", NEW).await?;
+        let (link, hash) = site.create_share_link("", NEW_ENGINE).await?;
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
-        site.open(&format!("e{OLD}/?stores=3#{run}"), NEW).await?;
-        wait_for_run(page, hash).await?;
-        assert_engine_line(page, "made-by-newest", NEW).await
+        site.open(&format!("e{OLD_ENGINE}/?stores=3#{run}"), NEW_ENGINE)
+            .await?;
+        wait_for_run_hash(page, hash).await?;
+        assert_engine_notice(page, "made-by-newest", NEW_ENGINE).await
     })
     .await
 }
@@ -198,12 +199,12 @@ async fn link_opens_in_original_engine() -> Result<()> {
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
-        site.open(&format!("?{SIMULATED}"), NEW).await?;
+        site.open(&format!("?{SIMULATED}"), NEW_ENGINE).await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
-        site.page.task::<Value>(DROP_FILE, &file).await?;
-        site.wait_for_engine(OLD).await?;
-        wait_for_run(&site.page, last_hash(RECORDING)?).await?;
-        assert_engine_line(&site.page, "made", OLD).await
+        site.page.eval_async::<Value>(DROP_FILE, &file).await?;
+        site.wait_for_engine(OLD_ENGINE).await?;
+        wait_for_run_hash(&site.page, last_hash(RECORDING)?).await?;
+        assert_engine_notice(&site.page, "made", OLD_ENGINE).await
     })
     .await
 }
@@ -216,9 +217,9 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
         let (page, script) = (&site.page, site.url("embed.js"));
         let link = site.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
         let embeds = [
-            (format!("link=\"{link}\""), OLD),
-            ("recording=\"run.raftrec\"".to_owned(), OLD),
-            ("stores=\"3\"".to_owned(), NEW),
+            (format!("link=\"{link}\""), OLD_ENGINE),
+            ("recording=\"run.raftrec\"".to_owned(), OLD_ENGINE),
+            ("stores=\"3\"".to_owned(), NEW_ENGINE),
         ];
         for (attribute, engine) in embeds {
             let html = format!(
@@ -230,11 +231,11 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
             let driver = &page.session.driver;
             driver.goto(course.url(&format!("{SUB_PATH}unit"))).await?;
             let get_state = "return await document.querySelector('raft-playground').ask('state');";
-            page.task::<Value>(get_state, &[]).await?;
+            page.eval_async::<Value>(get_state, &[]).await?;
             driver.enter_frame(0).await?;
             site.wait_for_engine(engine).await?;
             match engine {
-                OLD => assert_engine_line(page, "made", OLD).await?,
+                OLD_ENGINE => assert_engine_notice(page, "made", OLD_ENGINE).await?,
                 _ => ensure!(!page.is_visible(&by("engine-line")).await?),
             }
             let notice = by("notice").with("notice", "NoRecording");
@@ -253,14 +254,16 @@ async fn removed_engine_is_reported() -> Result<()> {
         let site = TestSite::new(&fixture, "newest", Hosting::default()).await?;
         let page = &site.page;
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED}{run}"), NEW).await?;
-        assert_engine_line(page, "missing", OLD).await?;
+        site.open(&format!("?{SIMULATED}{run}"), NEW_ENGINE).await?;
+        assert_engine_notice(page, "missing", OLD_ENGINE).await?;
 
-        site.navigate(&format!("e{OLD}/{run}")).await?;
+        site.navigate(&format!("e{OLD_ENGINE}/{run}")).await?;
         let title = "return document.querySelector('ul') && document.querySelector('h1').innerText";
-        let title: String =
-            until("the title is shown", TIMEOUT, || page.script(title, &[])).await?;
-        ensure!(title.contains(&format!("needs engine {OLD}")), "{title}");
+        let title: String = until("the title is shown", TIMEOUT, || page.eval(title, &[])).await?;
+        ensure!(
+            title.contains(&format!("needs engine {OLD_ENGINE}")),
+            "{title}"
+        );
         screens::audit_page(page, fixture.kind, "a removed engine").await
     })
     .await
@@ -271,7 +274,7 @@ async fn single_engine_page_reports_required_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let run = fragment(&with_engine_version(RECORDING, 300)?.encode_link());
         let page = fixture.page(&run).await?;
-        assert_engine_line(&page, "missing", 300).await?;
+        assert_engine_notice(&page, "missing", 300).await?;
         page.session.driver.goto("about:blank").await?;
 
         let page = Page::new(page.session, &fixture.page_url(SIMULATED));
@@ -280,31 +283,32 @@ async fn single_engine_page_reports_required_engine() -> Result<()> {
             json!("run"),
             json!(with_engine_version(RECORDING, 7)?.encode()),
         ];
-        page.task::<Value>(DROP_FILE, &file).await?;
-        assert_engine_line(&page, "missing", 7).await?;
+        page.eval_async::<Value>(DROP_FILE, &file).await?;
+        assert_engine_notice(&page, "missing", 7).await?;
         page.leader().await.map(drop)
     })
     .await
 }
 
-/// Opens the next engine's default cluster with storage full, and deletes every offered cluster.
+/// Opens the next engine's default cluster with simulated full storage, and deletes all clusters
+/// that the page offers to delete.
 async fn delete_other_clusters(site: &TestSite) -> Result<()> {
-    let (page, path) = (&site.page, format!("e{NEW}/?stores=3"));
-    site.open(&path, NEW).await?;
+    let (page, path) = (&site.page, format!("e{NEW_ENGINE}/?stores=3"));
+    site.open(&path, NEW_ENGINE).await?;
     let read = "return (await fetch('worker.js')).text()";
     let full = format!(
         "{SIMULATE_FULL_STORAGE}{}",
-        page.task::<String>(read, &[]).await?
+        page.eval_async::<String>(read, &[]).await?
     );
-    let files = [(&*format!("e{NEW}/worker.js"), full.into_bytes())];
+    let files = [(&*format!("e{NEW_ENGINE}/worker.js"), full.into_bytes())];
     site.server.reconfigure(hosting_with_files(files));
-    site.open(&path, NEW).await?;
+    site.open(&path, NEW_ENGINE).await?;
     page.click(&by("banner-delete")).await?;
     page.click(&by("banner-delete-yes")).await?;
     let is_gone = "return (await indexedDB.databases()).every(({ name }) => name !== a[0]) || null";
-    let name = [json!(format!("rp-e{NEW}/week"))];
+    let name = [json!(format!("rp-e{NEW_ENGINE}/week"))];
     until("the cluster is deleted", TIMEOUT, || {
-        page.task::<Option<bool>>(is_gone, &name)
+        page.eval_async::<Option<bool>>(is_gone, &name)
     })
     .await?;
     site.server.reconfigure(Hosting::default());
@@ -324,20 +328,20 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
             page.leader().await?;
             page.get("key").await
         };
-        let (old, new) = (format!("e{OLD}/"), format!("e{NEW}/"));
-        ensure!(read_key(&old, OLD).await?.is_none());
+        let (old, new) = (format!("e{OLD_ENGINE}/"), format!("e{NEW_ENGINE}/"));
+        ensure!(read_key(&old, OLD_ENGINE).await?.is_none());
         page.put("key", "old").await?;
         // A URL without an engine redirects to the engine that has the cluster.
-        ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
-        assert_engine_line(page, "older", OLD).await?;
+        ensure!(read_key("", OLD_ENGINE).await?.as_deref() == Some("old"));
+        assert_engine_notice(page, "older", OLD_ENGINE).await?;
         page.pause().await?;
         screens::audit_page(page, fixture.kind, "the engine notice").await?;
 
         ensure!(
-            read_key(&new, NEW).await?.is_none(),
+            read_key(&new, NEW_ENGINE).await?.is_none(),
             "opened the old cluster"
         );
-        assert_engine_line(page, "clusters", OLD).await?;
+        assert_engine_notice(page, "clusters", OLD_ENGINE).await?;
         page.put("key", "new").await?;
         delete_other_clusters(&site).await?;
 
@@ -345,12 +349,12 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         let links = "const links = [...document.querySelectorAll('li p a')];
             return links.length ? links.map((link) => link.href) : null";
         let links: Vec<String> =
-            until("the list is shown", TIMEOUT, || page.script(links, &[])).await?;
+            until("the list is shown", TIMEOUT, || page.eval(links, &[])).await?;
         let saved = [(new, "default"), (old, "week")];
         let saved = saved.map(|(dir, name)| site.url(&format!("{dir}?cluster={name}")));
         ensure!(links == saved, "{links:?}");
         screens::audit_page(page, fixture.kind, "the list of versions").await?;
-        ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
+        ensure!(read_key("", OLD_ENGINE).await?.as_deref() == Some("old"));
         Ok(())
     })
     .await
@@ -366,28 +370,32 @@ async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
         };
         let site = TestSite::new(&fixture, "both", hosting).await?;
         let page = &site.page;
-        // `boot.js` would do this after a delay.
+        // Fill the offline cache now. `boot.js` would do so only after a delay.
         let cache_now = "await import(new URL('offline.start.js', location.href));";
-        for engine in [NEW, OLD] {
+        for engine in [NEW_ENGINE, OLD_ENGINE] {
             site.open(&format!("e{engine}/?{SIMULATED}"), engine)
                 .await?;
-            page.task::<Value>(cache_now, &[]).await?;
-            page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+            page.eval_async::<Value>(cache_now, &[]).await?;
+            page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         }
         site.navigate("versions.html").await?;
-        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
-        let dirs: Vec<Vec<String>> = page.task(LIST_CACHED_ENGINE_DIRS, &[]).await?;
-        let expected = [String::new(), format!("e{OLD}/"), format!("e{NEW}/")];
+        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        let dirs: Vec<Vec<String>> = page.eval_async(LIST_CACHED_ENGINE_DIRS, &[]).await?;
+        let expected = [
+            String::new(),
+            format!("e{OLD_ENGINE}/"),
+            format!("e{NEW_ENGINE}/"),
+        ];
         ensure!(dirs == expected.map(|dir| [dir]), "{dirs:?}");
         site.server.reconfigure(Hosting {
             is_down: true,
             ..Hosting::default()
         });
-        site.open(&format!("?{SIMULATED}"), NEW).await?;
-        // Only the workers of the old engine can replay this.
+        site.open(&format!("?{SIMULATED}"), NEW_ENGINE).await?;
+        // Only the old engine can replay this recording, so its workers must have been cached.
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED}{run}"), OLD).await?;
-        wait_for_run(page, last_hash(RECORDING)?).await
+        site.open(&format!("?{SIMULATED}{run}"), OLD_ENGINE).await?;
+        wait_for_run_hash(page, last_hash(RECORDING)?).await
     })
     .await
 }

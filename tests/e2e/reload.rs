@@ -102,7 +102,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
         page.click(&by("stores-3")).await?;
         page.click(&by("keep-cluster")).await?;
         page.click(&by("dialog-apply")).await?;
-        let fresh = page.frame_with("there are three stores", |frame| {
+        let fresh = page.wait_for_frame("there are three stores", |frame| {
             (frame.stores.len() == 3).then(|| frame.clone())
         });
         let fresh = fresh.await?;
@@ -139,7 +139,7 @@ async fn cluster_reaches_requested_speed() -> Result<()> {
         for requested in [100, 4_000] {
             page.run(Run::Speed(requested)).await?;
             let what = format!("the speed reaches {requested} permille");
-            page.frame_with(&what, |frame| {
+            page.wait_for_frame(&what, |frame| {
                 let actual = frame.pace.actual_permille;
                 let is_close = actual >= requested * 8 / 10 && actual <= requested * 12 / 10;
                 (frame.pace.requested_permille == requested && is_close).then_some(())
@@ -169,13 +169,13 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
         let database = Database::new(&fixture.cluster("c"), lost);
         let _: Value = page
-            .task(DELETE_DATABASE, &[json!(database.name())])
+            .eval_async(DELETE_DATABASE, &[json!(database.name())])
             .await?;
         page.open().await?;
         page.start(lost).await?;
         let gone = Stop::CorruptRow {
             table: Table::Meta,
-            reason: "the whole database is gone".to_owned(),
+            reason: "the database was deleted".to_owned(),
         };
         page.wait_for_state(lost, &ProcessStatus::Stopped(gone))
             .await?;
@@ -209,16 +209,16 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
             page.crash(store).await?;
             page.wait_for_state(store, &ProcessStatus::Crashed).await?;
             let database = Database::new(&fixture.cluster("c"), store);
-            let _: Value = page.task(script, &[json!(database.name())]).await?;
+            let _: Value = page.eval_async(script, &[json!(database.name())]).await?;
         }
-        // Nothing recreates a missing disk, not even a fault that needs one.
+        // Injecting a disk fault must not recreate the deleted database.
         let (store, nth) = (deleted, 1);
         page.act(Action::CorruptRow { store, nth }).await?;
-        for (store, reason) in [(emptied, "empty"), (deleted, "gone")] {
+        for (store, reason) in [(emptied, "is empty"), (deleted, "was deleted")] {
             page.start(store).await?;
             let stop = Stop::CorruptRow {
                 table: Table::Meta,
-                reason: format!("the whole database is {reason}"),
+                reason: format!("the database {reason}"),
             };
             page.wait_for_state(store, &ProcessStatus::Stopped(stop))
                 .await?;
@@ -242,7 +242,7 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
             .await?;
         let cluster = fixture.cluster("c");
         let _: Value = page
-            .task(DELETE_DATABASE, &[json!(storage_name(&cluster))])
+            .eval_async(DELETE_DATABASE, &[json!(storage_name(&cluster))])
             .await?;
         for _ in 0..2 {
             page.session.driver.goto(url.as_str()).await?;

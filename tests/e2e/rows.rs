@@ -10,7 +10,7 @@ use types::id::{PeerId, RegionId, StoreId};
 use types::raft::Role;
 use types::view::RowView;
 
-/// A scheduler, and three replicas on five stores.
+/// Query parameters for a cluster with a scheduler and three replicas per region.
 pub(crate) const MULTI_REGION: &str = "&scheduler=on&replicas=3";
 /// The key at which the first region is split.
 pub(crate) const SPLIT_KEY: &str = "m";
@@ -25,13 +25,13 @@ pub(crate) fn leader(frame: &Frame) -> Option<StoreId> {
 }
 
 pub(crate) async fn wait_for_leader(page: &Page) -> Result<StoreId> {
-    page.frame_with("the shown region has a leader", leader)
+    page.wait_for_frame("the shown region has a leader", leader)
         .await
 }
 
 /// A store with a peer of the shown region that is not its leader.
 pub(crate) async fn find_follower(page: &Page) -> Result<StoreId> {
-    page.frame_with("the shown region has a follower", |frame| {
+    page.wait_for_frame("the shown region has a follower", |frame| {
         let first = leader(frame)?;
         let mut stores = frame.stores.iter().filter(|store| store.peer.is_some());
         stores.find(|store| store.id != first).map(|store| store.id)
@@ -99,7 +99,7 @@ pub(crate) async fn read_rows(
     Database::new(&fixture.cluster("c"), store).rows(page).await
 }
 
-/// Waits until the disk of `store` has a row for which `fits` is true.
+/// Waits until the disk of `store` has a row that matches `predicate`, and returns that row.
 pub(crate) async fn wait_for_row(
     env: TestEnv<'_>,
     store: StoreId,
@@ -107,8 +107,7 @@ pub(crate) async fn wait_for_row(
     predicate: impl Fn(&StoredRow) -> bool,
 ) -> Result<StoredRow> {
     let predicate = &predicate;
-    // If the scheduler moves a region to the store, this waits for the balancer's next run and a
-    // snapshot.
+    // Use a longer timeout: moving a region to the store takes a balancer run and a snapshot.
     until(format!("{store} has {what}"), 3 * TIMEOUT, || async move {
         let rows = read_rows(env, store).await?;
         Ok(rows.into_iter().find(predicate))
@@ -176,7 +175,7 @@ pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     page.click(&by("menu-split")).await?;
     page.fill(&by("split-key"), key).await?;
     page.click(&by("split-apply")).await?;
-    page.frame_with("there is one more region", |frame| {
+    page.wait_for_frame("there is one more region", |frame| {
         let starts_at_key =
             |entry: &&types::frame::RegionFrame| entry.region.start == key.as_bytes();
         let new = frame.regions.iter().find(starts_at_key)?;
@@ -185,11 +184,11 @@ pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     .await
 }
 
-/// Shows a region by a click in the key space.
+/// Selects a region by clicking it in the key space.
 pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
     let segment = by("region").with("region", &region.get().to_string());
     page.click(&segment).await?;
-    page.frame_with("the chosen region is shown", |frame| {
+    page.wait_for_frame("the chosen region is shown", |frame| {
         (frame.region.id == region).then_some(())
     })
     .await
@@ -201,7 +200,7 @@ pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 /// Waits for a leader of the shown region that has a running follower in the latest term. This
 /// excludes a stale leader behind a partition.
 pub(crate) async fn stable_leader(page: &Page) -> Result<StoreFrame> {
-    page.frame_with("the region has a stable leader", |frame| {
+    page.wait_for_frame("the region has a stable leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
         let newest = members().map(|store| store.term).max()?;
         let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
@@ -215,8 +214,8 @@ pub(crate) async fn stable_leader(page: &Page) -> Result<StoreFrame> {
     .await
 }
 
-/// The running stores with a peer of the shown region, except those in `not`. Unresponsive stores
-/// count as running.
+/// Returns the running stores that have a peer of the shown region, except those in `excluded`.
+/// Unresponsive stores count as running.
 pub(crate) async fn running_members(page: &Page, excluded: &[StoreId]) -> Result<Vec<StoreId>> {
     let frame = page.frame().await?;
     let is_running =
@@ -228,7 +227,7 @@ pub(crate) async fn running_members(page: &Page, excluded: &[StoreId]) -> Result
 
 /// The store with the lowest id that has no peer of the shown region.
 pub(crate) async fn store_without_peer(page: &Page) -> Result<StoreId> {
-    page.frame_with("a store has no peer", |frame| {
+    page.wait_for_frame("a store has no peer", |frame| {
         let mut stores = frame.stores.iter();
         let free = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.peer.is_none();
         stores.find(free).map(|store| store.id)
@@ -249,7 +248,7 @@ pub(crate) fn numeric_field(row: &StoredRow, name: &str) -> u64 {
     text.parse().unwrap_or_default()
 }
 
-/// Waits until the disk of `store` has a row of the region in `table` for which `fits` is true.
+/// Waits until the shown region's row in `table` on the disk of `store` matches `predicate`.
 pub(crate) async fn wait_for_region_row(
     env: TestEnv<'_>,
     store: StoreId,
@@ -277,7 +276,7 @@ pub(crate) async fn wait_for_term_after(
     })
     .await?;
     env.1
-        .frame_with("the page shows the later term", |frame| {
+        .wait_for_frame("the page shows the later term", |frame| {
             let mut stores = frame.stores.iter();
             let is_later = stores.any(|other| other.id == store && other.term.get() > term);
             is_later.then_some(())
@@ -299,7 +298,8 @@ pub(crate) async fn wait_for_truncation(
     row.await.map(drop)
 }
 
-/// Waits until the region's row on the disk of `store` has a peer on `member`, or has none.
+/// Waits until the region state on the disk of `store` lists a peer on `member`. If `expected` is
+/// false, waits until it lists no such peer.
 pub(crate) async fn wait_for_membership(
     env: TestEnv<'_>,
     store: StoreId,

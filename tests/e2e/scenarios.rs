@@ -7,7 +7,7 @@ use types::frame::ProcessStatus;
 
 use crate::recording::wait_for_download;
 
-/// Chooses a file with the text `a[0]`.
+/// Script that selects a file with the content `a[0]` in the file input.
 const CHOOSE_FILE: &str = "const field = document.querySelector('[data-testid=own-log-file]');
     const files = new DataTransfer();
     files.items.add(new File([a[0]], 'mine.toml'));
@@ -19,7 +19,7 @@ pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("own-log-open")).await?;
     page.find(&by("own-log-file")).await?;
-    let _: bool = page.task(CHOOSE_FILE, &[json!(text)]).await?;
+    let _: bool = page.eval_async(CHOOSE_FILE, &[json!(text)]).await?;
     Ok(())
 }
 
@@ -84,8 +84,8 @@ async fn lesson_file_opens_in_own_cluster() -> Result<()> {
         .await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
         until("the lesson is open", TIMEOUT * 3, || async {
-            // The page may be navigating.
-            let title: String = page.script(title, &[]).await.unwrap_or_default();
+            // Ignore script errors, because the page may be navigating.
+            let title: String = page.eval(title, &[]).await.unwrap_or_default();
             Ok(title.starts_with("Mine").then_some(()))
         })
         .await
@@ -93,11 +93,11 @@ async fn lesson_file_opens_in_own_cluster() -> Result<()> {
     .await
 }
 
-/// The position and the schedule of the run that demonstrates a bug.
+/// Returns the playback time and the seed of the run that demonstrates a bug.
 async fn read_position_and_seed(page: &Page) -> Result<(u64, u64)> {
     let script = "const of = (id) => document.querySelector(`[data-testid=${id}]`)?.dataset;
         return [Number(of('past')?.now ?? 0), Number(of('shown-bug')?.seed ?? 0)];";
-    page.script(script, &[]).await
+    page.eval(script, &[]).await
 }
 
 #[tokio::test]

@@ -32,7 +32,7 @@ const SIZES: [(u32, u32); 6] = [
     (720, 450),
     (390, 844),
 ];
-/// The smallest text size in pixels, and the smallest one in the presenter view.
+/// Minimum font sizes in pixels, as `(normal view, presenter view)`.
 const MIN_FONT_PX: (u32, u32) = (12, 16);
 
 /// Lists text that is too small, clipped or covered.
@@ -66,7 +66,7 @@ const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
     }`;
     document.head.append(style);";
 
-/// Slow messages, so that there is always one to select.
+/// Query parameters for high latency, so that there is always an in-flight message to select.
 const SLOW_NETWORK: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
 pub(crate) async fn resize(page: &Page, size: (u32, u32)) -> Result<()> {
@@ -93,12 +93,12 @@ async fn emulate_viewport(
 /// persist are reported.
 async fn find_layout_issues(page: &Page, min_font_px: u32) -> Result<Vec<String>> {
     let min_font_px = [json!(min_font_px)];
-    let found: Vec<String> = page.script(CHECK_LAYOUT, &min_font_px).await?;
+    let found: Vec<String> = page.eval(CHECK_LAYOUT, &min_font_px).await?;
     if found.is_empty() {
         return Ok(found);
     }
-    page.task::<Value>(WAIT_THREE_FRAMES, &[]).await?;
-    page.script(CHECK_LAYOUT, &min_font_px).await
+    page.eval_async::<Value>(WAIT_THREE_FRAMES, &[]).await?;
+    page.eval(CHECK_LAYOUT, &min_font_px).await
 }
 
 /// Opens each state of the page, and calls `visit` with the state's name and a selector for its
@@ -118,7 +118,7 @@ async fn visit_all_states(
     page.click(&by("settings-open")).await?;
     page.find(&by("dialog")).await?;
     visit("settings", ".dialog").await?;
-    // The key space and the scheduler, with their menus.
+    // Show the key space and the scheduler, so that their menus can be opened.
     page.click(&by("details")).await?;
     press(page, ESCAPE).await?;
     for menu in ["cluster-menu", "region-menu", "until-menu"] {
@@ -174,7 +174,7 @@ async fn visit_inspector_tabs(
         page.click(&by(tab)).await?;
         let is_loaded = "return document.querySelector('.in-wait') === null";
         until(format!("{tab} is shown"), TIMEOUT, || async {
-            Ok(page.script::<bool>(is_loaded, &[]).await?.then_some(()))
+            Ok(page.eval::<bool>(is_loaded, &[]).await?.then_some(()))
         })
         .await?;
         visit(tab, ".insp").await?;
@@ -182,7 +182,8 @@ async fn visit_inspector_tabs(
     Ok(())
 }
 
-/// Visits the reports for the example log, a log with entries, and a log that leads to the kit.
+/// Visits the log checker's reports for the example log, a log with entries, and a free-form log
+/// that cannot be checked.
 async fn visit_log_reports(
     page: &Page,
     visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
@@ -192,10 +193,12 @@ async fn visit_log_reports(
     page.click(&by("own-log-example")).await?;
     page.find(&by("own-log-report")).await?;
     visit("own log", ".dialog").await?;
-    let _: Value = page.task(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)]).await?;
+    let _: Value = page
+        .eval_async(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)])
+        .await?;
     wait_for_text(page, "own-log-proof", "S1").await?;
     visit("own log with entries", ".dialog").await?;
-    let _: Value = page.task(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
+    let _: Value = page.eval_async(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
     page.find(&by("own-log-own-raft")).await?;
     visit("own log without a verdict", ".dialog").await?;
     press(page, ESCAPE).await
@@ -208,7 +211,7 @@ async fn visit_fault_states(
 ) -> Result<()> {
     until("paused with a message in flight", TIMEOUT, || async {
         let is_in_flight = |frame: &Frame| (!frame.messages.is_empty()).then_some(());
-        page.frame_with("a message is in flight", is_in_flight)
+        page.wait_for_frame("a message is in flight", is_in_flight)
             .await?;
         if page.pause().await?.messages.is_empty() {
             page.play().await?;
@@ -232,7 +235,7 @@ async fn visit_fault_states(
     visit("partition", ".stage").await?;
     press(page, "h").await?;
     visit_joint_consensus(page, visit).await?;
-    // Only three of the stores vote now.
+    // After the membership change, only three of the stores are voters.
     let leader = stable_leader(page).await?.id;
     page.crash(leader).await?;
     page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
@@ -245,7 +248,8 @@ async fn visit_joint_consensus(
     page: &Page,
     visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    // Stores that come back from a partition can end the leader's term.
+    // Wait for convergence first, because stores that rejoin after a partition can depose the
+    // leader.
     let is_converged = |frame: &Frame| {
         let leader = frame
             .stores
@@ -256,7 +260,7 @@ async fn visit_joint_consensus(
         let mut others = frame.stores.iter().filter(|store| store.id != leader.id);
         (frame.cut.is_empty() && others.all(|store| state(store) == expected)).then_some(())
     };
-    page.frame_with("all stores follow one leader", is_converged)
+    page.wait_for_frame("all stores follow one leader", is_converged)
         .await?;
     for key in ["j", "4", "5"] {
         press(page, key).await?;
@@ -271,15 +275,13 @@ async fn visit_joint_consensus(
 
 /// Injects axe-core and disables animations.
 async fn inject_axe(page: &Page) -> Result<()> {
-    if page.script("return 'axe' in window", &[]).await? {
+    if page.eval("return 'axe' in window", &[]).await? {
         return Ok(());
     }
     let file = std::env::var("E2E_AXE").context("E2E_AXE is not set")?;
     let axe = std::fs::read_to_string(&file).with_context(|| format!("failed to read {file}"))?;
-    let _: Value = page
-        .script(&format!("{axe}; window.axe = axe;"), &[])
-        .await?;
-    let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
+    let _: Value = page.eval(&format!("{axe}; window.axe = axe;"), &[]).await?;
+    let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
     Ok(())
 }
 
@@ -290,7 +292,7 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
         return Ok(());
     }
     inject_axe(page).await?;
-    let mut issues: Vec<String> = page.task(RUN_AXE, &[json!("html")]).await?;
+    let mut issues: Vec<String> = page.eval_async(RUN_AXE, &[json!("html")]).await?;
     // The default size comes last and stays in effect.
     for size in SIZES.into_iter().rev() {
         emulate_viewport(page, size, size == SIZES[0]).await?;
@@ -306,8 +308,8 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
     Ok(())
 }
 
-/// External runs and embeds: the test ID to wait for, and the URL parameters.
-const EXTERNAL_RUNS: [(&str, &str); 6] = [
+/// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
+const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
     ("scene", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=half_commits"),
@@ -320,11 +322,11 @@ const EXTERNAL_RUNS: [(&str, &str); 6] = [
 ];
 
 #[tokio::test]
-async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
+async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
     run_parallel(|fixture| async move {
         let mut issues = Vec::new();
-        let first = fixture.page(EXTERNAL_RUNS[0].1).await?;
-        for (state, query) in EXTERNAL_RUNS {
+        let first = fixture.page(REPLAY_AND_EMBED_PAGES[0].1).await?;
+        for (state, query) in REPLAY_AND_EMBED_PAGES {
             let page = Page::new(first.session.clone(), &fixture.page_url(query));
             page.open().await?;
             let opener = match state {
@@ -340,7 +342,7 @@ async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
                 page.find(&by(state)).await?;
             }
             inject_axe(&page).await?;
-            let found: Vec<String> = page.task(RUN_AXE, &[json!("html")]).await?;
+            let found: Vec<String> = page.eval_async(RUN_AXE, &[json!("html")]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
         }
         ensure!(issues.is_empty(), "{}", issues.join("\n"));
@@ -350,7 +352,7 @@ async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
 }
 
 /// Checks that all text in the current state fits at these window sizes.
-async fn check_fit(
+async fn check_text_fits(
     page: &Page,
     state: &str,
     sizes: &[(u32, u32)],
@@ -360,7 +362,7 @@ async fn check_fit(
         emulate_viewport(page, size, false).await?;
         let wait_for_paint = "await new Promise((done) => setTimeout(done, 60));
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: Value = page.task(wait_for_paint, &[]).await?;
+        let _: Value = page.eval_async(wait_for_paint, &[]).await?;
         let min_font_px = if state == "presenter" && size == (1280, 720) {
             MIN_FONT_PX.1
         } else {
@@ -398,9 +400,9 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
         inject_axe(&page).await?;
         let mut issues = BTreeSet::new();
         let mut visit = async |state: &str, selector: &str| -> Result<()> {
-            let found: Vec<String> = page.task(RUN_AXE, &[json!(selector)]).await?;
+            let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
-            check_fit(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut issues).await
+            check_text_fits(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut issues).await
         };
         visit_all_states(&page, &mut visit).await?;
         resize(&page, SIZES[5]).await?;
@@ -411,7 +413,7 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
             } else {
                 ".mo-panel"
             };
-            let found: Vec<String> = page.task(RUN_AXE, &[json!(selector)]).await?;
+            let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{panel}: {issue}")));
         }
         assert_no_issues(issues)
@@ -422,10 +424,10 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
 async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page(&format!("{SLOW_NETWORK}&lang={lang}")).await?;
-        let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
+        let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         visit_all_states(&page, async |state: &str, _: &str| {
-            check_fit(&page, state, sizes, &mut issues).await
+            check_text_fits(&page, state, sizes, &mut issues).await
         })
         .await?;
         assert_no_issues(issues)
@@ -440,17 +442,17 @@ async fn chinese_text_fits_small_windows() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
-async fn english_text_fits_other_windows() -> Result<()> {
+async fn english_text_fits_desktop_windows() -> Result<()> {
     check_all_states_fit("en", &[SIZES[0], SIZES[1], SIZES[3]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
-async fn chinese_text_fits_other_windows() -> Result<()> {
+async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
     check_all_states_fit("zh", &[SIZES[2], SIZES[4]]).await
 }
 
-/// Scenarios with the longest labels, which the prepared scenes do not reach.
+/// Scenarios that produce the longest labels, which none of the built-in scenes show.
 const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     (
         "joint-pending",
@@ -467,7 +469,7 @@ const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
 ];
 
 /// Clicks the timeline at the fraction `a[0]` of the way from the playhead to the end of the run.
-const SEEK: &str = "const lanes = document.getElementById('lanes');
+const SEEK_FORWARD: &str = "const lanes = document.getElementById('lanes');
     const from = lanes.querySelector('.ln-playhead path').getBoundingClientRect().x;
     const clientX = from + (lanes.getBoundingClientRect().right - from) * a[0];
     lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX }));";
@@ -478,7 +480,7 @@ async fn wait_for_moment_after(page: &Page, after: u64) -> Result<u64> {
         const bar = document.querySelector('[data-testid=past][data-moving=false]');
         return Number(bar?.dataset.now ?? 0);";
     until("the moment is drawn", TIMEOUT, || async {
-        let now: u64 = page.script(script, &[]).await?;
+        let now: u64 = page.eval(script, &[]).await?;
         Ok((now > after).then_some(now))
     })
     .await
@@ -493,13 +495,14 @@ async fn check_scene_fits(
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
     let mut now = wait_for_moment_after(page, 0).await?;
-    check_fit(page, scene, sizes, issues).await?;
+    check_text_fits(page, scene, sizes, issues).await?;
     for fraction in [0.5, 1.0] {
-        // The narrow layout of the last check may still be shown.
+        // Wait for the wide layout, because the previous check may have left the narrow one on
+        // screen.
         page.find(&by("dock").inside("playhead")).await?;
-        let _: Value = page.task(SEEK, &[json!(fraction)]).await?;
+        let _: Value = page.eval_async(SEEK_FORWARD, &[json!(fraction)]).await?;
         now = wait_for_moment_after(page, now).await?;
-        check_fit(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
+        check_text_fits(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
     }
     page.click(&by("past-live")).await?;
     until("the scene is closed", TIMEOUT, || async {
@@ -513,7 +516,7 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
         let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
         resize(&page, SIZES[0]).await?;
-        let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
+        let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         for scene in SCENES {
             page.click(&by("cluster-menu")).await?;
@@ -524,9 +527,10 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
             open_scenario(&page, file).await?;
             wait_for_moment_after(&page, 0).await?;
             page.click(&by("dock-client")).await?;
-            check_fit(&page, &format!("{scene}, client"), sizes, &mut issues).await?;
+            check_text_fits(&page, &format!("{scene}, client"), sizes, &mut issues).await?;
             page.click(&by("dock-timeline")).await?;
-            // The inspector showed the leader. S3 is the store that receives a snapshot.
+            // The leader has been checked. Now inspect S3, which is the store that receives a
+            // snapshot.
             page.click(&by("store").with("store", "3")).await?;
             page.wait_for_data(&by("inspector"), "store", "3").await?;
             check_scene_fits(&page, scene, sizes, &mut issues).await?;
@@ -537,12 +541,12 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
 }
 
 #[tokio::test]
-async fn scenes_fit_in_english() -> Result<()> {
+async fn scenes_fit_laptop_window_in_english() -> Result<()> {
     check_all_scenes_fit("en", &[SIZES[0]]).await
 }
 
 #[tokio::test]
-async fn scenes_fit_in_chinese() -> Result<()> {
+async fn scenes_fit_laptop_window_in_chinese() -> Result<()> {
     check_all_scenes_fit("zh", &[SIZES[0]]).await
 }
 
@@ -576,13 +580,14 @@ const LIST_PAINTED_SHAPES: &str = "const image = new Image();
         return [[shape.getAttribute('class'), data.some((value) => value < 190)]];
     });";
 
-/// Chromium used to skip the shapes that were out of view when the timeline was first painted.
+/// Regression test: Chromium did not paint shapes that were out of view when the timeline was first
+/// painted.
 #[tokio::test]
 async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&theme=light").await?;
         page.leader().await?;
-        page.frame_with("the bars are long enough", |frame| {
+        page.wait_for_frame("the bars are long enough", |frame| {
             (frame.now.get() > 2_000_000).then_some(())
         })
         .await?;
@@ -593,9 +598,10 @@ async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
             page.find(&by("client-key")).await?;
             page.click(&by("dock-timeline")).await?;
             page.find(&by("timeline")).await?;
-            page.task::<Value>(WAIT_THREE_FRAMES, &[]).await?;
+            page.eval_async::<Value>(WAIT_THREE_FRAMES, &[]).await?;
             let png = page.session.driver.screenshot_as_png_base64().await?;
-            let shapes: Vec<(String, bool)> = page.task(LIST_PAINTED_SHAPES, &[json!(png)]).await?;
+            let shapes: Vec<(String, bool)> =
+                page.eval_async(LIST_PAINTED_SHAPES, &[json!(png)]).await?;
             ensure!(shapes.len() > 5, "too few shapes in view: {shapes:?}");
             let blank: Vec<_> = shapes
                 .iter()

@@ -1,4 +1,4 @@
-//! Tests that a store is drawn from its own state.
+//! Tests that each store is rendered from its local state, even if that state is stale.
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
@@ -17,7 +17,7 @@ async fn isolated_leader_shows_no_new_region_and_no_replies() -> Result<()> {
         let others = frame.stores.iter().map(|store| store.id);
         let others = others.filter(|store| *store != old).collect();
         page.partition(&[vec![old], others]).await?;
-        page.frame_with("the others elect a leader", |frame| {
+        page.wait_for_frame("the others elect a leader", |frame| {
             let mut others = frame.stores.iter().filter(|store| store.id != old);
             others.any(|store| store.role == Role::Leader).then_some(())
         })

@@ -33,9 +33,9 @@ const STALL_AFTER_POST: &str = "
         post.apply(this, all);
         for (const end = performance.now() + 50; performance.now() < end;);
     };";
-const AWAIT_READY: &str = "
+const LISTEN_FOR_READY: &str = "
     window.ready = new Promise((resolve) => addEventListener('ready', resolve, true));";
-const LINK_AFTER_RESET: &str = "
+const CRASH_AND_SHARE_WHEN_READY: &str = "
     const { target } = await window.ready;
     await target.ask('crash S1');
     return await target.ask('link');";
@@ -47,7 +47,7 @@ const FILL_FORM: &str = "
     for (const [name, text] of Object.entries(a[1])) dataTransfer.items.add(new File([text], name));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
 
-/// The cells of the table, once it is complete.
+/// Script that returns the cells of the result table, or `null` until the check has finished.
 const READ_ROWS: &str = "
     const [result, error] = ['result', 'error'].map((id) => document.getElementById(id));
     if (!error.hidden) throw new Error(error.textContent);
@@ -59,12 +59,12 @@ const READ_ROWS: &str = "
 struct Submission {
     link: String,
     reached: Option<bool>,
-    /// In virtual seconds.
+    /// The time of the `goal` event, in virtual seconds.
     time: Option<f64>,
 }
 
-async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
-    page.task(SOLVE_EXERCISE, &[json!(element), json!(lines)])
+async fn solve_exercise(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
+    page.eval_async(SOLVE_EXERCISE, &[json!(element), json!(lines)])
         .await
 }
 
@@ -75,16 +75,16 @@ async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()>
 }
 
 async fn fill_form(page: &Page, fields: Value, files: Value) -> Result<()> {
-    page.task::<Value>(FILL_FORM, &[fields, files])
+    page.eval_async::<Value>(FILL_FORM, &[fields, files])
         .await
         .map(drop)
 }
 
-/// Presses the button, and returns the cells of each row.
+/// Starts checking the submissions, and returns the cells of each result row.
 async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
     page.click(&by("check")).await?;
     until("all links are checked", timeout, || {
-        page.script(READ_ROWS, &[])
+        page.eval(READ_ROWS, &[])
     })
     .await
 }
@@ -96,13 +96,13 @@ fn column(rows: &[Vec<String>], index: usize) -> Vec<&str> {
 /// Copies the result table, and then opens the run of the first submission.
 async fn check_copy_and_open(page: &Page) -> Result<()> {
     let stub = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
-    page.script::<Value>(stub, &[]).await?;
+    page.eval::<Value>(stub, &[]).await?;
     page.click(&by("copy")).await?;
-    let copied: String = page.script("return window.copied", &[]).await?;
+    let copied: String = page.eval("return window.copied", &[]).await?;
     ensure!(copied.contains("\n'=Cut\tNot checked\t\t"), "{copied}");
 
     let use_same_tab = "document.querySelector('[data-testid=open]').target = '_self'";
-    page.script::<Value>(use_same_tab, &[]).await?;
+    page.eval::<Value>(use_same_tab, &[]).await?;
     page.click(&by("open")).await?;
     page.find(&by("past")).await?;
     for store in ["1", "4"] {
@@ -122,11 +122,11 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         let file = fixture.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
         let lines = [CUT, "pause", "step", "wait", "campaign S4", "play"];
-        let ada = solve(&page, &element, &lines).await?;
-        let bob = solve(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
+        let ada = solve_exercise(&page, &element, &lines).await?;
+        let bob = solve_exercise(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
         // Eve has edited the element in her browser to allow more commands.
         let tampered = element.replace("scenario", "allow='pause partition campaign' scenario");
-        let eve = solve(&page, &tampered, &["pause S2", CUT, "campaign S4"]).await?;
+        let eve = solve_exercise(&page, &tampered, &["pause S2", CUT, "campaign S4"]).await?;
         ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
 
         open_checker(&fixture, &page, "hooks=1&lang=en").await?;
@@ -170,7 +170,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     .await
 }
 
-/// Faults that decide which writes reach a disk.
+/// Embed commands that inject faults affecting which writes reach a disk.
 const DISK_FAULT_COMMANDS: [&str; 19] = [
     "speed 10",
     "workload per_second = 50",
@@ -193,9 +193,10 @@ const DISK_FAULT_COMMANDS: [&str; 19] = [
     "link",
 ];
 
-/// The checker has its own host, which must behave exactly like an embed's worker.
+/// The checker simulates the cluster separately, and must produce exactly the same run as an
+/// embed's worker.
 #[tokio::test]
-async fn honest_links_match_their_exercise() -> Result<()> {
+async fn honest_links_pass_verification() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_outer, page) =
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
@@ -230,24 +231,25 @@ async fn honest_links_match_their_exercise() -> Result<()> {
         let mut links = Vec::new();
         for (attributes, lines) in exercises {
             let element = format!("<raft-playground {attributes}></raft-playground>");
-            let link = solve(&page, &element, lines).await?.link;
+            let link = solve_exercise(&page, &element, lines).await?.link;
             links.push((element, link));
         }
         let element = format!(
             "<raft-playground link=\"{}\"></raft-playground>",
             links[3].1
         );
-        let continued = solve(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
+        let continued =
+            solve_exercise(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
         links.push((element, continued.link));
         let element = "<raft-playground scenario=minority allow=crash></raft-playground>";
-        solve(&page, element, &["crash S1", "link"]).await?;
-        page.task::<Value>(AWAIT_READY, &[]).await?;
+        solve_exercise(&page, element, &["crash S1", "link"]).await?;
+        page.eval_async::<Value>(LISTEN_FOR_READY, &[]).await?;
         page.session.driver.enter_frame(0).await?;
         page.click(&by("do-reset")).await?;
-        page.script::<Value>(STALL_AFTER_POST, &[]).await?;
+        page.eval::<Value>(STALL_AFTER_POST, &[]).await?;
         page.click(&by("confirm-yes")).await?;
         page.session.driver.enter_default_frame().await?;
-        let link = page.task(LINK_AFTER_RESET, &[]).await?;
+        let link = page.eval_async(CRASH_AND_SHARE_WHEN_READY, &[]).await?;
         links.push((element.to_owned(), link));
         open_checker(&fixture, &page, "lang=en").await?;
         for (embed, list) in links {
@@ -262,15 +264,17 @@ async fn honest_links_match_their_exercise() -> Result<()> {
     .await
 }
 
-/// Five stores and a scheduler. No run reaches the goal, so each one is checked to its end.
+/// The start of an exercise file with five stores and a scheduler. No run reaches its goal, so each
+/// run is checked to its end.
 const EXERCISE_PREFIX: &str = "settings = { scheduler = 'on' }
     goal = 'leads(S3, term >= 99); always up(S5)'
     allow = 'crash restart client bugs'
     before = ['campaign S1', 'leads(S1)'";
 
-/// A run with a crash of the leader, a restart and five writes.
+/// Returns the CSV line for a run with a leader crash, a restart and five writes. Each `index`
+/// gives a different run.
 fn distinct_submission(index: u64) -> Result<String> {
-    // The simulator, unlike an embed, can lose a write that is pending at the crash.
+    // Wait before the crash, because the simulator, unlike an embed, can lose a pending write.
     let delay_ms = 100 + index;
     let mut lines = format!("'run {delay_ms} ms', 'crash S1', 'leaders = 1', 'restart S1'");
     for key in 0..5 {
@@ -279,7 +283,7 @@ fn distinct_submission(index: u64) -> Result<String> {
     submission_line(index, &lines)
 }
 
-/// A store panics in this run, which terminates the worker that checks it.
+/// Commands that make a store panic, which terminates the worker that checks the run.
 const PANICKING_COMMANDS: &str = "'run 100 ms', 'inject missing_term_is_fatal into S2', 'crash S2',
     'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
 
@@ -306,9 +310,9 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let bookmark = fixture.server.url("/handins.html?lang=zh#top");
         page.session.driver.goto(bookmark).await?;
         page.find(&by("check")).await?;
-        let url: String = page.script("return location.href", &[]).await?;
+        let url: String = page.eval("return location.href", &[]).await?;
         ensure!(url.ends_with("/?lang=zh&view=submissions#top"), "{url}");
-        let has_cluster: bool = page.script("return 'conductor' in window", &[]).await?;
+        let has_cluster: bool = page.eval("return 'conductor' in window", &[]).await?;
         ensure!(!has_cluster);
         let files = json!({ "list.csv": list, "week5.toml": format!("{EXERCISE_PREFIX}]") });
         fill_form(&page, json!({}), files).await?;

@@ -43,7 +43,9 @@ async fn pause_while_busy(page: &Page) -> Result<Frame> {
         TIMEOUT,
         || async {
             let wait_ms = attempts.replace(attempts.get() + 1) * 3 % 40;
-            let () = page.task(body, &[json!(puts), json!(wait_ms)]).await?;
+            let () = page
+                .eval_async(body, &[json!(puts), json!(wait_ms)])
+                .await?;
             let frame = page.pause().await?;
             let is_writing = frame.stores.iter().any(|store| store.writing.is_some());
             if is_writing && !frame.messages.is_empty() {
@@ -77,7 +79,7 @@ async fn paused_stores_process_nothing() -> Result<()> {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         page.play().await?;
-        page.frame_with("events resume", |frame| {
+        page.wait_for_frame("events resume", |frame| {
             (frame.event > first.event).then_some(())
         })
         .await
@@ -94,7 +96,7 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
         for _ in 0..STEP_COUNT {
             page.run(Run::Step).await?;
             let what = format!("a step from {} was taken", before.event);
-            let after = page.frame_with(&what, |frame| {
+            let after = page.wait_for_frame(&what, |frame| {
                 (frame.event > before.event).then(|| frame.clone())
             });
             let after = after.await?;
@@ -133,7 +135,7 @@ async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
     let mut expected: Vec<Dot> = frame.messages.iter().map(expected_dot).collect();
     expected.sort();
     let drawn = || async {
-        let mut dots = page.dots().await?;
+        let mut dots = page.message_dots().await?;
         dots.sort();
         anyhow::Ok(dots)
     };
@@ -151,7 +153,7 @@ async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
 }
 
 #[tokio::test]
-async fn paused_dots_match_in_flight_messages() -> Result<()> {
+async fn drawn_messages_match_in_flight_messages() -> Result<()> {
     run_parallel(|fixture| async move {
         let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
         let page = fixture.live_page(network_faults).await?;
@@ -171,7 +173,7 @@ async fn paused_dots_match_in_flight_messages() -> Result<()> {
                 page.run(Run::Step).await?;
                 let event = frame.event;
                 frame = page
-                    .frame_with("a step was taken", |next| {
+                    .wait_for_frame("a step was taken", |next| {
                         (next.event > event).then(|| next.clone())
                     })
                     .await?;
@@ -199,15 +201,15 @@ async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
         page.leader().await?;
         page.run(Run::Speed(10_000)).await?;
         let idle_until = VirtualTime::new(15_000_000);
-        let before = page.frame_with("the cluster has been idle for 15 s", |frame| {
+        let before = page.wait_for_frame("the cluster has been idle for 15 s", |frame| {
             (frame.now > idle_until).then_some(frame.now)
         });
         let before = before.await?;
-        let () = page.task(SET_VISIBILITY, &[json!(false)]).await?;
-        // Fifty virtual seconds.
+        let () = page.eval_async(SET_VISIBILITY, &[json!(false)]).await?;
+        // At 10x speed, this would be 50 virtual seconds if the cluster kept running.
         tokio::time::sleep(Duration::from_secs(5)).await;
-        let () = page.task(SET_VISIBILITY, &[json!(true)]).await?;
-        let shown = page.frame_with("the page shows the cluster again", |frame| {
+        let () = page.eval_async(SET_VISIBILITY, &[json!(true)]).await?;
+        let shown = page.wait_for_frame("the page shows the cluster again", |frame| {
             (frame.now > before).then_some(frame.now)
         });
         let elapsed_us = shown.await?.since(before);
@@ -215,7 +217,7 @@ async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
             elapsed_us < 25_000_000,
             "{elapsed_us} us elapsed while hidden"
         );
-        page.frame_with("the cluster resumes", |frame| {
+        page.wait_for_frame("the cluster resumes", |frame| {
             (frame.now.since(before) > elapsed_us + 5_000_000).then_some(())
         })
         .await

@@ -4,9 +4,9 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use tests::harness::{Options, Page, TIMEOUT, root, run_exclusive, until};
+use tests::harness::{Options, Page, TIMEOUT, repo_root, run_exclusive, until};
 
-/// Trunk may have to link the programs first.
+/// Timeout for Trunk's build. It is long because Trunk may have to link the binaries first.
 const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[tokio::test]
@@ -17,7 +17,7 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
         let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
         let path = std::env::var_os("E2E_TRUNK_PATH").context("E2E_TRUNK_PATH is not set")?;
         let mut trunk = tokio::process::Command::new("trunk");
-        trunk.current_dir(root()).env("PATH", path);
+        trunk.current_dir(repo_root()).env("PATH", path);
         trunk.env_remove("NO_COLOR").kill_on_drop(true);
         trunk.args(["serve", "--skip-version-check", "--log", "error"]);
         trunk.args(["--port", &address.port().to_string()]);
@@ -34,10 +34,9 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
             .goto(format!("http://{address}/"))
             .await?;
         let is_running = "return !window.isOld && document.querySelector('.store') !== null";
-        let running = async || Ok(page.script::<bool>(is_running, &[]).await?.then_some(()));
+        let running = async || Ok(page.eval::<bool>(is_running, &[]).await?.then_some(()));
         until("the stores are drawn", TIMEOUT, running).await?;
-        page.script::<bool>("return window.isOld = true", &[])
-            .await?;
+        page.eval::<bool>("return window.isOld = true", &[]).await?;
         std::fs::write(watched.path().join("view.rs"), "changed")?;
         until("the page reloads", BUILD_TIMEOUT, running).await
     })

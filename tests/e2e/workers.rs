@@ -23,7 +23,7 @@ const SHORT_BUSY_LOOP_MS: u32 = 1_500;
 const MAX_BLOCKED_MS: f64 = 1_000.0;
 
 /// Starts measuring the longest time that the page's main thread is blocked.
-const MEASURE_GAPS: &str = "
+const MEASURE_BLOCKED_TIME: &str = "
     const gaps = window.e2eGaps = { longest: 0, last: performance.now() };
     setInterval(() => {
         const now = performance.now();
@@ -31,8 +31,9 @@ const MEASURE_GAPS: &str = "
         gaps.last = now;
     }, 10);";
 
-/// Waits until the lock of a store has a new holder, and returns whether the marker row is there
-/// then. `a[0]` is the lock, `a[1]` the client that holds it now, and `a[2]` the database.
+/// Script that waits until a store's lock changes holder, and returns whether the marker row exists
+/// at that point. `a[0]` is the lock name, `a[1]` the ID of its current holder, and `a[2]` the
+/// database name.
 const READ_MARKER_AFTER_HANDOVER: &str = r"
     const deadline = performance.now() + 20000;
     for (;;) {
@@ -55,7 +56,7 @@ const READ_MARKER_AFTER_HANDOVER: &str = r"
     return row !== undefined;
 ";
 
-async fn wait_until_late(page: &Page, store: StoreId) -> Result<()> {
+async fn wait_until_unresponsive(page: &Page, store: StoreId) -> Result<()> {
     page.wait_for_state(store, &ProcessStatus::Late)
         .await
         .map(drop)
@@ -67,7 +68,7 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
     let lock = format!("{}/{}", storage_name(cluster), store.get());
     let is_held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
     until(format!("{lock} is released"), TIMEOUT, || async {
-        let is_held: bool = page.task(is_held, &[json!(lock)]).await?;
+        let is_held: bool = page.eval_async(is_held, &[json!(lock)]).await?;
         Ok((!is_held).then_some(()))
     })
     .await?;
@@ -84,15 +85,15 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let page = fixture.live_page("&election_ticks=5").await?;
         let old = page.leader().await?;
         page.put("before", "1").await?;
-        let _: Value = page.script(MEASURE_GAPS, &[]).await?;
+        let _: Value = page.eval(MEASURE_BLOCKED_TIME, &[]).await?;
         let store = old.id;
-        page.hook(Hook::BusyLoop {
+        page.inject_fault(Hook::BusyLoop {
             store,
             ms: BUSY_LOOP_MS,
             then_write: false,
         })
         .await?;
-        wait_until_late(&page, store).await?;
+        wait_until_unresponsive(&page, store).await?;
         let new = page.leader().await?;
         ensure!(
             new.id != store && new.term > old.term,
@@ -102,7 +103,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         );
         let put = Command::put("meanwhile", "2");
         let put = page.submit(put, Some(new.id)).await?;
-        let frame = page.frame_with("the put is done", |frame| {
+        let frame = page.wait_for_frame("the put is done", |frame| {
             let found = frame
                 .operations
                 .iter()
@@ -116,7 +117,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
             *status == ProcessStatus::Late,
             "the put completed only after {store} became {status:?}"
         );
-        let longest: f64 = page.script("return window.e2eGaps.longest", &[]).await?;
+        let longest: f64 = page.eval("return window.e2eGaps.longest", &[]).await?;
         log_line(&format!("longest main thread stall: {longest:.0} ms"));
         ensure!(
             longest < MAX_BLOCKED_MS,
@@ -143,24 +144,24 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
         let database = Database::new(&cluster, store);
         let lock = format!("{}/{}", storage_name(&cluster), store.get());
         let holder: String = page
-            .task(
+            .eval_async(
                 "const held = (await navigator.locks.query()).held;
                  return held.find((lock) => lock.name === a[0]).clientId;",
                 &[json!(lock)],
             )
             .await?;
-        page.hook(Hook::BusyLoop {
+        page.inject_fault(Hook::BusyLoop {
             store,
             ms: SHORT_BUSY_LOOP_MS,
             then_write: true,
         })
         .await?;
         let started = Instant::now();
-        wait_until_late(&page, store).await?;
+        wait_until_unresponsive(&page, store).await?;
         page.crash(store).await?;
         page.start(store).await?;
         let marker_before: bool = page
-            .task(
+            .eval_async(
                 READ_MARKER_AFTER_HANDOVER,
                 &[json!(lock), json!(holder), json!(database.name())],
             )
@@ -193,7 +194,8 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
 #[tokio::test]
 async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
     run_exclusive(|fixture| async move {
-        // Short election timeouts, so that even three elections fit into the time.
+        // Use short election timeouts, so that even three elections finish while the page is
+        // blocked.
         let page = fixture
             .live_page("&election_ticks=5&heartbeat_ticks=1")
             .await?;
@@ -206,7 +208,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
         let before: u64 = page
-            .task(
+            .eval_async(
                 "const { playground } = window;
                  await playground.run('\"Play\"');
                  await playground.act(a[0]);
@@ -226,7 +228,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
             elapsed_ms >= 1_500,
             "only {elapsed_ms} ms of virtual time passed"
         );
-        let frame = page.frame_with("the put is done", |frame| {
+        let frame = page.wait_for_frame("the put is done", |frame| {
             let put = frame.operations.last()?;
             matches!(put.state, OperationState::Done { .. }).then(|| frame.clone())
         });
@@ -271,7 +273,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
             "store", "replay", "finder", "reader", "lesson", "runner", "trace",
         ];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
-        let errors: Vec<String> = page.task(SEND_GARBAGE, &arguments).await?;
+        let errors: Vec<String> = page.eval_async(SEND_GARBAGE, &arguments).await?;
         let is_reported = |error: &String| error.contains("invalid request");
         ensure!(errors.iter().all(is_reported), "{roles:?}: {errors:?}");
         Ok(())

@@ -54,7 +54,7 @@ const WRITE_LOOP: &str = r"
     })().catch((error) => { writer.error = String(error); });
 ";
 
-/// The running client.
+/// A handle to the client that runs in the page.
 pub(crate) struct Writer<'p> {
     page: &'p Page,
 }
@@ -62,54 +62,45 @@ pub(crate) struct Writer<'p> {
 impl<'p> Writer<'p> {
     /// Starts the client.
     pub(crate) async fn start(page: &'p Page) -> Result<Self> {
-        let _: Value = page.task(WRITE_LOOP, &[json!(MAX_IN_FLIGHT)]).await?;
+        let _: Value = page.eval_async(WRITE_LOOP, &[json!(MAX_IN_FLIGHT)]).await?;
         Ok(Self { page })
     }
 
     /// How many writes have been acknowledged so far.
-    pub(crate) async fn acknowledged(&self) -> Result<usize> {
-        let error: Option<String> = self
-            .page
-            .script("return window.e2eWriter.error", &[])
-            .await?;
+    pub(crate) async fn acknowledged_count(&self) -> Result<usize> {
+        let error: Option<String> = self.page.eval("return window.e2eWriter.error", &[]).await?;
         ensure!(error.is_none(), "the client failed: {error:?}");
         self.page
-            .script("return window.e2eWriter.acknowledged.length", &[])
+            .eval("return window.e2eWriter.acknowledged.length", &[])
             .await
     }
 
-    /// Waits until `more` further writes are acknowledged.
-    pub(crate) async fn progress(&self, more: usize) -> Result<()> {
-        let before = self.acknowledged().await?;
+    /// Waits until `more` additional writes have been acknowledged.
+    pub(crate) async fn wait_for_writes(&self, more: usize) -> Result<()> {
+        let before = self.acknowledged_count().await?;
         until(
             format!("{more} more writes are acknowledged"),
             TIMEOUT,
-            || async { Ok((self.acknowledged().await? >= before + more).then_some(())) },
+            || async { Ok((self.acknowledged_count().await? >= before + more).then_some(())) },
         )
         .await
     }
 
     /// Stops the client, waits for its pending writes, and returns the acknowledged keys.
     pub(crate) async fn stop(self) -> Result<Vec<String>> {
-        let _: Value = self
-            .page
-            .script("window.e2eWriter.stop = true", &[])
-            .await?;
+        let _: Value = self.page.eval("window.e2eWriter.stop = true", &[]).await?;
         until(
             "the client's pending writes have completed",
             TIMEOUT,
             || async {
-                let count: u32 = self
-                    .page
-                    .script("return window.e2eWriter.count", &[])
-                    .await?;
-                self.acknowledged().await?;
+                let count: u32 = self.page.eval("return window.e2eWriter.count", &[]).await?;
+                self.acknowledged_count().await?;
                 Ok((count == 0).then_some(()))
             },
         )
         .await?;
         self.page
-            .script("return window.e2eWriter.acknowledged", &[])
+            .eval("return window.e2eWriter.acknowledged", &[])
             .await
     }
 }

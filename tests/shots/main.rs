@@ -8,7 +8,7 @@ use anyhow::{Context, Result, bail, ensure};
 use protocol::Run;
 use serde_json::json;
 use tests::harness::{
-    Kind, ONE_REGION, Options, Page, TIMEOUT, by, log_line, run_exclusive, target, until,
+    Kind, ONE_REGION, Options, Page, TIMEOUT, by, log_line, run_exclusive, target_dir, until,
 };
 use types::action::Action;
 use types::frame::{Frame, ProcessStatus, StoreFrame};
@@ -26,11 +26,11 @@ const IN_FLIGHT_TIMEOUT: Duration = Duration::from_secs(1);
 fn output_dir() -> Result<PathBuf> {
     match std::env::var_os("E2E_SHOTS") {
         Some(dir) => Ok(PathBuf::from(dir)),
-        None => target("shots"),
+        None => target_dir("shots"),
     }
 }
 
-/// One page at one size in one theme.
+/// A page to capture, with its window size and theme.
 struct Scene {
     page: Page,
     suffix: String,
@@ -55,7 +55,7 @@ impl Scene {
         // Fonts and layout are complete after two drawn frames.
         let wait_for_paint = "await document.fonts.ready;
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: serde_json::Value = self.page.task(wait_for_paint, &[]).await?;
+        let _: serde_json::Value = self.page.eval_async(wait_for_paint, &[]).await?;
         let file = output_dir()?.join(format!("{name}-{}.png", self.suffix));
         std::fs::write(&file, self.page.session.screenshot().await?)?;
         log_line(&format!("{}", file.display()));
@@ -79,7 +79,7 @@ async fn open_with_history(page: &Page) -> Result<()> {
     page.get("pear").await?;
     page.wait_for_convergence().await?;
     let select = by("store").with("store", &leader.id.get().to_string());
-    if page.script::<bool>("return innerWidth >= 720", &[]).await? {
+    if page.eval::<bool>("return innerWidth >= 720", &[]).await? {
         page.click(&select).await?;
     }
     Ok(())
@@ -95,7 +95,7 @@ async fn generate_traffic(page: &Page) -> Result<()> {
             page.submit(put, None).await?;
         }
         let seen = page
-            .frame_within("messages are in flight", IN_FLIGHT_TIMEOUT, has_traffic)
+            .wait_for_frame_within("messages are in flight", IN_FLIGHT_TIMEOUT, has_traffic)
             .await;
         if seen.is_ok() {
             return Ok(());
@@ -141,7 +141,7 @@ async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     page.partition(&[vec![leader, follower], majority]).await?;
     let lost = Command::put("lost", "?");
     page.submit(lost, Some(leader)).await?;
-    let new = page.frame_with("the majority elects a new leader", |frame| {
+    let new = page.wait_for_frame("the majority elects a new leader", |frame| {
         let is_leader = |store: &&StoreFrame| {
             store.role == Role::Leader && ![leader, follower].contains(&store.id)
         };
@@ -160,7 +160,7 @@ async fn pause_at_pre_vote(page: &Page) -> Result<()> {
             let mut kinds = frame.messages.iter().map(|message| message.kind);
             kinds.any(|kind| kind == MessageKind::PreVote)
         };
-        page.frame_with("a pre-vote is sent", |frame| {
+        page.wait_for_frame("a pre-vote is sent", |frame| {
             has_pre_vote(frame).then_some(())
         })
         .await?;
@@ -195,7 +195,7 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
     page.partition(&[connected, isolated.clone()]).await?;
     let is_pre_candidate =
         |store: &StoreFrame| isolated.contains(&store.id) && store.role == Role::PreCandidate;
-    page.frame_with("both stores are pre-candidates", |frame| {
+    page.wait_for_frame("both stores are pre-candidates", |frame| {
         (frame
             .stores
             .iter()
@@ -291,7 +291,8 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
         let mut stores = frame.stores.iter();
         stores.any(|store| store.role == Role::Leader).then_some(())
     };
-    page.frame_with("a leader is elected", has_leader).await?;
+    page.wait_for_frame("a leader is elected", has_leader)
+        .await?;
     for key in ["apple", "grape", "melon", "quince"] {
         page.put(key, "fruit").await?;
     }
@@ -308,7 +309,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
             let have_leaders = frame.regions.iter().all(|region| region.leader.is_some());
             (frame.regions.len() == count && have_leaders).then_some(())
         };
-        page.frame_with("the region is split", is_split).await?;
+        page.wait_for_frame("the region is split", is_split).await?;
     }
     let to = StoreId::new(2);
     let region = page.frame().await?.regions[2].region.id;
@@ -319,7 +320,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
         store: StoreId::new(4),
     };
     page.act(Action::Operator { request }).await?;
-    page.frame_with("a fourth peer is added", |frame| {
+    page.wait_for_frame("a fourth peer is added", |frame| {
         (frame.regions[0].region.peers.len() == 4).then_some(())
     })
     .await?;
@@ -356,7 +357,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
 /// Captures every tab of the inspector for the leader.
 async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
     let page = &scene.page;
-    let leader = page.frame_with("the region has a leader", |frame| {
+    let leader = page.wait_for_frame("the region has a leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
         let mut leaders = members().filter(|store| store.role == Role::Leader);
         leaders.next().map(|store| store.id)
@@ -369,7 +370,7 @@ async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
         page.click(&by(&format!("tab-{tab}"))).await?;
         let is_loaded = "return document.querySelector('.in-wait') === null";
         until(format!("{tab} is shown"), TIMEOUT, || async {
-            Ok(page.script::<bool>(is_loaded, &[]).await?.then_some(()))
+            Ok(page.eval::<bool>(is_loaded, &[]).await?.then_some(()))
         })
         .await?;
         scene.capture(&format!("inspector-{tab}")).await?;
@@ -400,7 +401,7 @@ async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
     let ways = [1, 3, 4, 5].map(|to| (StoreId::new(2), StoreId::new(to)));
     let ways = ways.to_vec();
     page.act(Action::Block { ways }).await?;
-    page.frame_with("the links are blocked", |frame| {
+    page.wait_for_frame("the links are blocked", |frame| {
         (!frame.blocked.is_empty()).then_some(())
     })
     .await?;

@@ -1,5 +1,6 @@
-//! `?hooks=1`: lets end-to-end test scripts call the conductor. They exchange JSON text, so
-//! that 64-bit hashes stay exact. The page's side is [`app::platform::hooks`].
+//! Test hooks, enabled by `?hooks=1`, that let end-to-end test scripts call the conductor. Messages
+//! are JSON text, so that 64-bit hashes stay exact. The page's counterpart is
+//! [`app::platform::hooks`].
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 

@@ -23,12 +23,12 @@ fn data_key(key: &[u8]) -> RowKey {
     }
 }
 
-fn put(key: &[u8], value: &[u8]) -> RowOp {
+fn put_op(key: &[u8], value: &[u8]) -> RowOp {
     let content = rows::Content::Data(Bytes::copy_from_slice(value));
     RowOp::Put(rows::encode(data_key(key), &content))
 }
 
-fn write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
+fn disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
     let cycle = Cycle::new(cycle);
     ops.push(RowOp::Put(rows::encode(
         RowKey::LastCycle,
@@ -66,7 +66,7 @@ async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue
     transaction.end().await.expect("commit transaction");
 }
 
-fn values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
+fn row_values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
     let rows = image.rows.iter();
     rows.map(|row| (&row.key, row.value.bytes.as_ref()))
         .collect()
@@ -77,13 +77,13 @@ async fn writes_survive_reopen() {
     let disk = create_empty_disk("rp/test/reopen").await;
     let mut model = MemoryDisk::new();
     let writes = [
-        write(1, vec![put(b"a", b"1"), put(b"b", b"\0\xff")]),
-        write(
+        disk_write(1, vec![put_op(b"a", b"1"), put_op(b"b", b"\0\xff")]),
+        disk_write(
             2,
             vec![
-                put(b"a", b"2"),
+                put_op(b"a", b"2"),
                 RowOp::Delete(data_key(b"b")),
-                put(b"", b""),
+                put_op(b"", b""),
             ],
         ),
     ];
@@ -101,7 +101,7 @@ async fn write_with_strict_durability_succeeds() {
     drop(create_empty_disk("rp/test/strict").await);
     let disk = Disk::open("rp/test/strict", Durability::Strict).await;
     let disk = disk.expect("open database");
-    let first = write(1, vec![put(b"k", b"v")]);
+    let first = disk_write(1, vec![put_op(b"k", b"v")]);
     assert_eq!(disk.write(&first).await, Ok(()));
     let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(1)));
@@ -111,7 +111,7 @@ async fn write_with_strict_durability_succeeds() {
 async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
     let disk = create_empty_disk(name).await;
-    disk.write(&write(1, vec![put(b"a", b"old")]))
+    disk.write(&disk_write(1, vec![put_op(b"a", b"old")]))
         .await
         .expect("write rows");
     let before = disk.load().await;
@@ -146,16 +146,20 @@ async fn concurrent_reader_never_sees_partial_write() {
         .await
         .expect("open database");
     let keys: Vec<Vec<u8>> = (0..500_u32).map(|n| n.to_be_bytes().to_vec()).collect();
-    let put_all = |value: &[u8]| keys.iter().map(|key| put(key, value)).collect::<Vec<_>>();
-    disk.write(&write(1, put_all(b"one")))
+    let put_all = |value: &[u8]| {
+        keys.iter()
+            .map(|key| put_op(key, value))
+            .collect::<Vec<_>>()
+    };
+    disk.write(&disk_write(1, put_all(b"one")))
         .await
         .expect("write rows");
-    let second = write(2, put_all(b"two"));
+    let second = disk_write(2, put_all(b"two"));
     let both = futures_util::future::join(disk.write(&second), other.load());
     let (written, seen) = both.await;
     assert_eq!(written, Ok(()));
     let seen = seen.expect("load disk image");
-    let values: std::collections::BTreeSet<&[u8]> = values(&seen)
+    let values: std::collections::BTreeSet<&[u8]> = row_values(&seen)
         .into_iter()
         .filter(|(key, _)| key.table() == Table::Data)
         .map(|(_, value)| value)
@@ -169,7 +173,7 @@ async fn write_succeeds_after_aborted_transaction() {
     let disk = create_empty_disk(name).await;
     let database = Database::open(name).await.expect("open database");
     // The key already exists, so `add` fails and aborts the transaction.
-    disk.write(&write(1, vec![put(b"a", b"1")]))
+    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     let transaction = database
@@ -183,7 +187,7 @@ async fn write_succeeds_after_aborted_transaction() {
         panic!("expected the transaction to abort, got {result:?}");
     };
     assert!(reason.contains("ConstraintError"), "{reason}");
-    let retry = write(2, vec![put(b"a", b"2")]);
+    let retry = disk_write(2, vec![put_op(b"a", b"2")]);
     assert_eq!(disk.write(&retry).await, Ok(()));
     let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(2)));
@@ -192,7 +196,7 @@ async fn write_succeeds_after_aborted_transaction() {
 #[wasm_bindgen_test]
 async fn newer_schema_is_rejected() {
     let name = "rp/test/newer";
-    // The browser's profile may have a database from an earlier run.
+    // Create the database with a schema version that this build does not support.
     let newer = DISK_VERSION + 1;
     drop(
         Database::create(name, newer, &["meta", "of_the_future"])
@@ -220,7 +224,7 @@ async fn open_does_not_create_missing_database() {
         let opened = Disk::open(name, Durability::Relaxed).await;
         assert_eq!(opened.err(), Some(DiskError::NoDatabase));
     }
-    if let Existing::Names(names) = Database::existing().await {
+    if let Existing::Names(names) = Database::list_names().await {
         assert!(!names.iter().any(|existing| existing == name), "{names:?}");
     }
 }
@@ -320,9 +324,11 @@ fn js_bytes(bytes: &[u8]) -> JsValue {
 async fn hook_row_is_excluded_from_disk_image() {
     let name = "rp/test/hook";
     let disk = create_empty_disk(name).await;
-    disk.write(&write(1, Vec::new())).await.expect("write rows");
+    disk.write(&disk_write(1, Vec::new()))
+        .await
+        .expect("write rows");
     let before = disk.load().await;
-    disk.mark(1).await.expect("write hook row");
+    disk.write_marker(1).await.expect("write hook row");
     assert_eq!(disk.load().await, before);
     let database = Database::open(name).await.expect("open database");
     let transaction = database
@@ -354,21 +360,21 @@ async fn delete_range_is_half_open() {
     let keys = [(1, 1), (1, 5), (1, 9), (1, 300), (2, 1)];
     let mut ops: Vec<RowOp> = keys.iter().map(|&(r, first)| row(log(r, first))).collect();
     ops.extend([
-        put(b"a", b""),
-        put(b"b", b""),
-        put(b"b\0", b""),
-        put(b"c", b""),
+        put_op(b"a", b""),
+        put_op(b"b", b""),
+        put_op(b"b\0", b""),
+        put_op(b"c", b""),
     ]);
     let range = |from: RowKey, to: RowKey| RowOp::DeleteRange { from, to };
     let writes = [
-        write(1, ops),
-        write(2, vec![range(log(1, 5), log(1, 300))]),
-        write(3, vec![range(data_key(b"b"), data_key(b"c"))]),
-        write(
+        disk_write(1, ops),
+        disk_write(2, vec![range(log(1, 5), log(1, 300))]),
+        disk_write(3, vec![range(data_key(b"b"), data_key(b"c"))]),
+        disk_write(
             4,
             vec![range(log(1, 300), log(1, 300)), range(log(2, 1), log(1, 1))],
         ),
-        write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
+        disk_write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
     ];
     for write in &writes {
         disk.write(write).await.expect("write rows");
@@ -463,7 +469,7 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
 async fn deleted_database_is_recreated_empty() {
     let name = "rp/test/deleted";
     let disk = create_empty_disk(name).await;
-    disk.write(&write(1, vec![put(b"a", b"1")]))
+    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     drop(disk);
@@ -477,12 +483,12 @@ async fn deleted_database_is_recreated_empty() {
 async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
     let disk = create_empty_disk(name).await;
-    disk.write(&write(1, vec![put(b"a", b"1")]))
+    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
-    disk.write(&write(1, vec![put(b"b", b"2")]))
+    disk.write(&disk_write(1, vec![put_op(b"b", b"2")]))
         .await
         .expect("write rows");
     assert_eq!(reopen_and_load(name).await.rows.len(), 2);
@@ -491,20 +497,20 @@ async fn wiped_disk_is_empty_and_writable() {
 #[wasm_bindgen_test]
 async fn lock_is_exclusive_and_released_on_drop() {
     let name = "rp/test/lock";
-    let first = locks::hold(name, LockMode::Wait, || {}).await;
+    let first = locks::acquire(name, LockMode::Wait, || {}).await;
     let first = first.expect("request lock").expect("lock should be free");
-    let second = locks::hold(name, LockMode::IfFree, || {}).await;
+    let second = locks::acquire(name, LockMode::IfFree, || {}).await;
     assert!(
         second.expect("request lock").is_none(),
         "lock was granted twice"
     );
-    let third = locks::hold(name, LockMode::WaitFor(50), || {}).await;
+    let third = locks::acquire(name, LockMode::WaitFor(50), || {}).await;
     assert!(
         third.expect("request lock").is_none(),
         "lock was granted twice"
     );
     drop(first);
-    let fourth = locks::hold(name, LockMode::Wait, || {}).await;
+    let fourth = locks::acquire(name, LockMode::Wait, || {}).await;
     assert!(
         fourth.expect("request lock").is_some(),
         "lock was not released"
@@ -516,14 +522,14 @@ async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";
     let stolen = std::rc::Rc::new(std::cell::Cell::new(false));
     let flag = std::rc::Rc::clone(&stolen);
-    let first = locks::hold(name, LockMode::Wait, move || flag.set(true)).await;
+    let first = locks::acquire(name, LockMode::Wait, move || flag.set(true)).await;
     let first = first.expect("request lock").expect("lock should be free");
-    let thief = locks::hold(name, LockMode::Steal, || {}).await;
+    let thief = locks::acquire(name, LockMode::Steal, || {}).await;
     let thief = thief.expect("request lock").expect("steal should succeed");
     gloo_timers::future::TimeoutFuture::new(20).await;
     assert!(stolen.get(), "the holder was not notified");
     drop(first);
-    let free = locks::hold(name, LockMode::IfFree, || {}).await;
+    let free = locks::acquire(name, LockMode::IfFree, || {}).await;
     assert!(
         free.expect("request lock").is_none(),
         "dropping the old guard released the stolen lock"

@@ -1,6 +1,6 @@
-//! Reruns this commit's fresh seeds and checks that the hashes match the native run.
+//! Reruns the seeds generated for this commit, and checks that the hashes match the native run.
 
-use simulator::fresh::{self, COUNT, Run};
+use simulator::fresh::{self, Run, SEED_COUNT};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
@@ -10,7 +10,7 @@ fn fresh_seeds_match_native_hashes() {
     let runs = fresh::parse(file).expect("failed to parse the seed file");
     assert_eq!(
         runs.len() as u64,
-        COUNT,
+        SEED_COUNT,
         "run `cargo test -p simulator --test fresh` before this suite is built"
     );
     for run in runs {

@@ -10,7 +10,7 @@ fn check_batch(batch: usize) {
     assert_eq!(golden.version, cluster::ENGINE_VERSION);
     assert!(golden.runs.iter().map(|(seed, _)| *seed).eq(SEEDS));
     let expected = &golden.runs[batch * 25..(batch + 1) * 25];
-    let actual = Golden::run(expected.iter().map(|(seed, _)| *seed));
+    let actual = Golden::compute(expected.iter().map(|(seed, _)| *seed));
     assert_eq!(actual.runs, expected);
 }
 

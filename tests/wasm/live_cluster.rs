@@ -44,7 +44,7 @@ pub fn start_worker() {
     }
 }
 
-/// What the conductor has sent.
+/// The messages received from the conductor.
 #[derive(Default)]
 struct Inbox {
     frame: Option<Box<Frame>>,
@@ -121,7 +121,11 @@ impl LiveCluster {
     }
 
     /// Waits for a frame in which `find` returns a value.
-    pub(crate) async fn wait<T>(&self, what: &str, find: impl Fn(&Frame) -> Option<T>) -> T {
+    pub(crate) async fn wait_for_frame<T>(
+        &self,
+        what: &str,
+        find: impl Fn(&Frame) -> Option<T>,
+    ) -> T {
         let probe = async || {
             let frame = self.inbox.borrow().frame.clone();
             frame.as_deref().and_then(&find).ok_or(frame)
@@ -156,7 +160,8 @@ impl LiveCluster {
         )
     }
 
-    /// Executes an action, and waits until frames show the state after it.
+    /// Executes an action and returns its outcome. Discards the cached frame, so that later waits
+    /// see only the state after the action.
     pub(crate) async fn act(&self, action: Action) -> ActionOutcome {
         let id = self.inbox.borrow().results.len() as RequestId;
         self.conductor.send(&ToConductor::Act { id, action });
@@ -167,20 +172,24 @@ impl LiveCluster {
     }
 
     /// Sends an admin command for the first region to a store, and waits until it has succeeded.
-    pub(crate) async fn admin(&self, store: StoreId, command: AdminCommand) {
+    pub(crate) async fn run_admin_command(&self, store: StoreId, command: AdminCommand) {
         let region = FIRST_REGION;
         let request = AdminRequest { region, command };
-        self.complete(Action::Admin { store, request }).await;
+        self.run_admin_action(Action::Admin { store, request })
+            .await;
     }
 
     /// Executes an administrative action, and waits until it has succeeded.
-    pub(crate) async fn complete(&self, action: Action) {
+    pub(crate) async fn run_admin_action(&self, action: Action) {
         self.act(action).await;
         let outcome = |frame: &Frame| {
             let state = frame.admin.last()?.state;
             (state != AdminState::Pending).then_some(state)
         };
-        assert_eq!(self.wait("outcome", outcome).await, AdminState::Done);
+        assert_eq!(
+            self.wait_for_frame("outcome", outcome).await,
+            AdminState::Done
+        );
     }
 
     async fn submit(&self, command: Command) -> CommandResult {
@@ -189,7 +198,7 @@ impl LiveCluster {
             OperationState::Done { result, .. } => Some(result.clone()),
             _ => None,
         };
-        self.wait("response", response).await
+        self.wait_for_frame("response", response).await
     }
 
     pub(crate) async fn put(&self, key: &'static str, value: &'static str) {
@@ -214,7 +223,7 @@ impl LiveCluster {
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)
         };
-        self.wait("leader", leader).await
+        self.wait_for_frame("leader", leader).await
     }
 
     /// Terminates the workers of these stores, and then starts new ones on the same databases.
@@ -234,7 +243,7 @@ impl LiveCluster {
             let found = frame.stores.iter().find(|found| found.id == store)?;
             (found.life == ProcessStatus::Up).then_some(())
         };
-        self.wait("restart", is_up).await;
+        self.wait_for_frame("restart", is_up).await;
     }
 }
 
@@ -249,19 +258,19 @@ impl Rows {
     }
 
     /// The number of rows with user data.
-    pub(crate) fn data_len(&self) -> usize {
+    pub(crate) fn data_row_count(&self) -> usize {
         let is_data = |key: &&RowKey| matches!(key, RowKey::Data { .. });
         self.0.keys().filter(is_data).count()
     }
 
     /// The number of rows of a snapshot that is not installed yet.
-    pub(crate) fn snapshot_len(&self) -> usize {
+    pub(crate) fn snapshot_row_count(&self) -> usize {
         let is_snapshot = |key: &&RowKey| matches!(key, RowKey::Snapshot { .. });
         self.0.keys().filter(is_snapshot).count()
     }
 
     /// The indexes of the entries in all log rows.
-    pub(crate) fn log(&self) -> Vec<LogIndex> {
+    pub(crate) fn log_indexes(&self) -> Vec<LogIndex> {
         let entries = self.0.values().flat_map(|content| match content {
             Content::RaftLog(run) => run.entries.as_slice(),
             _ => &[],

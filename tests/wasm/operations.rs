@@ -1,5 +1,6 @@
-//! The six operations on real store workers. Each test checks the rows in IndexedDB, restarts the
-//! workers, and checks the rows again.
+//! Tests of partitions, crashes, log compaction, snapshots, membership changes and splits on real
+//! store workers. Each test checks the rows in IndexedDB, restarts the workers, and checks the rows
+//! again.
 
 use raftstore::rows::PeerState;
 use types::{
@@ -12,8 +13,8 @@ use crate::live_cluster::{FIRST_REGION, LiveCluster, Rows};
 
 const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)];
 
-/// Three replicas on `stores` stores. The timeouts are long, so that a busy machine causes neither
-/// an election nor an abandoned write.
+/// Returns settings for three replicas on `stores` stores. The timeouts are long, so that a busy
+/// machine causes neither an election nor a client timeout.
 fn settings(stores: u64) -> Settings {
     Settings {
         stores,
@@ -24,7 +25,7 @@ fn settings(stores: u64) -> Settings {
     }
 }
 
-fn others(store: StoreId) -> Vec<StoreId> {
+fn other_stores(store: StoreId) -> Vec<StoreId> {
     STORES.into_iter().filter(|other| *other != store).collect()
 }
 
@@ -46,7 +47,7 @@ async fn partitioned_leader_misses_write_until_healed() {
     let cluster = LiveCluster::start("partition", settings(3)).await;
     let isolated = cluster.leader().await;
     let term = cluster.rows(isolated).await.raft_state().hard_state.term;
-    let majority = others(isolated);
+    let majority = other_stores(isolated);
     let groups = vec![vec![isolated], majority.clone()];
     cluster.act(Action::Partition { groups }).await;
     let new_leader = |frame: &Frame| {
@@ -54,11 +55,12 @@ async fn partitioned_leader_misses_write_until_healed() {
         stores.find(|store| store.id != isolated && store.role == Role::Leader)?;
         Some(())
     };
-    cluster.wait("new leader", new_leader).await;
+    cluster.wait_for_frame("new leader", new_leader).await;
     cluster.put("k", "v").await;
     let has_write = |rows: &Rows| rows.has_value("k", "v") && rows.raft_state().last.term > term;
     assert_durable(&cluster, &majority, has_write).await;
-    let lacks_write = |rows: &Rows| rows.data_len() == 0 && rows.raft_state().last.term == term;
+    let lacks_write =
+        |rows: &Rows| rows.data_row_count() == 0 && rows.raft_state().last.term == term;
     assert_durable(&cluster, &[isolated], lacks_write).await;
 
     cluster.act(Action::Heal).await;
@@ -68,7 +70,7 @@ async fn partitioned_leader_misses_write_until_healed() {
 #[wasm_bindgen_test]
 async fn crashed_store_keeps_its_rows_and_catches_up() {
     let cluster = LiveCluster::start("crash", settings(3)).await;
-    let store = others(cluster.leader().await)[0];
+    let store = other_stores(cluster.leader().await)[0];
     cluster.put("before", "1").await;
     let has_first_write = |rows: &Rows| rows.has_value("before", "1");
     let before = cluster.wait_for_rows(store, has_first_write).await;
@@ -76,7 +78,7 @@ async fn crashed_store_keeps_its_rows_and_catches_up() {
     cluster.put("after", "2").await;
     let crashed = cluster.rows(store).await;
     assert_eq!(crashed.raft_state().last, before.raft_state().last);
-    assert_eq!(crashed.data_len(), 1);
+    assert_eq!(crashed.data_row_count(), 1);
 
     cluster.start_store(store).await;
     let has_both = |rows: &Rows| has_first_write(rows) && rows.has_value("after", "2");
@@ -93,14 +95,14 @@ async fn compaction_deletes_log_rows_and_keeps_data() {
     let leader = cluster.leader().await;
     let before = cluster.rows(leader).await;
     let last = before.raft_state().last;
-    assert!(before.log().contains(&last.index), "{before:?}");
+    assert!(before.log_indexes().contains(&last.index), "{before:?}");
 
     let compact = AdminCommand::CompactLog { keep: 0 };
-    cluster.admin(leader, compact).await;
+    cluster.run_admin_command(leader, compact).await;
     let is_compacted = |rows: &Rows| {
         rows.apply_state().truncated == last
-            && rows.log().iter().all(|index| *index > last.index)
-            && rows.data_len() == 3
+            && rows.log_indexes().iter().all(|index| *index > last.index)
+            && rows.data_row_count() == 3
     };
     assert_durable(&cluster, &[leader], is_compacted).await;
     cluster.assert_value("a", "v").await;
@@ -114,7 +116,7 @@ async fn lagging_follower_installs_snapshot() {
     };
     let cluster = LiveCluster::start("snapshot", settings).await;
     let leader = cluster.leader().await;
-    let [follower, other] = others(leader)[..] else {
+    let [follower, other] = other_stores(leader)[..] else {
         unreachable!("there are three stores");
     };
     cluster.act(Action::Crash { store: follower }).await;
@@ -135,8 +137,8 @@ async fn lagging_follower_installs_snapshot() {
         rows.apply_state().truncated.index >= last.index
             && rows.regions()[0].state == PeerState::Normal
             && rows.has_value("c", "a value of two chunks")
-            && rows.data_len() == 3
-            && rows.snapshot_len() == 0
+            && rows.data_row_count() == 3
+            && rows.snapshot_row_count() == 0
     };
     assert_durable(&cluster, &[follower], is_installed).await;
 }
@@ -146,14 +148,14 @@ async fn membership_change_moves_replica_and_leaves_tombstone() {
     let cluster = LiveCluster::start("membership", settings(4)).await;
     cluster.put("k", "v").await;
     let leader = cluster.leader().await;
-    let removed = others(leader)[0];
-    let mut voters = others(removed);
+    let removed = other_stores(leader)[0];
+    let mut voters = other_stores(removed);
     voters.push(StoreId::new(4));
 
     let change = AdminCommand::ChangeVoters {
         voters: voters.clone(),
     };
-    cluster.admin(leader, change).await;
+    cluster.run_admin_command(leader, change).await;
     let is_member = |rows: &Rows| {
         let is_changed = rows.regions().first().is_some_and(|state| {
             let mut stores: Vec<_> = state.region.peers.iter().map(|peer| peer.store).collect();
@@ -164,8 +166,8 @@ async fn membership_change_moves_replica_and_leaves_tombstone() {
     };
     let is_removed = |rows: &Rows| {
         matches!(rows.regions()[0].state, PeerState::Tombstone { .. })
-            && rows.data_len() == 0
-            && rows.log().is_empty()
+            && rows.data_row_count() == 0
+            && rows.log_indexes().is_empty()
     };
     assert_durable(&cluster, &[removed], is_removed).await;
     assert_durable(&cluster, &voters, is_member).await;
@@ -183,14 +185,14 @@ async fn split_persists_both_regions_on_every_store() {
     cluster.put("z", "right").await;
     // The scheduler learns the region's size from its first heartbeat.
     cluster
-        .wait("heartbeat", |frame| frame.regions[0].size)
+        .wait_for_frame("heartbeat", |frame| frame.regions[0].size)
         .await;
 
     let request = OperatorRequest::Split {
         region: FIRST_REGION,
         key: Some("m".into()),
     };
-    cluster.complete(Action::Operator { request }).await;
+    cluster.run_admin_action(Action::Operator { request }).await;
     let is_split = |rows: &Rows| {
         let regions = rows.regions().into_iter().map(|state| &state.region);
         let ranges = regions.map(|region| (&*region.start, &*region.end, region.epoch.version));
@@ -211,7 +213,7 @@ async fn workload_stays_linearizable_across_leader_restart() {
             let history = &frame.checks.history;
             (history.checked >= count).then(|| history.clone())
         };
-        cluster.wait("checked operations", history).await
+        cluster.wait_for_frame("checked operations", history).await
     };
     cluster
         .act(Action::Workload(Some(Workload::default())))

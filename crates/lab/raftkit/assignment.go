@@ -20,8 +20,8 @@ type Assignment struct {
 var (
 	// Assignments lists all instrumented assignments. It is populated by the builder.
 	Assignments []Assignment
-	// VoteField is the field in which the vote handler stores the candidate's ID, for example "
-	// Raft.choice ".
+	// VoteField is the field in which the vote handler stores the candidate's ID, in the format of
+	// Assignment.Fields.
 	VoteField string
 	// assignmentParts holds, for each assignment, a bitmask of the state parts that it can change.
 	assignmentParts []uint8
@@ -32,11 +32,11 @@ type changeTracker struct {
 	numbers numbers // after the last assignment
 	log     logFingerprint
 	causes  [partCount]cause
-	// confidence is the confidence that the assignment in causes[logPart] changed the log.
+	// confidence indicates how likely it is that the assignment in causes[logPart] changed the log.
 	confidence int
 }
 
-// A cause is an assignment that changed a part.
+// A cause is an assignment that changed a part of a server's state, with its call stack.
 type cause struct {
 	assignment int // index into Assignments plus one, or 0 for none
 	stack      *callStack
@@ -49,12 +49,12 @@ func (c *changeTracker) reset() {
 	}
 }
 
-func (c *cause) set(assignment int) {
+func (c *cause) recordAssignment(assignment int) {
 	*c = cause{assignment + 1, captureStack(3)} // skip the kit's own frames
 }
 
-// markAssignments computes assignmentParts for this server type.
-func (l *layout) markAssignments() {
+// computeAssignmentParts computes assignmentParts for this server type.
+func (l *layout) computeAssignmentParts() {
 	assignmentParts = make([]uint8, len(Assignments))
 	mark := func(which part, names ...string) {
 		for i, assignment := range Assignments {
@@ -128,7 +128,7 @@ func detectChanges(to unsafe.Pointer, assignment int) {
 		p.detectChanges(assignment)
 	}
 	for _, s := range running {
-		if s.contains(to) {
+		if s.containsAddress(to) {
 			s.updateMainMutex()
 			s.detectChanges(assignment)
 			return
@@ -140,8 +140,9 @@ func detectChanges(to unsafe.Pointer, assignment int) {
 	}
 }
 
-// contains reports whether to points into the student's struct or at the struct holding the log.
-func (s *Server) contains(to unsafe.Pointer) bool {
+// containsAddress reports whether the pointer points into the student's struct or at the struct
+// holding the log.
+func (s *Server) containsAddress(to unsafe.Pointer) bool {
 	if s.isKilled || to == nil {
 		return false
 	}
@@ -157,32 +158,34 @@ func (s *Server) contains(to unsafe.Pointer) bool {
 	return len(offsets) > 1 && address != nil && *(*unsafe.Pointer)(address) == to
 }
 
-// detectChanges detects what an assignment changed by rereading the state. The hook does not pass
-// the target, which avoids evaluating an expression twice or taking its address.
+// detectChanges rereads the server's state to find out what an assignment changed. The hook does
+// not pass the assignment's target, which avoids evaluating an expression twice or taking its
+// address.
 func (s *Server) detectChanges(assignment int) {
 	if s.isKilled {
 		return
 	}
 	s.isDirty = true
-	now := s.readNumbers(assignmentParts[assignment])
+	now := s.readNumericParts(assignmentParts[assignment])
 	old := s.reported.numbers[votePart]
 	if old >= 0 && s.changed.numbers[votePart] == old && now[votePart] != old {
-		s.changed.causes[voteClearedPart].set(assignment)
+		s.changed.causes[voteClearedPart].recordAssignment(assignment)
 	}
 	if now[appliedPart] < s.changed.numbers[appliedPart] && s.layout.appliedDrop <= 0 {
-		s.changed.causes[appliedRewindPart].set(assignment)
+		s.changed.causes[appliedRewindPart].recordAssignment(assignment)
 	}
 	for i, n := range now {
 		if n != s.changed.numbers[i] {
 			s.changed.numbers[i] = n
-			s.changed.causes[i].set(assignment)
+			s.changed.causes[i].recordAssignment(assignment)
 		}
 	}
 	s.detectLogChange(assignment)
 }
 
-// readNumbers rereads the parts in the bitmask. The other parts keep their previous values.
-func (s *Server) readNumbers(parts uint8) numbers {
+// readNumericParts rereads the numeric state parts that the bitmask selects. The other parts keep
+// their previous values.
+func (s *Server) readNumericParts(parts uint8) numbers {
 	l, now := s.layout, s.changed.numbers
 	mayChange := func(which part) bool { return parts&(1<<which) != 0 }
 	if mayChange(termPart) || mayChange(leaderPart) {
@@ -224,11 +227,11 @@ func (s *Server) detectLogChange(assignment int) {
 			confidence = changedLog
 		}
 	}
-	if shape.isShorterThan(s.changed.log, s.layout.log.keepsOldEntries()) {
-		s.changed.causes[truncationPart].set(assignment)
+	if shape.isShorterThan(s.changed.log, s.layout.log.hasStaleEntries()) {
+		s.changed.causes[truncationPart].recordAssignment(assignment)
 	}
 	if confidence >= s.changed.confidence {
-		s.changed.causes[logPart].set(assignment)
+		s.changed.causes[logPart].recordAssignment(assignment)
 		s.changed.confidence = confidence
 	}
 	s.changed.log = shape
@@ -241,7 +244,7 @@ func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
 	for i := range causes {
 		isNew := isLogNew
 		switch {
-		case i < numberParts:
+		case i < numericPartCount:
 			isNew = now[i] != s.reported.numbers[i]
 		case part(i) == truncationPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
@@ -257,11 +260,11 @@ func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
 			causes[i].assignment = 0
 		}
 	}
-	return l.causes(s.packagePrefix(), &causes)
+	return l.appendCauses(s.packagePrefix(), &causes)
 }
 
-// causes appends the source line of each assignment ("by") and its callers ("via").
-func (l line) causes(pkgPrefix string, all *[partCount]cause) line {
+// appendCauses appends the source line of each assignment ("by") and its callers ("via").
+func (l line) appendCauses(pkgPrefix string, all *[partCount]cause) line {
 	by, via := make(line, 0, 256), make(line, 0, 256)
 	for i := range all {
 		cause := &all[i]

@@ -40,18 +40,18 @@ func (c *Callback) Done(response Response) {
 	stack, flaw := captureStack(2), "second"
 	if c.responded.IsZero() {
 		c.responded, c.stack = time.Now(), stack
-		flaw = response.defect(c.command)
+		flaw = response.defectKind(c.command)
 	} else {
 		ago := int(time.Since(c.responded).Microseconds())
-		c.replica.startLine("responds").number("ago", ago).storeCode(c.stack).write()
+		c.replica.newTraceLine("responds").number("ago", ago).appendStoreFrame(c.stack).write()
 	}
 	if flaw != "" {
-		c.replica.startLine("responds").text("flaw", flaw).storeCode(stack).write()
+		c.replica.newTraceLine("responds").text("flaw", flaw).appendStoreFrame(stack).write()
 	}
 }
 
-// defect returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
-func (r Response) defect(command int) string {
+// defectKind returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
+func (r Response) defectKind(command int) string {
 	switch {
 	case !r.IsSuccess:
 	case !r.HasHeader:

@@ -11,15 +11,17 @@ import (
 // some bugs only appear under load.
 var requestIntervals = []int{10_000, 10_000, 10_000, 1_000}
 
-// shortPause is the maximum pause at a lock, in microseconds. Half of the runs use it, even on the
-// lab's own network. Without it, no message could arrive between two critical sections.
-const shortPause = 500
+// maxLockPause is the maximum pause at a lock, in microseconds. Half of the runs pause at locks
+// even if no faults are configured. Without a pause, no message could arrive between two critical
+// sections.
+const maxLockPause = 500
 
-// saveSlowdown is the factor by which persisting is slower in the service tests. Many of them take
-// no snapshots, so each save encodes the entire log.
-const saveSlowdown = 2
+// saveSlowdownFactor is the factor by which persisting is slower in the service tests. Many of them
+// take no snapshots, so each save encodes the entire log.
+const saveSlowdownFactor = 2
 
-// ask is the interval between client requests in microseconds, or 0 if the tests have no clients.
+// requestInterval is the interval between client requests in microseconds, or 0 if the tests have
+// no clients.
 var (
 	requestInterval int
 	nextRequestTime time.Time
@@ -29,7 +31,7 @@ var (
 func InitClients() {
 	requestInterval = envInt("RAFTKIT_ASK", requestIntervals[randomBelow(len(requestIntervals))])
 	if yieldPercent == 0 && randomBelow(2) == 0 {
-		yieldPercent, maxPause = 10, shortPause
+		yieldPercent, maxPause = 10, maxLockPause
 	}
 }
 
@@ -48,14 +50,14 @@ func throttleClient() {
 		nextRequestTime = now
 	}
 	if nextRequestTime.Sub(now) > maxQueueTime {
-		sleep(requestInterval)
+		sleepMicros(requestInterval)
 		return
 	}
 	nextRequestTime = nextRequestTime.Add(time.Duration(requestInterval) * time.Microsecond)
 	time.Sleep(nextRequestTime.Sub(now))
 }
 
-// A pendingRequest is a pending client request.
+// A pendingRequest holds what is needed to trace the result of a client request when it returns.
 type pendingRequest struct {
 	isGet bool
 	key   string
@@ -93,7 +95,7 @@ func ClientRequestStarted(client any, call, key string, values ...any) int {
 	if call == "Append" {
 		key = "" // the value is only a suffix of the key's value
 	}
-	l.values(lastRequestID, key, true, values).testLine().write()
+	l.appendValues(lastRequestID, key, true, values).appendTestLine().write()
 	return lastRequestID
 }
 
@@ -104,15 +106,15 @@ func ClientRequestFinished(requestID int, values ...any) {
 	defer kitLock.Unlock()
 	q := pendingRequests[requestID]
 	delete(pendingRequests, requestID)
-	newLine().number("answer", requestID).values(requestID, q.key, q.isGet, values).write()
+	newLine().number("answer", requestID).appendValues(requestID, q.key, q.isGet, values).write()
 }
 
-// values appends a value, a version and an error.
-func (l line) values(requestID int, key string, hasValue bool, values []any) line {
+// appendValues appends the value, version and error of a request or result, whichever are present.
+func (l line) appendValues(requestID int, key string, hasValue bool, values []any) line {
 	for _, value := range values {
 		switch v := reflect.ValueOf(value); {
 		case v.Kind() == reflect.String && hasValue:
-			l = l.deltaValue(requestID, key, v.String())
+			l = l.appendDeltaValue(requestID, key, v.String())
 			hasValue = false
 		case v.Kind() == reflect.String:
 			l = l.text("error", v.String())
@@ -123,8 +125,9 @@ func (l line) values(requestID int, key string, hasValue bool, values []any) lin
 	return l
 }
 
-// deltaValue appends a value, omitting a long prefix that it shares with the key's previous value.
-func (l line) deltaValue(requestID int, key, value string) line {
+// appendDeltaValue appends a value, omitting a long prefix that it shares with the key's previous
+// value.
+func (l line) appendDeltaValue(requestID int, key, value string) line {
 	text := appendEscaped(nil, value)
 	last, same := tracedValues[key], 0
 	for same < len(text) && same < len(last.text) && text[same] == last.text[same] {

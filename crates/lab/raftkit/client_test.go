@@ -37,7 +37,7 @@ func TestClientVersionsAndErrorsAreTraced(t *testing.T) {
 	}
 }
 
-func TestRequestSkipsLongQueue(t *testing.T) {
+func TestRequestBypassesFullThrottleQueue(t *testing.T) {
 	end := time.Now().Add(10 * maxQueueTime)
 	requestInterval, nextRequestTime = 1, end
 	defer func() { requestInterval, nextRequestTime = 0, time.Time{} }()

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// A appendLocation is a source location in the student's code. It is the zero value for any other
-// code.
+// A codeLine is a source location in the student's code. It is the zero value for any other code.
 type codeLine struct {
 	line     string // raft.go:123
 	function string
@@ -22,7 +21,7 @@ var codeLines = map[uintptr]codeLine{}
 const maxCallersLen = 40
 
 // LockFunctions lists the helpers that only lock or unlock, delimited by spaces. They are never
-// reported as a source location. It is set by the builder.
+// reported as a source location. The builder sets this variable.
 var LockFunctions string
 
 // packagePrefix returns the path of the student's package, followed by a dot.
@@ -97,8 +96,8 @@ func (s *Server) appendLocation(l line) line {
 	return l
 }
 
-// appendSendLocation appends the line that sends a request, and its callers. One of them usually
-// built the request.
+// appendSendLocation appends the line that sends a request, and its callers. The callers are
+// included because one of them usually built the request.
 func (s *Server) appendSendLocation(l line) line {
 	if s.layout == nil {
 		return l
@@ -129,8 +128,8 @@ func formatCallers(pkgPrefix string, stack []uintptr) string {
 	return strings.TrimPrefix(all, " ")
 }
 
-// testLine appends the line currently executing in the test.
-func (l line) testLine() line {
+// appendTestLine appends the line currently executing in the test.
+func (l line) appendTestLine() line {
 	var stack [24]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack[:])])
 	for more := true; more; {

@@ -11,8 +11,8 @@ func (d Digest) Minus(other Digest) Digest { return Digest{d.Keys - other.Keys, 
 // columnFamilyPrefixes lists the key prefixes of TinyKV's column families.
 var columnFamilyPrefixes = []string{"default_", "lock_", "write_"}
 
-// digest appends the digest of a region's data, so that the checker can compare stores.
-func (l line) digest(database any, peer *savedPeer) line {
+// appendDigest appends the digest of a region's data, so that the checker can compare stores.
+func (l line) appendDigest(database any, peer *savedPeer) line {
 	rows, ok := database.(interface{ RaftkitDigest(from, to []byte) Digest })
 	if !ok || len(peer.region) == 0 {
 		return l

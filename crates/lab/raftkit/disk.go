@@ -45,9 +45,9 @@ type savedPeer struct {
 // The layout of TinyKV's local keys. The prefix is the second byte and the suffix is the last. The
 // region ID lies between them.
 const (
-	raftPrefix, regionPrefix = 2, 3
-	raftState, applyState    = 2, 3
-	stateKeyLength           = 11
+	raftPrefix, regionPrefix          = 2, 3
+	raftStateSuffix, applyStateSuffix = 2, 3
+	stateKeyLength                    = 11
 )
 
 // A Row is a change to one key of a database. A deletion has a nil Value.
@@ -63,8 +63,7 @@ func RowsCommitted(database any, rows []Row) {
 	}
 	// A split shrinks one region and adds another. Process the existing region first.
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		return newRegionRank(store,
-			a) - newRegionRank(store, b)
+		return regionSortRank(store, a) - regionSortRank(store, b)
 	})
 	applied := map[*replica]uint64{}
 	data := map[*replica]int{}
@@ -88,27 +87,28 @@ func RowsCommitted(database any, rows []Row) {
 		// TinyKV reads regions and applied indexes only from the KV database.
 		isRegion := key[1] == regionPrefix && hasData
 		switch r, value := findReplica(store, region), decodeProto(row.Value); {
-		case r == nil && isRegion && value.number(1) != tombstone:
-			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.bytes(2))
+		case r == nil && isRegion && value.uintField(1) != peerStateTombstone:
+			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.bytesField(2))
 		case r == nil:
 		case isRegion:
-			r.saveRegion(value.bytes(2), value.number(1))
+			r.recordSavedRegion(value.bytesField(2), value.uintField(1))
 			if r.isRemoved {
 				removed = append(removed, r)
 			}
-		case key[1] == raftPrefix && key[10] == raftState:
-			hard := decodeProto(value.bytes(1))
-			r.disk.hasRaft, r.disk.last = true, value.number(2)
-			r.disk.term, r.disk.vote = hard.number(1), hard.number(2)
-		case key[1] == raftPrefix && key[10] == applyState && hasData:
-			applied[r] = value.number(1)
+		case key[1] == raftPrefix && key[10] == raftStateSuffix:
+			hard := decodeProto(value.bytesField(1))
+			r.disk.hasRaft, r.disk.last = true, value.uintField(2)
+			r.disk.term, r.disk.vote = hard.uintField(1), hard.uintField(2)
+		case key[1] == raftPrefix && key[10] == applyStateSuffix && hasData:
+			applied[r] = value.uintField(1)
 		}
 	}
-	traceApplied(database, applied, data, removed)
+	traceAppliedWrites(database, applied, data, removed)
 }
 
-// traceApplied traces the applied index and the number of keys that each peer persisted in a write.
-func traceApplied(database any, applied map[*replica]uint64, data map[*replica]int,
+// traceAppliedWrites traces the applied index and the number of keys that each peer persisted in a
+// write.
+func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*replica]int,
 	removed []*replica) {
 	if len(applied)+len(data) == 0 {
 		return
@@ -121,7 +121,7 @@ func traceApplied(database any, applied map[*replica]uint64, data map[*replica]i
 		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
 			continue
 		}
-		l := r.startLine("wrote").number("life", r.incarnation)
+		l := r.newTraceLine("wrote").number("life", r.incarnation)
 		if hasIndex {
 			l = l.number("index", int(index))
 			if strays > 0 && !r.disk.hasNewRegion {
@@ -136,22 +136,24 @@ func traceApplied(database any, applied map[*replica]uint64, data map[*replica]i
 		if r.peer != nil && !r.peer.awaitsSnapshot {
 			commit := r.peer.Commit()
 			l = l.number("commit", int(commit))
-			// Until then, the store may already have persisted data from later entries.
+			// Trace a digest only once all committed entries are applied. Before that, the store
+			// may already have persisted data from entries beyond the applied index.
 			if hasIndex && index == commit {
-				l = l.digest(database, &r.disk)
+				l = l.appendDigest(database, &r.disk)
 			}
 		}
-		l.number("rows", data[r]).storeLine().write()
+		l.number("rows", data[r]).appendStoreLine().write()
 	}
 }
 
-// traceShortLog is called after a snapshot is persisted. It traces a persisted log that ends before
-// the applied index, because TinyKV refuses to start such a peer.
-func (r *replica) traceShortLog() {
+// traceLogBehindApplied is called after a snapshot is persisted. It traces a persisted log that
+// ends before the applied index, because TinyKV refuses to start such a peer.
+func (r *replica) traceLogBehindApplied() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if disk := &r.disk; disk.hasRaft && !r.isRemoved && disk.last < disk.applied {
-		l := r.startLine("wrote").number("life", r.incarnation).number("index", int(disk.applied))
+		l := r.newTraceLine("wrote").number("life", r.incarnation)
+		l = l.number("index", int(disk.applied))
 		l.number("last", int(disk.last)).number("rows", 0).write()
 	}
 }
@@ -169,9 +171,9 @@ func removeStrayKeys(applied map[*replica]uint64, data map[*replica]int) (strays
 	return strays
 }
 
-// newRegionRank returns 1 if row describes a region that the store does not have yet, and 0
-// otherwise.
-func newRegionRank(store int, row Row) int {
+// regionSortRank returns 1 if row describes a region that the store does not have yet, and 0
+// otherwise, so that new regions sort last.
+func regionSortRank(store int, row Row) int {
 	if len(row.Key) == stateKeyLength && row.Key[0] == 1 && row.Key[1] == regionPrefix {
 		r := findReplica(store, int(binary.BigEndian.Uint64(row.Key[2:])))
 		return boolToInt(r == nil || len(r.disk.region) == 0)
@@ -201,47 +203,49 @@ func findKeyOwner(store int, key []byte) (owner *replica) {
 	return owner
 }
 
-// tombstone is the state of a removed peer.
-const tombstone = 2
+// peerStateTombstone is the value of PeerState_Tombstone, which marks a removed peer.
+const peerStateTombstone = 2
 
-// saveRegion records and traces a peer's region if it differs from the one persisted before.
-func (r *replica) saveRegion(region []byte, state uint64) {
-	if state != tombstone && bytes.Equal(region, r.disk.region) {
+// recordSavedRegion records and traces a peer's region if it differs from the one persisted before.
+func (r *replica) recordSavedRegion(region []byte, state uint64) {
+	if state != peerStateTombstone && bytes.Equal(region, r.disk.region) {
 		return
 	}
-	r.disk.region, r.isRemoved = nil, state == tombstone
+	r.disk.region, r.isRemoved = nil, state == peerStateTombstone
 	r.disk.hasNewRegion = true
-	if state != tombstone {
+	if state != peerStateTombstone {
 		r.disk.region = slices.Clone(region)
 	}
 	fields := decodeProto(region)
-	r.disk.start, r.disk.end = slices.Clone(fields.bytes(2)), slices.Clone(fields.bytes(3))
-	epoch := decodeProto(fields.bytes(4))
-	l := r.startLine("region").number("life", r.incarnation)
-	l = l.number("version", int(epoch.number(2))).number("conf", int(epoch.number(1)))
+	r.disk.start = slices.Clone(fields.bytesField(2))
+	r.disk.end = slices.Clone(fields.bytesField(3))
+	epoch := decodeProto(fields.bytesField(4))
+	l := r.newTraceLine("region").number("life", r.incarnation)
+	l = l.number("version", int(epoch.uintField(2))).number("conf", int(epoch.uintField(1)))
 	l = l.hex("from", r.disk.start).hex("to", r.disk.end)
-	l.regionPeers(fields).boolean("removed", state == tombstone).storeLine().write()
+	l = l.appendRegionPeers(fields).boolean("removed", state == peerStateTombstone)
+	l.appendStoreLine().write()
 }
 
-// regionPeers appends the sorted IDs of a region's peers, and the store of each.
-func (l line) regionPeers(region protoFields) line {
+// appendRegionPeers appends the sorted IDs of a region's peers, and the store of each.
+func (l line) appendRegionPeers(region protoFields) line {
 	var ids, stores []int
 	for _, field := range region {
 		if field.number == 5 {
 			peer := decodeProto(field.bytes)
-			at, _ := slices.BinarySearch(ids, int(peer.number(1)))
-			ids = slices.Insert(ids, at, int(peer.number(1)))
-			stores = slices.Insert(stores, at, int(peer.number(2)))
+			at, _ := slices.BinarySearch(ids, int(peer.uintField(1)))
+			ids = slices.Insert(ids, at, int(peer.uintField(1)))
+			stores = slices.Insert(stores, at, int(peer.uintField(2)))
 		}
 	}
 	return l.numbers("members", ids).numbers("stores", stores)
 }
 
-// storeLine appends the line currently executing in the student's raftstore.
-func (l line) storeLine() line { return l.storeCode(captureStack(2)) }
+// appendStoreLine appends the line currently executing in the student's raftstore.
+func (l line) appendStoreLine() line { return l.appendStoreFrame(captureStack(2)) }
 
-// storeCode appends the innermost line of stack that is in the student's raftstore.
-func (l line) storeCode(stack *callStack) line {
+// appendStoreFrame appends the innermost line of stack that is in the student's raftstore.
+func (l line) appendStoreFrame(stack *callStack) line {
 	for _, pc := range stack.pcs {
 		if code := resolveStorePC(pc); code.line != "" {
 			return l.text("at", code.line).text("in", code.function)
@@ -278,11 +282,12 @@ type protoFields []protoField
 
 // decodeProto decodes a protobuf message. It stops at the first malformed or unsupported field.
 func decodeProto(data []byte) protoFields {
-	return appendFields(make(protoFields, 0, 4), data)
+	return appendProtoFields(make(protoFields, 0, 4), data)
 }
 
-// appendFields decodes data into all, so that the caller can allocate the slice on the stack.
-func appendFields(all protoFields, data []byte) protoFields {
+// appendProtoFields decodes data and appends its fields to all. Passing the slice in lets the
+// caller allocate it on the stack.
+func appendProtoFields(all protoFields, data []byte) protoFields {
 	for len(data) > 0 {
 		key, used := binary.Uvarint(data)
 		if used <= 0 {
@@ -309,7 +314,7 @@ func appendFields(all protoFields, data []byte) protoFields {
 	return all
 }
 
-func (f protoFields) number(number int) uint64 {
+func (f protoFields) uintField(number int) uint64 {
 	for _, field := range f {
 		if field.number == number {
 			return field.value
@@ -318,7 +323,7 @@ func (f protoFields) number(number int) uint64 {
 	return 0
 }
 
-func (f protoFields) bytes(number int) []byte {
+func (f protoFields) bytesField(number int) []byte {
 	for _, field := range f {
 		if field.number == number {
 			return field.bytes

@@ -32,9 +32,9 @@ func encodeRegion(id int, from, to string, version int) []byte {
 		5, encodeProto(1, id+1, 2, 1))
 }
 
-// TestCommitsTracesAtomicWrites splits a region. The shrunken region must be traced first, or both
-// would appear to own the same keys.
-func TestCommitsTracesAtomicWrites(t *testing.T) {
+// TestSplitTracesShrunkenRegionFirst splits a region. The shrunken region must be traced first, or
+// both would appear to own the same keys.
+func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	hostLines = nil
 	disk := new(int)
 	RegisterDatabases(1, disk, new(string))
@@ -46,7 +46,7 @@ func TestCommitsTracesAtomicWrites(t *testing.T) {
 	})
 	RowsCommitted(disk, []Row{
 		{[]byte("default_x"), []byte("1")},
-		{stateKey(raftPrefix, 7, applyState), encodeProto(1, 6)},
+		{stateKey(raftPrefix, 7, applyStateSuffix), encodeProto(1, 6)},
 		{[]byte("default_b"), nil},
 	})
 	RowsCommitted(disk, []Row{{[]byte("default_a"), []byte("1")}})
@@ -84,7 +84,7 @@ func TestTruncatedProtobufDecodesPrefix(t *testing.T) {
 			t.Errorf("%d bytes: %v", length, got)
 		}
 	}
-	if end := whole.bytes(3); string(end) != "m" {
+	if end := whole.bytesField(3); string(end) != "m" {
 		t.Errorf("%q", end)
 	}
 }
@@ -93,7 +93,7 @@ func TestTruncatedProtobufDecodesPrefix(t *testing.T) {
 func TestReaddedPeerIsNewReplica(t *testing.T) {
 	PeerCreated(20, 3, 21, 1, encodeRegion(20, "", "", 1))
 	first := replicas[21]
-	first.saveRegion(encodeRegion(20, "", "", 1), tombstone)
+	first.recordSavedRegion(encodeRegion(20, "", "", 1), peerStateTombstone)
 	RegisterPeer(20, 3, 21)
 	if replicas[21] != first {
 		t.Error("a late message should not create a new replica")
@@ -133,7 +133,7 @@ func TestStrayKeysAreCountedAfterSplit(t *testing.T) {
 		encodeProto(2, encodeRegion(42, "m", "", 2))}})
 	apply := func(index int, row Row) string {
 		hostLines = nil
-		RowsCommitted(data, []Row{row, {stateKey(raftPrefix, 40, applyState),
+		RowsCommitted(data, []Row{row, {stateKey(raftPrefix, 40, applyStateSuffix),
 			encodeProto(1, index)}})
 		return strings.Join(hostLines, "")
 	}
@@ -145,7 +145,7 @@ func TestStrayKeysAreCountedAfterSplit(t *testing.T) {
 		t.Errorf("expected one stray key: %s", traced)
 	}
 	removal := Row{stateKey(regionPrefix, 40, 1),
-		encodeProto(1, tombstone, 2, encodeRegion(40, "", "m", 2))}
+		encodeProto(1, peerStateTombstone, 2, encodeRegion(40, "", "m", 2))}
 	if traced := apply(10, removal); strings.Contains(traced, "wrote") {
 		t.Errorf("traced a write by a removed peer: %s", traced)
 	}
@@ -166,7 +166,7 @@ func TestPeersAreTracedWithStores(t *testing.T) {
 	peer := func(id, store byte) protoField {
 		return protoField{number: 5, bytes: []byte{1 << 3, id, 2 << 3, store}}
 	}
-	got := string(line{}.regionPeers(protoFields{peer(9, 1), peer(7, 3), peer(8, 2)}))
+	got := string(line{}.appendRegionPeers(protoFields{peer(9, 1), peer(7, 3), peer(8, 2)}))
 	if want := `"members":[7,8,9],"stores":[3,2,1],`; got != want {
 		t.Error(got)
 	}
@@ -178,7 +178,7 @@ func TestApplyingStoreIsNotStalled(t *testing.T) {
 	PeerCreated(130, 13, 131, 1, encodeRegion(130, "", "", 1))
 	workers[13] = &worker{since: time.Now().Add(-2 * stallTimeout)}
 	defer delete(workers, 13)
-	RowsCommitted(data, []Row{{stateKey(raftPrefix, 130, applyState), encodeProto(1, 8)}})
+	RowsCommitted(data, []Row{{stateKey(raftPrefix, 130, applyStateSuffix), encodeProto(1, 8)}})
 	if checkStalledWorkers(); workers[13].isStalled {
 		t.Error("store is reported as stalled while it applies entries")
 	}

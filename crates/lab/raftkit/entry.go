@@ -12,7 +12,8 @@ var (
 	entryIndexName = newNamePattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$",
 		"")
 	commandName = newNamePattern("com+and|cmd", "")
-	// An entry can have both indexes if some entries are not delivered to the service.
+	// An entry can store both a log index and a service index if some entries are not delivered to
+	// the service.
 	logIndexName     = newNamePattern("^(log|entry)?(ind(ex)?|idx)$", "")
 	serviceIndexName = newNamePattern("^(command|cmd)(ind(ex)?|idx)$", "")
 )
@@ -29,8 +30,8 @@ type entryType struct {
 	serviceIndex *field
 }
 
-// at returns a pointer to entry i of a slice. It is nil if the element is a nil pointer.
-func (e *entryType) at(slice unsafe.Pointer, i int) unsafe.Pointer {
+// entryAt returns a pointer to entry i of a slice. It returns nil if the element is a nil pointer.
+func (e *entryType) entryAt(slice unsafe.Pointer, i int) unsafe.Pointer {
 	entry := unsafe.Add(slice, uintptr(i)*e.size)
 	if e.isPointer {
 		return *(*unsafe.Pointer)(entry)
@@ -47,7 +48,7 @@ func (e *entryType) lastPositionInTerm(slice unsafe.Pointer, i, length int) int 
 		return i
 	}
 	offset := e.term.offsets[0]
-	term := *(*int64)(unsafe.Add(e.at(slice, i), offset))
+	term := *(*int64)(unsafe.Add(e.entryAt(slice, i), offset))
 	for next := i + 1; next < length; next++ {
 		entry := unsafe.Add(slice, uintptr(next)*e.size)
 		if e.isPointer {
@@ -76,7 +77,7 @@ func entryTypeOf(goType reflect.Type) *entryType {
 		}
 		if term != nil && !slices.ContainsFunc(all, isRPCEndpoint) {
 			entry = &entryType{isPointer: isPointer, size: goType.Size(), term: term}
-			entry.findIndexes(all)
+			entry.findIndexFields(all)
 			for _, f := range all {
 				if entry.command == nil && f.kind == reflect.Interface {
 					entry.command = f
@@ -98,7 +99,7 @@ func isRPCEndpoint(f *field) bool {
 	return inner.Name() == "ClientEnd"
 }
 
-func (e *entryType) findIndexes(all []*field) {
+func (e *entryType) findIndexFields(all []*field) {
 	e.index, e.serviceIndex = logIndexName.findInteger(all), serviceIndexName.findInteger(all)
 	if e.index == nil || e.serviceIndex == nil {
 		e.index, e.serviceIndex = entryIndexName.findInteger(all), nil

@@ -33,9 +33,9 @@ func (f *field) address(base unsafe.Pointer) unsafe.Pointer {
 	return base
 }
 
-// int reads an integer. It returns -1 if a pointer on the path is nil or the value is not an
+// readInt reads an integer. It returns -1 if a pointer on the path is nil or the value is not an
 // integer.
-func (f *field) int(base unsafe.Pointer) int {
+func (f *field) readInt(base unsafe.Pointer) int {
 	at := f.address(base)
 	if at == nil {
 		return -1
@@ -58,15 +58,15 @@ func (f *field) int(base unsafe.Pointer) int {
 	case reflect.Uint8, reflect.Bool:
 		return int(*(*uint8)(at))
 	case reflect.Interface:
-		if held := f.value(base).Elem(); isInteger(held.Kind()) {
+		if held := f.readValue(base).Elem(); isInteger(held.Kind()) {
 			return toInt(held)
 		}
 	}
 	return -1
 }
 
-// value returns the field's value, or the zero Value if a pointer on the path is nil.
-func (f *field) value(base unsafe.Pointer) reflect.Value {
+// readValue returns the field's value, or the zero Value if a pointer on the path is nil.
+func (f *field) readValue(base unsafe.Pointer) reflect.Value {
 	at := f.address(base)
 	if at == nil {
 		return reflect.Value{}
@@ -123,9 +123,9 @@ func fieldsOf(goType reflect.Type) []*field {
 	return all
 }
 
-// longName returns the name prefixed with that of the parent field: "snapshot.Index" becomes
+// nameWithParent returns the name prefixed with that of the parent field: "snapshot.Index" becomes
 // "snapshotIndex".
-func (f *field) longName() string {
+func (f *field) nameWithParent() string {
 	parts := strings.Split(f.path, ".")
 	return strings.Join(parts[max(0, len(parts)-2):], "")
 }
@@ -133,18 +133,19 @@ func (f *field) longName() string {
 // implementations maps an interface type that holds a server's log to its concrete pointer type.
 var implementations = map[reflect.Type]reflect.Type{}
 
-// findImplementations inspects the interface fields of the first server if no other field holds its
-// log. This is safe because a log, unlike a role, keeps its concrete type.
+// findImplementations records the concrete types of the first server's interface fields, if no
+// other field holds the log. Caching them is safe because a log, unlike a role, keeps its concrete
+// type.
 func findImplementations(server reflect.Value) {
 	goType := server.Type().Elem()
-	if layouts[goType] != nil || findLog(fieldsOf(goType)) != nil {
+	if layouts[goType] != nil || findLogLayout(fieldsOf(goType)) != nil {
 		return
 	}
 	for _, f := range fieldsOf(goType) {
 		if f.kind != reflect.Interface || f.goType.NumMethod() == 0 || !storageName.matches(f.name) {
 			continue
 		}
-		if value := f.value(server.UnsafePointer()); value.IsValid() {
+		if value := f.readValue(server.UnsafePointer()); value.IsValid() {
 			held := value.Elem()
 			if held.Kind() == reflect.Pointer && held.Elem().Kind() == reflect.Struct {
 				implementations[f.goType] = held.Type()
@@ -216,9 +217,9 @@ func (p namePattern) excludes(name string) bool {
 // counts: lastLog.Term is not the server's term, and snapshot.Index is where the log starts.
 func (p namePattern) findInteger(all []*field) *field {
 	for _, accept := range []func(f *field) bool{
-		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.longName()) },
+		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.nameWithParent()) },
 		func(f *field) bool { return p.matches(f.name) },
-		func(f *field) bool { return p.matches(f.longName()) },
+		func(f *field) bool { return p.matches(f.nameWithParent()) },
 	} {
 		for _, f := range all {
 			if isInteger(f.kind) && accept(f) {
@@ -249,14 +250,15 @@ func (p namePattern) findStateField(all []*field, paperName string) *field {
 	return nil
 }
 
-const nonStateNames = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
+const nonStateNamePattern = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
 
 // Patterns for the field names of a server, matched after removing underscores.
 var (
-	termName = newNamePattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", nonStateNames)
+	termName = newNamePattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", nonStateNamePattern)
 	voteName = newNamePattern("^vot(e|ed)?(for|to|id|ee|who|candidate.*)?$|vot.*(for|to)$",
-		nonStateNames)
-	// Fields that indicate whether the server has voted, if the vote has no sentinel value.
+		nonStateNamePattern)
+	// hasVotedName matches a flag that indicates whether the server has voted, used when the vote
+	// has no sentinel value.
 	hasVotedName = newNamePattern("^(is|has|have|already)?vot(e|ed)(state|status|flag|yet)?$", "")
 	voteTermName = newNamePattern("vot.*term$|term.*vot(e|ed)$", "")
 	roleName     = newNamePattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+
@@ -265,7 +267,7 @@ var (
 		"(last|max|highest|high).*com+it|^com+it(t?ed)?(to)?$", "term|time|count|chan|old|prev")
 	appliedName = newNamePattern("last.*appl|appl.*(ind|idx|id$|pos|point|ptr|cursor|upto)|^applied(to)?$",
 		"term|time|count|chan")
-	// The index at which the log starts after a snapshot.
+	// logBaseName matches the index at which the log starts after a snapshot.
 	logBaseName = newNamePattern("last.*incl.*(ind|idx)|incl.*(ind|idx)|snap.*(ind|idx|end|last|pos|id$)|"+
 		"(ind|idx).*snap|(last|latest).*snap.*|.*base.*|.*offset.*|.*trunc.*|.*compact.*|"+
 		"first.*(ind|idx|log)|start.*(ind|idx|log)|begin.*(ind|idx|log)|"+
@@ -274,13 +276,13 @@ var (
 	endName = newNamePattern("^(last|end|tail)(log)?(ind(ex)?|idx)$|"+
 		"^log(end|last|tail)(ind(ex)?|idx)?$", "snap|incl")
 	logName = newNamePattern("log|entr", "apply|applied|pending|queue|buf|cache|tmp|temp")
-	// An interface that can hold the log.
+	// storageName matches an interface field that can hold the log.
 	storageName = newNamePattern("log|entr|stor", "logger")
-	// A string that identifies this server to its peers.
+	// ownName matches a string field that identifies the server to its peers.
 	ownName = newNamePattern("^(my|own|self|server|node|peer)?(me|id|uuid|name)$", "")
-	// The leader's match index for each follower.
+	// matchName matches the slice of the leader's match indexes.
 	matchName = newNamePattern("match|replicated|acked", "")
-	// The terms of all entries, if they are stored separately from the commands.
+	// logTermsName matches a slice of entry terms that is stored separately from the commands.
 	logTermsName = newNamePattern("(log|entr).*term|term.*(log|entr)|^terms$",
 		"last|prev|incl|snap")
 )

@@ -35,8 +35,8 @@ func TestGoldenTrace(t *testing.T) {
 		}
 		return
 	}
-	traceLab()
-	traceTinyKV()
+	emitLabTrace()
+	emitTinyKVTrace()
 	var got string
 	for i, line := range hostLines {
 		// The WASI host adds the time.
@@ -68,7 +68,7 @@ type goldenRaft struct {
 func (r *goldenRaft) RaftkitGetState() (int, bool)       { return r.currentTerm, r.votedFor == 0 }
 func (r *goldenRaft) RaftkitGetLockedState() (int, bool) { return r.RaftkitGetState() }
 
-func traceLab() {
+func emitLabTrace() {
 	type appendArgs struct {
 		Term, PrevLogIndex int
 		Entries            []goldenEntry
@@ -92,7 +92,7 @@ func traceLab() {
 	call := CallStarted(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
 	controls := newMessageControls()
 	for _, command := range []string{"hold", "release", "postpone"} {
-		controls.handle(command, call, 50)
+		controls.applyCommand(command, call, 50)
 	}
 	DeliverRequest(call)
 	DeliverReply(call)
@@ -107,13 +107,14 @@ func traceLab() {
 	ClientRequestFinished(ClientRequestStarted("client", "Get", `"k"`), long+"b", 5, "OK")
 }
 
-func traceTinyKV() {
+func emitTinyKVTrace() {
 	data := new(int)
 	RegisterDatabases(1, data, new(int))
 	PeerCreated(1, 1, 2, 1, encodeRegion(1, "a", "m", 2))
 	traceStoreStatus(1, true)
 	rows := []Row{{[]byte("default_b"), []byte("1")}, {[]byte("default_c"), nil}}
-	RowsCommitted(data, append(rows, Row{stateKey(raftPrefix, 1, applyState), encodeProto(1, 6)}))
+	RowsCommitted(data,
+		append(rows, Row{stateKey(raftPrefix, 1, applyStateSuffix), encodeProto(1, 6)}))
 	RowsChanged(data, rows)
 	peer := Peer{Members: func() []uint64 { return []uint64{2} }, awaitsSnapshot: true}
 	peer.traceState(PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6})

@@ -12,7 +12,8 @@ type holder struct {
 	wasSeen        bool   // it also held the mutex at the previous check
 }
 
-// lastLockedMutex is the most recently locked mutex. LockedAt resets it.
+// lastLockedMutex is the most recently locked mutex. LockedAt clears it after recording the
+// location.
 var lastLockedMutex *MutexHook
 
 // Locked is called after a mutex is locked.
@@ -23,20 +24,21 @@ func (m *MutexHook) Locked() {
 	}
 }
 
-// LockedAt is called after a locking statement with its location. Walking the stack would be too
-// slow.
+// LockedAt is called after a statement that locks a mutex. The builder passes in the statement's
+// location, because walking the stack would be too slow.
 func LockedAt(line, function string) {
 	if m := lastLockedMutex; m != nil && m.holder.goroutine == goroutineID() {
 		m.holder.line, m.holder.function, lastLockedMutex = line, function, nil
 	}
 }
 
-// lockPollInterval is the interval between checks of the mutexes. No correct server holds one that
-// long.
+// lockPollInterval is the interval between checks of the mutexes. No correct server holds a mutex
+// for that long.
 const lockPollInterval = 20 * time.Second
 
-// watchHolders periodically traces the goroutines that hold a mutex across two consecutive checks.
-func watchHolders() {
+// watchLockHolders periodically traces the goroutines that hold a mutex across two consecutive
+// checks.
+func watchLockHolders() {
 	time.AfterFunc(lockPollInterval, func() {
 		kitLock.Lock()
 		defer kitLock.Unlock()
@@ -49,6 +51,6 @@ func watchHolders() {
 				m.holder.wasSeen = true
 			}
 		}
-		watchHolders()
+		watchLockHolders()
 	})
 }

@@ -29,8 +29,10 @@ func hostSave(bytes int32)
 //go:linkname runTests main.main
 func runTests()
 
+// startTests starts the tests in a goroutine. They make progress during each step.
+//
 //go:wasmexport raftkit_begin
-func begin() { go runTests() }
+func startTests() { go runTests() }
 
 // step runs the tests for the given number of microseconds of virtual time.
 //

@@ -17,7 +17,7 @@ type Lab struct {
 	StartServer func(network any, me int, ends, servers []any, disk any) (raft any)
 }
 
-// CurrentLab is set before the tests start.
+// CurrentLab holds the operations of the lab under test. It is set before the tests start.
 var CurrentLab Lab
 
 // A network is the subset of labrpc.Network that all editions of the lab share.
@@ -54,14 +54,14 @@ type interactiveServer struct {
 	disk any // the state persisted by the previous incarnation
 }
 
-// session is nil while the tester is in control.
+// session is the active interactive session, or nil while the tester is in control.
 var session *interactiveSession
 
 // interactiveTestFile is the generated file with the interactive test. It is not student code.
 const interactiveTestFile = "raftkit_interactive_test.go"
 
 func newInteractiveSession(servers int) *interactiveSession {
-	// In interactive mode, the user decides what is delayed.
+	// Disable random delays and pauses, because the user controls delays in interactive mode.
 	maxExtraDelay, maxPause = 0, 0
 	return &interactiveSession{servers: make([]*interactiveServer, servers),
 		isCut:       map[[2]int]bool{},
@@ -77,7 +77,7 @@ func RunInteractive() {
 	}
 	session = h
 	for id := range h.servers {
-		h.start(id)()
+		h.prepareServerStart(id)()
 	}
 	h.traceLinkChanges()
 	select {}
@@ -90,8 +90,8 @@ func BlockIfTakenOver() {
 	}
 }
 
-// takeOver hands the tester's servers over to the user, preserving the state of all links.
-func takeOver() {
+// takeOverServers hands the tester's servers over to the user, preserving the state of all links.
+func takeOverServers() {
 	kitLock.Lock()
 	var ends []*link
 	h := newInteractiveSession(len(running))
@@ -133,7 +133,7 @@ func executeCommands(commands string) {
 		case WrapCluster != nil:
 			executeStoreCommand(command)
 		case name == "take-over" && session == nil:
-			takeOver()
+			takeOverServers()
 		case session == nil:
 		case name == "command":
 			go session.propose(a, text)
@@ -146,20 +146,20 @@ func executeCommands(commands string) {
 			session.traceLinkChanges()
 		case isMessageCommand(name):
 			if calls[a] != nil {
-				session.handle(name, a, b)
+				session.applyCommand(name, a, b)
 			}
 		case a < 0 || a >= len(session.servers):
 		case name == "crash":
-			session.crash(a)
+			session.crashServer(a)
 		case name == "restart" && !session.servers[a].isUp:
-			go session.start(a)()
+			go session.prepareServerStart(a)()
 		}
 	}
 }
 
-// start prepares a new incarnation of a server. The returned function calls Make and may block for
-// a long time.
-func (h *interactiveSession) start(id int) func() {
+// prepareServerStart prepares a new incarnation of a server. The returned function calls Make and
+// may block for a long time.
+func (h *interactiveSession) prepareServerStart(id int) func() {
 	s := h.servers[id]
 	s.isUp = true
 	ends, servers := make([]any, len(h.servers)), make([]any, len(h.servers))
@@ -175,9 +175,9 @@ func (h *interactiveSession) start(id int) func() {
 	}
 }
 
-// crash stops a server the way the labs do: it disconnects the server and copies its persister for
-// the next incarnation.
-func (h *interactiveSession) crash(id int) {
+// crashServer stops a server the way the labs do: it disconnects the server and copies its
+// persister for the next incarnation.
+func (h *interactiveSession) crashServer(id int) {
 	at := slices.IndexFunc(running, func(s *Server) bool { return s.id == id && !s.isKilled })
 	if at < 0 || !h.servers[id].isUp {
 		return
@@ -199,7 +199,8 @@ func (h *interactiveSession) crash(id int) {
 	}
 }
 
-// copyPersister copies a persister.
+// copyPersister copies a persister with its Copy or Checkpoint method, depending on the edition of
+// the lab. If it has neither, the original is returned.
 func copyPersister(persister any) any {
 	for _, name := range []string{"Copy", "Checkpoint"} {
 		method := reflect.ValueOf(persister).MethodByName(name)
@@ -265,7 +266,7 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	if h == nil {
 		return true
 	}
-	h.await(call)
+	h.waitWhileDelayed(call)
 	r := calls[call]
 	if r == nil {
 		return true
@@ -278,14 +279,15 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 		return true
 	}
 	delete(h.isDropped, call)
-	sleep(randomBelow(maxLostReplyWait))
+	sleepMicros(randomBelow(maxLostReplyWait))
 	return false
 }
 
 // HandleApplyMsg handles an apply message on behalf of a minimal service that keeps no state.
 func HandleApplyMsg(raft, applyCh, message any) {
 	Applied(applyCh, message)
-	// In the 2021 and 2022 labs, a server installs a snapshot only when the service tells it to.
+	// In the 2021 and 2022 labs, a server installs a snapshot only when the service calls
+	// CondInstallSnapshot.
 	impl, ok := raft.(interface {
 		CondInstallSnapshot(term, index int, snapshot []byte) bool
 	})

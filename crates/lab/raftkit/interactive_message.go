@@ -18,8 +18,8 @@ func isMessageCommand(name string) bool {
 	return name == "hold" || name == "release" || name == "drop" || name == "postpone"
 }
 
-// handle holds, postpones, drops or releases a message, and traces the change for the UI.
-func (o messageControls) handle(command string, call, delayUs int) {
+// applyCommand holds, postpones, drops or releases a message, and traces the change for the UI.
+func (o messageControls) applyCommand(command string, call, delayUs int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	wait := o.held[call]
@@ -47,8 +47,8 @@ func (o messageControls) isDelayed(call int) bool {
 	return o.held[call] != nil || o.postponed[call] > 0
 }
 
-// await blocks while a message is held or postponed.
-func (o messageControls) await(call int) {
+// waitWhileDelayed blocks while a message is held or postponed.
+func (o messageControls) waitWhileDelayed(call int) {
 	for o.isDelayed(call) {
 		if wait := o.held[call]; wait != nil {
 			<-wait

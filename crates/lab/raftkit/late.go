@@ -36,9 +36,9 @@ func (r *request) isOutdated() bool {
 // reelection.
 const maxReelectionWait = time.Minute
 
-// delayReply holds one in eight replies until it is outdated or a random delay expires. In
-// addition, one successful reply per server is held until the server is reelected, if it loses
-// leadership in the meantime.
+// delayReply holds one in eight replies until the reply is outdated or a random delay expires. In
+// addition, one successful reply per server is held for the maximum delay. If the server loses
+// leadership in the meantime, that reply is held until the server is reelected.
 func (r *request) delayReply(reply any) {
 	if maxExtraDelay <= 0 {
 		return
@@ -94,8 +94,8 @@ func (s *Server) roleChangeChan() <-chan struct{} {
 	return s.roleChanges
 }
 
-// roleChanged wakes the goroutines that are waiting on roleChangeChan.
-func (s *Server) roleChanged() {
+// notifyRoleChange wakes the goroutines that are waiting on roleChangeChan.
+func (s *Server) notifyRoleChange() {
 	if s.roleChanges != nil {
 		close(s.roleChanges)
 		s.roleChanges = nil
@@ -133,7 +133,7 @@ func (s *Server) delayRequest(args any) {
 // aliasedTermsHasher returns a function that hashes the terms of a request's entries. It returns
 // nil unless the entries alias the sender's log.
 func (s *Server) aliasedTermsHasher(args reflect.Value) func() int {
-	if s.layout == nil || !s.layout.log.isKnown() || s.layout.log.isMap {
+	if s.layout == nil || !s.layout.log.isReadable() || s.layout.log.isMap {
 		return nil
 	}
 	if args.Kind() == reflect.Pointer || args.Kind() == reflect.Interface {
@@ -153,8 +153,8 @@ func (s *Server) aliasedTermsHasher(args reflect.Value) func() int {
 		}
 		return func() (all int) {
 			for i := range length {
-				if entry := log.entry.at(first, i); entry != nil {
-					all = all*31 + log.entry.term.int(entry)
+				if entry := log.entry.entryAt(first, i); entry != nil {
+					all = all*31 + log.entry.term.readInt(entry)
 				}
 			}
 			runtime.KeepAlive(entries)
@@ -165,8 +165,9 @@ func (s *Server) aliasedTermsHasher(args reflect.Value) func() int {
 }
 
 // BeforeApplySend is called before a server sends on a channel that may be its apply channel. If
-// the service has not received the server's snapshot yet, half of the senders wait to be overtaken
-// by another. This cannot reorder messages if a single goroutine sends all of them.
+// the service has not received the server's snapshot yet, the send is delayed with a probability of
+// 50%, so that a send from another goroutine can overtake it. This cannot reorder messages if a
+// single goroutine sends all of them.
 func BeforeApplySend(applyCh any) {
 	if maxExtraDelay <= 0 {
 		return

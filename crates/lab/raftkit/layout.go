@@ -13,8 +13,8 @@ type layout struct {
 	goType                      reflect.Type
 	term, vote, commit, applied *field
 	votes                       *field // a map from term to vote, used instead of vote
-	// If the vote has no sentinel value, one of these indicates whether the server has voted.
-	// Otherwise they are nil.
+	// If the vote field has no sentinel value for "not voted", hasVoted or voteTerm indicates
+	// whether the server has voted. Each is nil if it is not used.
 	hasVoted, voteTerm *field
 	notVoted           int // the value of hasVoted before voting
 	// mayClearVote is true if the vote has a sentinel value. In that case, voteTerm is used only as
@@ -28,9 +28,11 @@ type layout struct {
 	knowsLeader bool         // the value for leader is known
 	log         *logLayout   // nil if no log was found
 	match       *field       // the leader's match indexes, or nil
-	// The initial values. Solutions with zero-based indexes start at -1.
+	// The initial values of the commit and applied indexes. Solutions with zero-based indexes start
+	// at -1.
 	commitStart, appliedStart int
-	// How much each index dropped at the first snapshot, and the index of that snapshot.
+	// How much the commit and applied indexes decreased at the first snapshot, and the index of
+	// that snapshot.
 	commitDrop, appliedDrop, firstSnapshot int
 	isTraced                               bool
 }
@@ -50,23 +52,23 @@ func layoutOf(goType reflect.Type) *layout {
 		term:    termName.findStateField(all, "currentTerm"),
 		commit:  commitName.findStateField(all, "commitIndex"),
 		applied: appliedName.findStateField(all, "lastApplied"),
-		role:    findRole(all),
+		role:    findRoleField(all),
 		leaders: map[int]bool{},
-		log:     findLog(all),
+		log:     findLogLayout(all),
 		match:   findMatchField(allFields),
 	}
 	if l.log == nil {
-		l.log = findLog(allFields)
+		l.log = findLogLayout(allFields)
 	}
-	l.findVote(all, allFields)
+	l.findVoteFields(all, allFields)
 	layouts[goType] = l
-	l.markAssignments()
+	l.computeAssignmentParts()
 	return l
 }
 
-// findRole finds an integer, string or bool field that holds the role. It falls back to an
+// findRoleField finds an integer, string or bool field that holds the role. It falls back to an
 // interface, since each role may be its own type.
-func findRole(all []*field) (role *field) {
+func findRoleField(all []*field) (role *field) {
 	for _, f := range all {
 		switch {
 		case !roleName.matches(f.name):
@@ -109,8 +111,8 @@ func (l *layout) initialize(server unsafe.Pointer) {
 	append(line, ',').write()
 }
 
-// adjustStartIndexes adjusts the initial values after the log's indexes are shifted. With a dummy
-// entry at index 0, a commit index of -1 precedes the dummy rather than entry 1.
+// adjustStartIndexes adjusts commitStart and appliedStart after the log's indexes are shifted. With
+// a dummy entry at index 0, a commit index of -1 precedes the dummy rather than entry 1.
 func (l *layout) adjustStartIndexes(shift int) {
 	for _, start := range []*int{&l.commitStart, &l.appliedStart} {
 		if shift == -1 && *start == -1 {
@@ -120,10 +122,10 @@ func (l *layout) adjustStartIndexes(shift int) {
 }
 
 func initialIndex(f *field, server unsafe.Pointer) int {
-	if f == nil || f.kind == reflect.Interface && !f.value(server).Elem().IsValid() {
+	if f == nil || f.kind == reflect.Interface && !f.readValue(server).Elem().IsValid() {
 		return 0
 	}
-	return min(0, f.int(server))
+	return min(0, f.readInt(server))
 }
 
 // isMutable reports whether any assignment can change a field after Make. The course's skeleton
@@ -180,9 +182,9 @@ func toInt(v reflect.Value) int {
 // readRole returns the server's role as an integer. Strings and types are hashed.
 func (l *layout) readRole(server unsafe.Pointer) int {
 	if l.role.kind != reflect.String && l.role.kind != reflect.Interface {
-		return l.role.int(server)
+		return l.role.readInt(server)
 	}
-	role := l.role.value(server)
+	role := l.role.readValue(server)
 	if role.Kind() == reflect.Interface {
 		role = role.Elem()
 	}

@@ -36,14 +36,14 @@ func TestFieldsAreFoundByNamesAndTypes(t *testing.T) {
 		voteFor: map[testTerm]int16{7: 2}, logs: map[int]testEntry{1: {3, "a"}, 2: {7, "b"}}}
 	raft.status.role = "leader"
 	l, server := layoutOf(reflect.TypeFor[testRaft]()), unsafe.Pointer(raft)
-	if term := l.term.int(server); term != 7 {
+	if term := l.term.readInt(server); term != 7 {
 		t.Errorf("term %d", term)
 	}
 	if l.voteInTerm(7, server) != 2 || l.voteInTerm(6, server) != -1 {
 		t.Errorf("votes %d and %d", l.voteInTerm(7, server), l.voteInTerm(6, server))
 	}
-	if l.commit.int(server) != 5 || l.applied.int(server) != 4 {
-		t.Errorf("commit %d, applied %d", l.commit.int(server), l.applied.int(server))
+	if l.commit.readInt(server) != 5 || l.applied.readInt(server) != 4 {
+		t.Errorf("commit %d, applied %d", l.commit.readInt(server), l.applied.readInt(server))
 	}
 	before := l.readRole(server)
 	if raft.status.role = "follower"; l.readRole(server) == before {
@@ -56,7 +56,7 @@ func TestFieldsAreFoundByNamesAndTypes(t *testing.T) {
 	}
 	raft.lastApplied, raft.voteFor, raft.logs = nil, nil, nil
 	log.read(l.log, server)
-	if l.applied.int(server) != -1 || l.voteInTerm(7, server) != -1 || len(log.runs) != 0 {
+	if l.applied.readInt(server) != -1 || l.voteInTerm(7, server) != -1 || len(log.runs) != 0 {
 		t.Errorf("nil fields: got log %v", log)
 	}
 }
@@ -68,7 +68,7 @@ func TestEntryTermMayHaveAnyName(t *testing.T) {
 	}
 	entries := []entry{{3, "a"}, {7, "b"}}
 	found := entryTypeOf(reflect.TypeFor[entry]())
-	if found == nil || found.term.int(found.at(unsafe.Pointer(&entries[0]), 1)) != 7 {
+	if found == nil || found.term.readInt(found.entryAt(unsafe.Pointer(&entries[0]), 1)) != 7 {
 		t.Fatalf("%v", found)
 	}
 	type message struct{ Command, Index int }

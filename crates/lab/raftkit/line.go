@@ -27,22 +27,27 @@ func newLine() line {
 	return append(l, '{')
 }
 
+// key appends a quoted field name and a colon.
 func (l line) key(name string) line {
 	return append(append(append(l, '"'), name...), '"', ':')
 }
 
+// number appends an integer field.
 func (l line) number(name string, n int) line {
 	return append(strconv.AppendInt(l.key(name), int64(n), 10), ',')
 }
 
+// boolean appends a boolean field.
 func (l line) boolean(name string, value bool) line {
 	return append(strconv.AppendBool(l.key(name), value), ',')
 }
 
+// text appends a string field, truncated to maxTextLen bytes.
 func (l line) text(name, text string) line {
 	return append(appendQuoted(l.key(name), text), ',')
 }
 
+// numbers appends a field that holds an array of integers.
 func (l line) numbers(name string, all []int) line {
 	l = append(l.key(name), '[')
 	for i, n := range all {
@@ -142,7 +147,7 @@ func appendSize(l line, n int) line {
 func appendEntryRuns(l line, entries reflect.Value, entry *entryType) line {
 	var runs [][2]int
 	for i := range entries.Len() {
-		runs = addToRuns(runs, entry.term.int(entry.at(entries.UnsafePointer(), i)))
+		runs = addToRuns(runs, entry.term.readInt(entry.entryAt(entries.UnsafePointer(), i)))
 	}
 	return appendPairs(l, runs)
 }

@@ -19,7 +19,8 @@ type logLayout struct {
 	baseStart int // its value before any snapshot
 	// baseAhead is 0 if base is the snapshot index, and 1 if it is the index after it.
 	baseAhead int
-	// candidates lists the integer fields that could be the base, in case no name matches.
+	// candidates lists the integer fields that could hold the log's start index, in case no field
+	// name matches.
 	candidates []baseCandidate
 	isLearned  bool // the effect of a snapshot on the log has been observed
 	// keepsLength is true if a snapshot does not shorten the slice. It may clear the elements.
@@ -32,25 +33,27 @@ type logLayout struct {
 	fromZero int
 	// hidesEntries is true if the service's indexes skip the no-op entries of new leaders.
 	hidesEntries bool
-	// shift holds the index corrections for a log without and with a snapshot.
+	// shift holds the offsets added to log indexes: shift[0] before the first snapshot, and
+	// shift[1] after it.
 	shift [2]int
-	// corrections counts the corrections so far.
+	// corrections is the number of times that shift has been adjusted.
 	corrections int
 }
 
-// A baseCandidate is an integer field of the server, with its initial value.
+// A baseCandidate is an integer field that might hold the log's start index, with its initial
+// value.
 type baseCandidate struct {
 	*field
 	start int
 }
 
-// maxCorrections is the maximum number of index corrections. Beyond it, the log is no longer
+// maxIndexCorrections is the maximum number of index corrections. Beyond it, the log is no longer
 // traced.
-const maxCorrections = 3
+const maxIndexCorrections = 3
 
-func (l *logLayout) isKnown() bool { return l != nil && l.corrections <= maxCorrections }
+func (l *logLayout) isReadable() bool { return l != nil && l.corrections <= maxIndexCorrections }
 
-func findLog(all []*field) *logLayout {
+func findLogLayout(all []*field) *logLayout {
 	var log *logLayout
 	for _, f := range all {
 		isMap := f.kind == reflect.Map && isInteger(f.goType.Key().Kind())
@@ -81,7 +84,8 @@ func findLog(all []*field) *logLayout {
 	}
 	parentPath := strings.TrimSuffix(log.field.path, log.field.name)
 	for _, f := range all {
-		isEnd := isInteger(f.kind) && endName.matches(f.name) && !endName.excludes(f.longName())
+		isEnd := isInteger(f.kind) && endName.matches(f.name) &&
+			!endName.excludes(f.nameWithParent())
 		if isEnd && strings.HasPrefix(f.path, parentPath) {
 			log.end = f
 		}
@@ -91,50 +95,51 @@ func findLog(all []*field) *logLayout {
 
 func (l *logLayout) initialize(server unsafe.Pointer) {
 	if !l.isMap {
-		_, length := l.slice(server)
+		_, length := l.sliceHeader(server)
 		l.hasDummy = length > 0
 	}
 	if l.base != nil {
-		l.baseStart = l.base.int(server)
+		l.baseStart = l.base.readInt(server)
 		if l.hasDummy && l.baseStart < 0 {
 			l.baseAhead = 1 // the dummy was entry 0, and a snapshot removes it
 		}
 	}
 	for i := range l.candidates {
-		l.candidates[i].start = l.candidates[i].int(server)
+		l.candidates[i].start = l.candidates[i].readInt(server)
 	}
 }
 
-// dropMovedCandidates discards the candidates that changed before the first snapshot, which the
-// base never does. Otherwise a request counter, say, could match the snapshot index by coincidence.
-func (l *logLayout) dropMovedCandidates(server unsafe.Pointer) {
+// dropChangedCandidates discards the candidates that changed before the first snapshot, because the
+// log's start index never does. Otherwise a request counter, say, could match the snapshot index by
+// coincidence.
+func (l *logLayout) dropChangedCandidates(server unsafe.Pointer) {
 	l.candidates = slices.DeleteFunc(l.candidates, func(c baseCandidate) bool {
-		return c.int(server) != c.start
+		return c.readInt(server) != c.start
 	})
 }
 
-// learnSnapshot infers how snapshots affect the log from the first log that is compacted to index.
-// It reports whether this call succeeded in doing so.
-func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logView) bool {
+// inferSnapshotLayout infers how snapshots affect the log from the first log that is compacted to
+// index. It reports whether this call inferred the layout.
+func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before *logView) bool {
 	if l.isLearned || l.isMap {
 		return false
 	}
 	if index == 0 {
-		l.dropMovedCandidates(server)
+		l.dropChangedCandidates(server)
 		return false
 	}
-	_, length := l.slice(server)
+	_, length := l.sliceHeader(server)
 	isCompacted := length < before.length
-	if !l.findBase(server, index, isCompacted) &&
+	if !l.findBaseField(server, index, isCompacted) &&
 		!(isCompacted && l.dummyHasSnapshotIndex(server)) {
 		return false
 	}
 	l.isLearned, l.keepsLength = true, !isCompacted
-	if l.end != nil && l.end.int(server) < before.last {
+	if l.end != nil && l.end.readInt(server) < before.last {
 		l.endMismatches++ // it is relative to the snapshot
 	}
-	if isCompacted && length > 0 && l.entry.index == nil && !l.keepsOldEntries() {
-		// The last entry keeps its index.
+	if isCompacted && length > 0 && l.entry.index == nil && !l.hasStaleEntries() {
+		// Compaction does not change the last entry's index, so use it to correct the start index.
 		start, _ := l.startIndex(server)
 		if shift := before.last - (length - 1) - start; shift == 1 || shift == -1 {
 			l.shift[1] += shift
@@ -146,17 +151,18 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 // dummyHasSnapshotIndex reports whether the log's dummy entry stores the snapshot index. This
 // applies only if there is no base field, or if the service's indexes differ from the log's.
 func (l *logLayout) dummyHasSnapshotIndex(server unsafe.Pointer) bool {
-	entries, length := l.slice(server)
+	entries, length := l.sliceHeader(server)
 	if !l.hasDummy || length == 0 || l.base != nil && !l.hidesEntries {
 		return false
 	}
-	return l.storedIndex(l.entry.at(entries, 0)) > l.fromZero
+	return l.storedIndex(l.entry.entryAt(entries, 0)) > l.fromZero
 }
 
-// findBase looks for a field that has grown by the index of the first snapshot, or by one more.
-func (l *logLayout) findBase(server unsafe.Pointer, index int, isCompacted bool) bool {
+// findBaseField looks for a field that has grown by the index of the first snapshot, or by one
+// more.
+func (l *logLayout) findBaseField(server unsafe.Pointer, index int, isCompacted bool) bool {
 	isBase := func(f *field, start, ahead int) bool {
-		if f == nil || f.int(server)-start != index+ahead {
+		if f == nil || f.readInt(server)-start != index+ahead {
 			return false
 		}
 		l.base, l.baseStart, l.baseAhead = f, start, ahead
@@ -178,7 +184,7 @@ func (l *logLayout) findBase(server unsafe.Pointer, index int, isCompacted bool)
 	return false
 }
 
-func (l *logLayout) slice(server unsafe.Pointer) (entries unsafe.Pointer, length int) {
+func (l *logLayout) sliceHeader(server unsafe.Pointer) (entries unsafe.Pointer, length int) {
 	header := (*[3]int)(l.field.address(server))
 	if header == nil {
 		return nil, 0
@@ -186,33 +192,33 @@ func (l *logLayout) slice(server unsafe.Pointer) (entries unsafe.Pointer, length
 	return *(*unsafe.Pointer)(unsafe.Pointer(header)), header[1]
 }
 
-// keepsOldEntries reports whether the slice keeps stale entries beyond the index in l.end.
-func (l *logLayout) keepsOldEntries() bool { return l.endMatches > 0 && l.endMismatches == 0 }
+// hasStaleEntries reports whether the slice keeps stale entries beyond the index in l.end.
+func (l *logLayout) hasStaleEntries() bool { return l.endMatches > 0 && l.endMismatches == 0 }
 
-// checkLog searches the log for a command passed to Start. If its index differs from the one that
-// Start returned, the kit has misread the indexes and corrects them.
-func (s *Server) checkLog(command any, index, term int) {
+// calibrateLogIndexes searches the log for a command passed to Start. If the command's index
+// differs from the one that Start returned, the log layout is wrong and is corrected.
+func (s *Server) calibrateLogIndexes(command any, index, term int) {
 	l := s.layout.log
 	isHeld := s.main != nil && s.main.IsHeld
-	if !l.isKnown() || l.isMap || l.entry.command == nil || isHeld {
+	if !l.isReadable() || l.isMap || l.entry.command == nil || isHeld {
 		return
 	}
 	if l.end != nil {
-		switch end := l.end.int(s.raft); {
+		switch end := l.end.readInt(s.raft); {
 		case end == index:
 			l.endMatches++
 		case end < index:
 			l.endMismatches++
 		}
 	}
-	entries, length := l.slice(s.raft)
+	entries, length := l.sliceHeader(s.raft)
 	matchesAt := func(i int) bool {
 		if i < 0 || i >= length {
 			return false
 		}
-		entry := l.entry.at(entries, i)
-		return entry != nil && l.entry.term.int(entry) == term &&
-			reflect.DeepEqual(l.entry.command.value(entry).Interface(), command)
+		entry := l.entry.entryAt(entries, i)
+		return entry != nil && l.entry.term.readInt(entry) == term &&
+			reflect.DeepEqual(l.entry.command.readValue(entry).Interface(), command)
 	}
 	if matchesAt(index - s.log.start) {
 		return
@@ -223,44 +229,45 @@ func (s *Server) checkLog(command any, index, term int) {
 				l.hidesEntries = true
 				return
 			}
-			if own := l.storedIndex(l.entry.at(entries, i)); l.entry.index != nil && own != index {
+			own := l.storedIndex(l.entry.entryAt(entries, i))
+			if l.entry.index != nil && own != index {
 				if own == index-1 {
 					l.fromZero = 1
 				} else {
 					l.entry.index = nil // it is a request ID or similar, not a log index
 				}
-				s.report()
+				s.traceState()
 				return
 			}
 			l.corrections++
-			snapshots := l.snapshotCount(s.raft)
+			snapshots := l.snapshotFlag(s.raft)
 			shift := index - (s.log.start + i)
 			l.shift[snapshots] += shift
 			if snapshots == 0 {
 				s.layout.adjustStartIndexes(shift)
 			}
 			newLine().number("shift", shift).number("snapshots", snapshots).write()
-			s.report()
+			s.traceState()
 			return
 		}
 	}
 	// Some solutions append asynchronously, so there may be nothing to compare.
 }
 
-// isServiceIndex reports whether the service sees the entry at position place under the given,
-// lower index. Some solutions hide the leader's no-op entries, which are recognized by a command
-// type that differs from the test's.
+// isServiceIndex reports whether the service receives the entry at this slice position with the
+// given index, which is lower than its log index. Some solutions hide the leader's no-op entries,
+// which are recognized by a command type that differs from the test's.
 func (s *Server) isServiceIndex(position, index int) bool {
 	l := s.layout.log
-	entries, _ := l.slice(s.raft)
+	entries, _ := l.sliceHeader(s.raft)
 	if f := l.entry.serviceIndex; f != nil {
-		return f.int(l.entry.at(entries, position)) == index
+		return f.readInt(l.entry.entryAt(entries, position)) == index
 	}
 	if l.hidesEntries || !l.hasDummy {
 		return l.hidesEntries // without a dummy, the first entry may be acting as one
 	}
 	typeAt := func(i int) reflect.Type {
-		if command := l.entry.command.value(l.entry.at(entries, i)); command.IsValid() {
+		if command := l.entry.command.readValue(l.entry.entryAt(entries, i)); command.IsValid() {
 			return reflect.TypeOf(command.Interface())
 		}
 		return nil
@@ -273,11 +280,12 @@ func (s *Server) isServiceIndex(position, index int) bool {
 }
 
 // detectPositionalIndexes handles logs whose no-op entries repeat the index of the previous entry.
-// If the commit index exceeds the last index, it counts slice positions, and so do the messages.
+// A commit index beyond the last index shows that the solution uses slice positions as indexes,
+// both in its state and in its messages.
 func (s *Server) detectPositionalIndexes() {
 	l := s.layout.log
 	positions := s.log.length - boolToInt(l.hasDummy)
-	if l.entry.index == nil || positions <= s.log.last || l.snapshotCount(s.raft) == 1 {
+	if l.entry.index == nil || positions <= s.log.last || l.snapshotFlag(s.raft) == 1 {
 		return
 	}
 	if commit := s.readCommit(); commit > s.log.last && commit <= positions {
@@ -292,12 +300,12 @@ func (l *logLayout) storedIndex(entry unsafe.Pointer) int {
 	if l.entry.index == nil || entry == nil {
 		return 0
 	}
-	return l.entry.index.int(entry) + l.fromZero
+	return l.entry.index.readInt(entry) + l.fromZero
 }
 
-// snapshotCount returns 1 if the log starts after a snapshot, and 0 otherwise.
-func (l *logLayout) snapshotCount(server unsafe.Pointer) int {
-	if l.base != nil && l.base.int(server) != l.baseStart {
+// snapshotFlag returns 1 if the log starts after a snapshot, and 0 otherwise.
+func (l *logLayout) snapshotFlag(server unsafe.Pointer) int {
+	if l.base != nil && l.base.readInt(server) != l.baseStart {
 		return 1
 	}
 	return 0
@@ -312,7 +320,7 @@ type logView struct {
 	length   int // the length of the slice
 }
 
-func (v *logView) add(index, term int) {
+func (v *logView) addEntry(index, term int) {
 	if n := len(v.runs); n == 0 || v.runs[n-1][1] != term {
 		v.runs = append(v.runs, [2]int{index, term})
 	}
@@ -331,7 +339,7 @@ func (v *logView) read(l *logLayout, server unsafe.Pointer) {
 }
 
 func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
-	log := l.field.value(server)
+	log := l.field.readValue(server)
 	first := 1 << 60
 	for all := log.MapRange(); all.Next(); {
 		first = min(first, toInt(all.Key()))
@@ -349,7 +357,7 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 			// Map elements are not addressable, so read a copy.
 			copied := reflect.New(goType.Elem())
 			copied.Elem().Set(entry)
-			v.add(index, l.entry.term.int(l.entry.at(copied.UnsafePointer(), 0)))
+			v.addEntry(index, l.entry.term.readInt(l.entry.entryAt(copied.UnsafePointer(), 0)))
 		}
 	}
 }
@@ -357,12 +365,12 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 // startIndex returns the log index of slice element 0, and the number of leading elements that are
 // not entries.
 func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
-	entries, length := l.slice(server)
-	snapshots := l.snapshotCount(server)
+	entries, length := l.sliceHeader(server)
+	snapshots := l.snapshotFlag(server)
 	if length > 0 && snapshots == 0 && !l.hasDummy {
 		// Some solutions add the dummy along with the first entry. No real entry has term 0.
-		first := l.entry.at(entries, 0)
-		l.hasDummy = first != nil && l.entry.term.int(first) == 0
+		first := l.entry.entryAt(entries, 0)
+		l.hasDummy = first != nil && l.entry.term.readInt(first) == 0
 	}
 	start = 1
 	if l.hasDummy {
@@ -370,22 +378,23 @@ func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
 	}
 	snapshot := 0
 	if snapshots == 1 {
-		snapshot = l.base.int(server) - l.baseStart - l.baseAhead
+		snapshot = l.base.readInt(server) - l.baseStart - l.baseAhead
 		if !l.keepsLength {
 			start += snapshot + l.baseAhead
 		}
 	}
 	if length > 1 && snapshots == 0 && !l.hasDummy &&
-		l.storedIndex(l.entry.at(entries, 0)) == 0 && l.storedIndex(l.entry.at(entries, 1)) == 1 {
+		l.storedIndex(l.entry.entryAt(entries, 0)) == 0 &&
+		l.storedIndex(l.entry.entryAt(entries, 1)) == 1 {
 		l.fromZero = 1
 	}
 	if length > 0 {
-		if index := l.storedIndex(l.entry.at(entries, length-1)); index > 0 {
+		if index := l.storedIndex(l.entry.entryAt(entries, length-1)); index > 0 {
 			start = index - (length - 1)
 		}
 	}
 	start += l.shift[snapshots]
-	// The base may use the service's indexes rather than the log's.
+	// If no-op entries are hidden, the base field may hold a service index rather than a log index.
 	if snapshots == 1 && !(l.hidesEntries && l.entry.index != nil) {
 		first = max(0, snapshot+1-start)
 	}
@@ -394,15 +403,15 @@ func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
 
 func (v *logView) readSlice(l *logLayout, server unsafe.Pointer) {
 	start, first := l.startIndex(server)
-	entries, length := l.slice(server)
+	entries, length := l.sliceHeader(server)
 	v.start, v.length, v.snapshot = start, length, start-1+first
 	v.last = v.snapshot
-	if l.keepsOldEntries() {
-		length = min(length, max(first, l.end.int(server)+1-start))
+	if l.hasStaleEntries() {
+		length = min(length, max(first, l.end.readInt(server)+1-start))
 	}
-	shift := l.shift[l.snapshotCount(server)]
+	shift := l.shift[l.snapshotFlag(server)]
 	for i := first; i < length; i++ {
-		entry, index := l.entry.at(entries, i), start+i
+		entry, index := l.entry.entryAt(entries, i), start+i
 		if entry == nil {
 			continue
 		}
@@ -411,7 +420,7 @@ func (v *logView) readSlice(l *logLayout, server unsafe.Pointer) {
 			index = own + shift
 		}
 		if index > v.last || i == first {
-			v.add(index, l.entry.term.int(entry))
+			v.addEntry(index, l.entry.term.readInt(entry))
 			// Skip ahead to the last entry of this term.
 			i = max(i, l.entry.lastPositionInTerm(entries, i, length)-1)
 		}

@@ -27,7 +27,8 @@ type splitRaft struct {
 	begin    int
 }
 
-// A server takes a snapshot at entry 5 of 7, then at entry 7. Solutions represent this differently.
+// A server takes a snapshot at entry 5 of 7, then at entry 7. The test covers several
+// representations of the compacted log.
 func TestReadsLogAfterSnapshot(t *testing.T) {
 	entry := func(term int) testEntry { return testEntry{Epoch: testTerm(term)} }
 	plain := func(offset int, terms ...int) *plainRaft {
@@ -72,7 +73,7 @@ func TestReadsLogAfterSnapshot(t *testing.T) {
 			var view logView
 			for i, want := range []string{"0 []", "7 [[1 1] [7 2]]", "7 [[6 1] [7 2]]", "7 []"} {
 				if i > 1 {
-					log.learnSnapshot(at(i), 2*i+1, &view)
+					log.inferSnapshotLayout(at(i), 2*i+1, &view)
 				}
 				view.read(log, at(i))
 				if got := fmt.Sprint(view.last, view.runs); got != want {
@@ -109,9 +110,9 @@ func TestNonIndexEntryFieldIsIgnored(t *testing.T) {
 			s.layout.initialize(s.raft)
 			for i, id := range test.ids {
 				raft.log = append(raft.log, numbered{id, 1 + i/2, i})
-				s.report()
+				s.traceState()
 				if i > 1 {
-					s.checkLog(i, test.last-3+i, 2)
+					s.calibrateLogIndexes(i, test.last-3+i, 2)
 				}
 			}
 			s.log.read(s.layout.log, s.raft)
@@ -140,13 +141,13 @@ func TestFirstEntryMayHaveIndexZero(t *testing.T) {
 	s.layout.initialize(s.raft)
 	for index := range 4 {
 		raft.log = append(raft.log, entry{index, 1, 10 * index})
-		s.report()
+		s.traceState()
 		if index > 0 {
-			s.checkLog(10*index, index, 1)
+			s.calibrateLogIndexes(10*index, index, 1)
 		}
 		raft.commitIndex = index
 	}
-	s.report()
+	s.traceState()
 	got := fmt.Sprint(s.log.last, s.log.runs, s.readCommit(), s.readApplied())
 	if want := "3 [[0 1]] 3 0"; got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -163,19 +164,20 @@ func TestSnapshotRelativeIndexesAreCorrected(t *testing.T) {
 	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[relativeRaft]())}
 	s.layout.initialize(s.raft)
 	raft.log, raft.commitIndex, raft.lastApplied = make([]testEntry, 9), 7, 6
-	s.report()
+	s.traceState()
 	for _, snapshot := range []int{5, 6} {
 		raft.log = raft.log[snapshot-raft.snapshot:]
 		raft.commitIndex -= snapshot - raft.snapshot
 		s.snapshot, raft.snapshot = snapshot, snapshot
-		s.report()
+		s.traceState()
 		if commit, applied := s.readCommit(), s.readApplied(); commit != 7 || applied != 6 {
 			t.Errorf("after snapshot %d: commit %d, applied %d", snapshot, commit, applied)
 		}
 	}
 }
 
-// A new leader appends an entry that the service never receives, so their indexes differ.
+// A new leader appends an entry that the service never receives, so log indexes and service indexes
+// differ.
 func TestServiceIndexMayDifferFromLogIndex(t *testing.T) {
 	type entry struct {
 		Command                      any
@@ -188,8 +190,8 @@ func TestServiceIndexMayDifferFromLogIndex(t *testing.T) {
 	for term := 1; term <= 2; term++ {
 		raft.log = append(raft.log, entry{nil, term - 1, 2*term - 1, term})
 		raft.log = append(raft.log, entry{10 * term, term, 2 * term, term})
-		s.report()
-		s.checkLog(10*term, term, term)
+		s.traceState()
+		s.calibrateLogIndexes(10*term, term, term)
 	}
 	if got, want := fmt.Sprint(s.log.last, s.log.runs), "4 [[1 1] [3 2]]"; got != want {
 		t.Errorf("got %s, want %s", got, want)

@@ -50,8 +50,8 @@ type sentMessage struct {
 	call        int // the request ID, or 0 if the request was not traced
 	incarnation int // the sender's incarnation
 	endsBurst   bool
-	// In interactive mode only: when the message was traced, and whether the request had no
-	// entries.
+	// since is the time at which the message was traced, and isHeartbeat is true if the request had
+	// no entries. Both are set only in interactive mode.
 	since       time.Time
 	isHeartbeat bool
 }
@@ -65,7 +65,8 @@ const burstSize, burstPause = 500, 2_000
 const maxInFlight = 10_000
 
 var (
-	// inFlight holds the messages that have been sent. Equal messages are interchangeable.
+	// inFlight holds the messages that have been sent but not yet received. Equal messages are
+	// interchangeable.
 	inFlight = map[Message][]sentMessage{}
 	// queuedResponses holds the responses that peers have queued but not yet sent.
 	queuedResponses = map[Message][]sentMessage{}
@@ -95,7 +96,7 @@ func pushMessage(in map[Message][]sentMessage, m Message, sent sentMessage) {
 func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	sent := recordSend(m, termOf)
 	if sent.endsBurst {
-		sleep(burstPause)
+		sleepMicros(burstPause)
 	}
 	var deliver func() error
 	deliver = func() error {
@@ -103,7 +104,7 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 			return nil
 		}
 		err := errNoPower
-		if hasPower(m.From) && hasPower(m.To) && !activeStoreSession.consumeDrop(sent.call) {
+		if hasPower(m.From) && hasPower(m.To) && !activeStoreSession.takeDropFlag(sent.call) {
 			err = send()
 		}
 		if err != nil {
@@ -148,7 +149,7 @@ func deliverLater(m Message, sent sentMessage, deliver func() error) {
 	delayed[ends] = append(delayed[ends], delayedMessage{arrival, deliver})
 	if !isBusy {
 		go func() {
-			for next := nextDelayed(ends); next != nil; next = nextDelayed(ends) {
+			for next := popDelayedMessage(ends); next != nil; next = popDelayedMessage(ends) {
 				time.Sleep(time.Until(next.arrival))
 				_ = next.deliver() // as on a real network, the sender gets no result
 			}
@@ -156,7 +157,7 @@ func deliverLater(m Message, sent sentMessage, deliver func() error) {
 	}
 }
 
-func nextDelayed(ends [2]uint64) *delayedMessage {
+func popDelayedMessage(ends [2]uint64) *delayedMessage {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	all := delayed[ends]
@@ -187,8 +188,8 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 		}
 	case activeStoreSession != nil:
 		sent.call, sent.since, sent.isHeartbeat = m.traceRequest(sender,
-			termOf), time.Now(), m.isEmpty()
-	case !m.isEmpty() || sender.sent > burstSize:
+			termOf), time.Now(), m.isHeartbeatLike()
+	case !m.isHeartbeatLike() || sender.sent > burstSize:
 		sent.call = m.traceRequest(sender, termOf)
 	}
 	sender.sent++
@@ -197,9 +198,9 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 	return sent
 }
 
-// isEmpty reports whether m is a heartbeat or an append without entries. Outside interactive mode,
-// such a message is traced only if it changes the receiver.
-func (m Message) isEmpty() bool {
+// isHeartbeatLike reports whether m is a heartbeat or an append without entries. Outside
+// interactive mode, such a message is traced only if it changes the receiver.
+func (m Message) isHeartbeatLike() bool {
 	return m.Kind == heartbeatKind || m.Kind == appendKind && m.Entries == 0
 }
 
@@ -209,8 +210,8 @@ func (m Message) isPersisted(by *replica) bool {
 	switch {
 	case !disk.hasRaft || m.Reject:
 	case m.Kind == voteResponseKind:
-		// The winner's append may have cleared the vote before either was persisted. This is
-		// harmless unless the peer votes for another candidate.
+		// An append from the new leader may have cleared the vote before the vote was persisted.
+		// This is harmless unless the peer votes for another candidate.
 		isCleared := by.peer != nil && by.peer.traced.Vote != m.To &&
 			by.peer.traced.Vote == disk.vote
 		return disk.term > m.Term || disk.term == m.Term && (disk.vote == m.To || isCleared)
@@ -300,11 +301,12 @@ func (p *Peer) OnMessage(m Message, messages int) {
 	}
 }
 
-// traceHeartbeat traces the heartbeat being handled, now that it has changed this peer.
+// traceHeartbeat traces the heartbeat being handled. Heartbeats are not traced when sent, but only
+// once they change the receiver's state.
 func (p *Peer) traceHeartbeat() {
 	h := &p.handled
 	sender := replicas[h.From]
-	if h.isEmpty() && h.call == 0 && sender != nil && h.incarnation == sender.incarnation {
+	if h.isHeartbeatLike() && h.call == 0 && sender != nil && h.incarnation == sender.incarnation {
 		h.call = h.traceRequest(sender, nil)
 		h.traceStatus(h.call, "there")
 	}
@@ -331,7 +333,7 @@ func (p *Peer) matchResponse(messages int) {
 			if isWatched {
 				h.since = time.Now()
 			}
-			if isWatched || !h.isEmpty() {
+			if isWatched || !h.isHeartbeatLike() {
 				pushMessage(queuedResponses, m, h.sentMessage)
 			}
 			return

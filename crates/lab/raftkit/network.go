@@ -59,14 +59,14 @@ func LinkEnabled(name any, isUp bool) {
 func traceLink(from, to int, isUp bool) {
 	line := newLine().key("link")
 	line = append(appendPair(line, from, to), ',')
-	line.boolean("up", isUp).testLine().write()
+	line.boolean("up", isUp).appendTestLine().write()
 }
 
 // NetworkSet is called when a network setting, such as Reliable or LongDelays, changes.
 func NetworkSet(setting string, isOn bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	newLine().text("net", setting).boolean("on", isOn).testLine().write()
+	newLine().text("net", setting).boolean("on", isOn).appendTestLine().write()
 }
 
 // BeforeRequest is called before a request is encoded. On a busy machine, the sender's log may have
@@ -106,8 +106,8 @@ func CallStarted(end any, method string, args any) int {
 	if l == nil || l.owner == nil || l.owner.isKilled {
 		return 0
 	}
-	l.owner.reportUnlocked()
-	clearOutdated()
+	l.owner.traceStateIfUnlocked()
+	clearOutdatedRequest()
 	lastCall++
 	method = method[strings.LastIndexByte(method, '.')+1:]
 	now := &l.owner.reported.numbers
@@ -167,7 +167,7 @@ func CallFinished(call int, hasReply bool, reply any) {
 		return
 	}
 	if hasReply {
-		// The network has already dropped replies on links that were cut in the meantime.
+		// Delay the reply after it has left the network, so that cutting the link cannot drop it.
 		r.delayReply(reply)
 	}
 	kitLock.Lock()

@@ -15,8 +15,9 @@ func (r *request) trackIfOutdated() {
 	}
 }
 
-// clearOutdated is called when a goroutine sends its next request.
-func clearOutdated() {
+// clearOutdatedRequest stops tracking the current goroutine's stale reply. It is called when the
+// goroutine sends its next request.
+func clearOutdatedRequest() {
 	if len(outdatedRequests) > 0 {
 		delete(outdatedRequests, goroutineID())
 	}
@@ -47,7 +48,7 @@ func MatchSet() {
 
 // matchIndex returns the leader's match index for a follower, or -1 if there is none.
 func (s *Server) matchIndex(follower int) int {
-	match := s.layout.match.value(s.raft)
+	match := s.layout.match.readValue(s.raft)
 	if !match.IsValid() || follower >= match.Len() {
 		return -1
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // A Peer observes a TinyKV Raft instance, which belongs to a region. The builder adds it as a field
-// to the student's struct. The functions are set on entry to the first hooked function. They can
+// to the student's struct. Its function fields are set on entry to the first hooked function. They
 // look up entries the way the course's tests do, because some solutions store them elsewhere.
 type Peer struct {
 	Read          func() PeerState
@@ -49,8 +49,8 @@ func (p *Peer) Enter() {
 	}
 }
 
-// Leave is called on exit from such a function. The state is consistent only when the outermost one
-// returns.
+// Leave is called on exit from each function that can change a peer. The state is consistent only
+// when the outermost of these functions returns.
 func (p *Peer) Leave() {
 	if p.depth--; p.depth > 0 {
 		return
@@ -61,8 +61,8 @@ func (p *Peer) Leave() {
 			break
 		}
 	}
-	// While a snapshot is pending, some logs panic and others end before the commit index. Neither
-	// is a bug.
+	// While a snapshot is pending, reading the log panics in some solutions, and in others the log
+	// ends before the commit index. Neither is a bug.
 	defer func() { _ = recover() }()
 	now := p.Read()
 	now.First = p.First()
@@ -90,7 +90,7 @@ func (p *Peer) OnTick() {
 // OnAdvance is called after a Ready has been persisted and its messages sent.
 func (p *Peer) OnAdvance() {
 	if p.awaitsSnapshot && p.replica != nil {
-		p.replica.traceShortLog()
+		p.replica.traceLogBehindApplied()
 	}
 	p.awaitsSnapshot = false
 }
@@ -108,9 +108,9 @@ func (p *Peer) traceState(now PeerState) {
 	l = l.number("applied", int(now.Applied))
 	if !p.awaitsSnapshot {
 		l = l.number("last", int(now.Last))
-		l = append(appendPairs(l.key("log"), p.terms(now)), ',')
+		l = append(appendPairs(l.key("log"), p.termBoundaries(now)), ',')
 	}
-	l = l.members(p.Members())
+	l = l.appendMembers(p.Members())
 	if string(l) == string(p.line) {
 		return
 	}
@@ -118,7 +118,7 @@ func (p *Peer) traceState(now PeerState) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	p.traceHeartbeat()
-	full := p.replica.startLine("id").number("life", p.incarnation)
+	full := p.replica.newTraceLine("id").number("life", p.incarnation)
 	full = append(full, l...)
 	// Skip Leave and the hook to reach the student's function.
 	if pcs := captureStack(3).pcs; len(pcs) > 0 {
@@ -126,10 +126,10 @@ func (p *Peer) traceState(now PeerState) {
 		peerPackagePrefix = code.pkgPrefix
 		full = full.text("at", code.line).text("in", code.function)
 	}
-	full.causes(peerPackagePrefix, &p.changed.causes).write()
+	full.appendCauses(peerPackagePrefix, &p.changed.causes).write()
 }
 
-// A caller is a source line that changed a peer. pkgPrefix is its package path and a dot.
+// A caller is a source line that changed a peer. pkgPrefix is its package path, followed by a dot.
 type caller struct{ line, function, pkgPrefix string }
 
 // knownCallers caches the result of resolveCaller by program counter.
@@ -148,8 +148,8 @@ func resolveCaller(pc uintptr) caller {
 	return code
 }
 
-// members appends the replica numbers of the given peers. An unknown peer is written as 0.
-func (l line) members(ids []uint64) line {
+// appendMembers appends the replica numbers of the given peers. An unknown peer is written as 0.
+func (l line) appendMembers(ids []uint64) line {
 	all := make([]int, 0, maxStores)
 	for _, id := range ids {
 		all = append(all, max(0, replicaNumber(id)))
@@ -158,10 +158,10 @@ func (l line) members(ids []uint64) line {
 	return l.numbers("peers", all)
 }
 
-// terms returns the first index of each term, paired with the term. If there is a snapshot, its
-// last index comes first, with term 0 so that it is not compared. Terms never decrease, so a binary
-// search finds the boundaries.
-func (p *Peer) terms(now PeerState) (all [][2]int) {
+// termBoundaries returns the first index of each term, paired with the term. If there is a
+// snapshot, its last index comes first, with term 0 so that it is not compared. Terms never
+// decrease, so a binary search finds the boundaries.
+func (p *Peer) termBoundaries(now PeerState) (all [][2]int) {
 	at := now.First
 	if at == 0 {
 		at = now.Last

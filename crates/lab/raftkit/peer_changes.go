@@ -9,15 +9,15 @@ var activePeers []*Peer
 // peerPackagePrefix is the path of the student's Raft package, followed by a dot.
 var peerPackagePrefix string
 
-// peerFields maps field names, which the course fixes, to state parts.
+// peerFields maps field names, which the course prescribes, to state parts.
 var peerFields = map[string]part{
 	"Raft.Term": termPart, "Raft.Vote": votePart, "Raft.State": leaderPart,
 	"RaftLog.committed": commitPart, "RaftLog.applied": appliedPart,
 }
 
-// markPeerAssignments computes assignmentParts for TinyKV. Students may store entries in any field
-// of RaftLog.
-func markPeerAssignments() {
+// computePeerAssignmentParts computes assignmentParts for TinyKV. Students may store entries in any
+// field of RaftLog.
+func computePeerAssignmentParts() {
 	assignmentParts = make([]uint8, len(Assignments))
 	for i, assignment := range Assignments {
 		for _, field := range strings.Fields(assignment.Fields) {
@@ -40,7 +40,7 @@ type peerChanges struct {
 	causes  [partCount]cause
 }
 
-// detectChanges detects what an assignment changed.
+// detectChanges rereads the peer's state and attributes any changes to the given assignment.
 func (p *Peer) detectChanges(assignment int) {
 	// Reading the log in the middle of an update may panic.
 	defer func() { isInspecting, _ = false, recover() }()
@@ -53,7 +53,7 @@ func (p *Peer) detectChanges(assignment int) {
 	c.isKnown, c.now = true, now
 	blame := func(which part, isNew bool) {
 		if isNew && assignmentParts[assignment]&(1<<which) != 0 {
-			c.causes[which].set(assignment)
+			c.causes[which].recordAssignment(assignment)
 		}
 	}
 	blame(termPart, old.Term != now.Term)

@@ -13,7 +13,7 @@ const maxWritesBeforeFailure = 6
 // writesLeft holds the number of remaining writes for each store whose power is failing.
 var writesLeft = map[int]int{}
 
-// isDown is the set of stores that clients must not contact. TinyKV's tester would abort.
+// isDown is the set of stores that clients must not contact, because TinyKV's tester would abort.
 var isDown = map[int]bool{}
 
 // CutPower cuts the power of a store between two writes, or after 100 ms if the store is idle.
@@ -50,7 +50,7 @@ func ExitIfPoweredOff(database any) {
 	store, isKnown := stores[database]
 	left, fails := writesLeft[store]
 	switch {
-	case !isKnown || !fails || awaitsSnapshot(store):
+	case !isKnown || !fails || isApplyingSnapshot(store):
 	case left > 0:
 		writesLeft[store]--
 	default:
@@ -58,10 +58,10 @@ func ExitIfPoweredOff(database any) {
 	}
 }
 
-// awaitsSnapshot reports whether a store is applying a snapshot. In TinyKV's design, a store cannot
-// recover from a partially applied snapshot. Its worker also waits for another goroutine to write
-// the data, so the store could never stop if that goroutine exited.
-func awaitsSnapshot(store int) bool {
+// isApplyingSnapshot reports whether a store is applying a snapshot. In TinyKV's design, a store
+// cannot recover from a partially applied snapshot. Its worker also waits for another goroutine to
+// write the data, so the store could never stop if that goroutine exited.
+func isApplyingSnapshot(store int) bool {
 	return slices.ContainsFunc(allReplicas, func(r *replica) bool {
 		return r.store == store && r.peer != nil && r.peer.awaitsSnapshot
 	})

@@ -6,7 +6,7 @@ package raftkit
 var Programs = map[string]func(args []string){}
 
 // HaltProcess kills the process of the server that owns an endpoint. The server's goroutines block
-// forever at their next lock.
+// forever the next time they lock a mutex.
 func HaltProcess(end string) {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -62,8 +62,8 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 		addReplica(region, store, peer)
 	} else if r.store != int(store) {
 		// TestBasicConfChange3B even reuses the ID on another store while the old peer may still be
-		// running. A peer with members comes from a split instead. In that case the stores
-		// disagree, and the checker must see that.
+		// running. If the new peer has members, however, it comes from a split. A duplicate ID then
+		// means that the stores disagree, so it is not traced as shared.
 		if members == 0 {
 			newLine().number("group", int(region)).number("shared", int(peer)).write()
 		}
@@ -74,12 +74,14 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	r.incarnation, r.isAlive = lastIncarnation, true
 	key := [2]int{r.store, r.region}
 	r.peer, latestReplicas[key] = nil, r
-	r.startLine("start").number("life", r.incarnation).number("of", members).testLine().write()
+	r.newTraceLine("start").number("life", r.incarnation).number("of", members).
+		appendTestLine().write()
 	if members > 0 && !hasStarted[r.store] {
-		// The region predates the store's first start. Later ones are traced when persisted.
-		r.saveRegion(saved, 0)
+		// This region existed before the store first started, so trace it now. Later regions are
+		// traced when they are persisted.
+		r.recordSavedRegion(saved, 0)
 	} else if region, ok := regionsWithoutPeer[key]; ok {
-		r.saveRegion(region, 0)
+		r.recordSavedRegion(region, 0)
 	}
 	delete(regionsWithoutPeer, key)
 	hasStarted[r.store] = true
@@ -94,7 +96,7 @@ func StoreStopped(store uint64) {
 		if r.store == int(store) && r.isAlive {
 			r.isAlive = false
 			r.tracePersistedState()
-			r.startLine("kill").number("life", r.incarnation).testLine().write()
+			r.newTraceLine("kill").number("life", r.incarnation).appendTestLine().write()
 		}
 	}
 	traceStoreStatus(int(store), false)
@@ -103,13 +105,13 @@ func StoreStopped(store uint64) {
 // tracePersistedState traces the persisted state that a peer will find after a restart.
 func (r *replica) tracePersistedState() {
 	if disk := &r.disk; disk.hasRaft {
-		l := r.startLine("saved").number("life", r.incarnation).number("term", int(disk.term))
+		l := r.newTraceLine("saved").number("life", r.incarnation).number("term", int(disk.term))
 		l.number("vote", replicaNumber(disk.vote)).number("last", int(disk.last)).write()
 	}
 }
 
-// startLine starts a trace line about a replica.
-func (r *replica) startLine(what string) line {
+// newTraceLine starts a trace line about a replica.
+func (r *replica) newTraceLine(what string) line {
 	return newLine().number("group", r.region).number(what, r.number)
 }
 

@@ -16,7 +16,7 @@ func TestPeerIDOnTwoStoresIsTraced(t *testing.T) {
 	}
 }
 
-func TestSplitWithDuplicateIDsIsStillChecked(t *testing.T) {
+func TestSplitPeerIDsAreNotTracedAsShared(t *testing.T) {
 	hostLines = nil
 	PeerCreated(91, 13, 911, 2, nil)
 	PeerCreated(91, 14, 911, 2, nil)

@@ -16,24 +16,24 @@ func RowsChanged(database any, rows []Row) {
 	defer kitLock.Unlock()
 	if _, isKnown := stores[database]; isKnown && len(rows) > 0 {
 		slices.SortFunc(rows, func(a, b Row) int { return bytes.Compare(a.Key, b.Key) })
-		rowsLine(database, rows).write()
+		newRowsLine(database, rows).write()
 	}
 }
 
 // traceDatabase traces all rows, because the tests populate a database before any store owns it.
 func traceDatabase(database any) {
 	if whole, ok := database.(interface{ RaftkitRows() []Row }); ok {
-		rowsLine(database, whole.RaftkitRows()).boolean("whole", true).write()
+		newRowsLine(database, whole.RaftkitRows()).boolean("whole", true).write()
 	}
 }
 
-func rowsLine(database any, rows []Row) line {
+func newRowsLine(database any, rows []Row) line {
 	return newLine().number("disk", stores[database]).boolean("raft", raftDatabases[database]).
-		rows(rows)
+		appendRows(rows)
 }
 
-// rows appends each row as its key, value and value size. The value of a deleted row is null.
-func (l line) rows(rows []Row) line {
+// appendRows appends each row as its key, value and value size. The value of a deleted row is null.
+func (l line) appendRows(rows []Row) line {
 	l = append(l.key("rows"), '[')
 	for i, row := range rows {
 		if i > 0 {
@@ -54,4 +54,5 @@ func appendHex(l line, data []byte) line {
 	return append(hex.AppendEncode(append(l, '"'), data), '"')
 }
 
+// hex appends a field that holds hex-encoded bytes.
 func (l line) hex(name string, data []byte) line { return append(appendHex(l.key(name), data), ',') }

@@ -8,19 +8,19 @@ func Saved(persister any, parts ...[]byte) {
 		size += len(part)
 	}
 	if requestInterval > 0 {
-		size *= saveSlowdown
+		size *= saveSlowdownFactor
 	}
 	hostSave(int32(size))
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s := serversByPersister[addressOf(persister)]; s != nil {
-		s.reportSaved()
+		s.tracePersistedState()
 	}
 }
 
-// reportSaved traces the persisted state if it has changed. The server holds its lock while it
-// persists, so its current state is the persisted state.
-func (s *Server) reportSaved() {
+// tracePersistedState traces the persisted state if it has changed. The server holds its lock while
+// it persists, so its current state is the persisted state.
+func (s *Server) tracePersistedState() {
 	l := s.layout
 	if l == nil {
 		return
@@ -31,8 +31,8 @@ func (s *Server) reportSaved() {
 	if l.vote != nil || l.votes != nil {
 		line = line.number("vote", l.voteInTerm(term, s.raft))
 	}
-	if l.log.isKnown() {
-		s.learnSnapshot()
+	if l.log.isReadable() {
+		s.inferSnapshotLayout()
 		s.savedLog.read(l.log, s.raft)
 		line = line.number("last", s.savedLog.last)
 		if n := len(s.savedLog.runs); n > 0 {

@@ -6,7 +6,8 @@ import (
 )
 
 // Most reads in TinyKV's tests are scans, each of which returns hundreds of values without their
-// keys. A scan is therefore traced only if it misses a value, and then as a read of that key.
+// keys. A scan is therefore traced only if a value is missing from its result. It is then traced as
+// a read of the missing key.
 
 // A writtenKey is a key that clients have written in the column family that the tests scan.
 type writtenKey struct {
@@ -22,14 +23,14 @@ var (
 	completedWrites int
 )
 
-func searchKey(key string) (at int, found bool) {
+func searchWrittenKeys(key string) (at int, found bool) {
 	return slices.BinarySearchFunc(writtenKeys, key, func(w *writtenKey, key string) int {
 		return strings.Compare(w.key, key)
 	})
 }
 
 func beginWrite(key, value string) *writtenKey {
-	at, found := searchKey(key)
+	at, found := searchWrittenKeys(key)
 	if !found {
 		writtenKeys = slices.Insert(writtenKeys, at, &writtenKey{key: key})
 	}
@@ -52,7 +53,7 @@ func ScanStarted(start, end []byte) (finish func(values [][]byte)) {
 	from, to, before := string(start), string(end), completedWrites
 	return func(values [][]byte) {
 		if key, isMissing := findMissingKey(from, to, before, values); isMissing {
-			StoreRequestFinished(StoreRequestStarted("Scan", scannedFamily, []byte(key)))
+			StoreRequestFinished(StoreRequestStarted("Scan", defaultColumnFamily, []byte(key)))
 		}
 	}
 }
@@ -62,7 +63,7 @@ func ScanStarted(start, end []byte) (finish func(values [][]byte)) {
 func findMissingKey(from, to string, before int, values [][]byte) (key string, isMissing bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	first, _ := searchKey(from)
+	first, _ := searchWrittenKeys(from)
 	next := 0 // values are sorted by key
 	for _, w := range writtenKeys[first:] {
 		if w.key >= to {

@@ -71,11 +71,11 @@ func randomLatency() time.Duration {
 // maybeSleep sleeps for up to the given time in one out of eight calls.
 func maybeSleep(microseconds int) {
 	if microseconds > 0 && randomBelow(8) == 0 {
-		sleep(randomBelow(microseconds))
+		sleepMicros(randomBelow(microseconds))
 	}
 }
 
-func sleep(microseconds int) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
+func sleepMicros(microseconds int) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
 
 // MaybeYield randomly yields to other goroutines. It is called before a lock or a request, and
 // after a service receives an apply message.
@@ -83,13 +83,14 @@ func MaybeYield() {
 	switch {
 	case yieldPercent <= 0 || randomBelow(100) >= yieldPercent:
 	case maxPause > 0:
-		sleep(randomBelow(maxPause))
+		sleepMicros(randomBelow(maxPause))
 	default:
 		runtime.Gosched()
 	}
 }
 
-// Building a command of at least longCommandLen bytes takes virtual time, at this rate.
+// Building a command of at least longCommandLen bytes takes one microsecond of virtual time per
+// commandBytesPerMicrosecond bytes.
 const longCommandLen, commandBytesPerMicrosecond = 1000, 100
 
 // StartCalled is called before Start. It simulates the time that a test needs to build a long
@@ -97,7 +98,7 @@ const longCommandLen, commandBytesPerMicrosecond = 1000, 100
 // each of those timers would find the new entry and send it again.
 func StartCalled(command any) {
 	if text, ok := command.(string); ok && len(text) >= longCommandLen {
-		sleep(len(text) / commandBytesPerMicrosecond)
+		sleepMicros(len(text) / commandBytesPerMicrosecond)
 	}
 }
 
@@ -105,7 +106,7 @@ func StartCalled(command any) {
 // machine.
 func GoroutineStarted() {
 	if maxPause > 0 && randomBelow(800) < yieldPercent {
-		sleep(randomBelow(maxPause * 12))
+		sleepMicros(randomBelow(maxPause * 12))
 	}
 	MaybeYield()
 }
@@ -113,7 +114,8 @@ func GoroutineStarted() {
 const (
 	// iterationsPerClockCheck is the number of loop iterations between clock checks.
 	iterationsPerClockCheck = 256
-	// spinThreshold is the minimum duration of those iterations if any of them sleeps.
+	// spinThreshold is the busy-wait threshold. A loop is considered to be spinning if less time
+	// than this passes between two clock checks.
 	spinThreshold = 200 * time.Microsecond
 )
 

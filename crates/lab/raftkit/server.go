@@ -14,10 +14,10 @@ type Server struct {
 	// getState is a copy of GetState that the kit may call while the server's lock is held. It is
 	// nil if there is no lock, or if GetState waits for other goroutines.
 	getState func() (int, bool)
-	// getLockedState is another copy, with the locking removed.
+	// getLockedState is a copy of GetState with its lock calls removed.
 	getLockedState func() (int, bool)
 	mutexes        []*MutexHook
-	// main is the mutex that GetState locks or, failing that, the one held during the most
+	// main is the mutex that GetState locks or, if that is unknown, the mutex held during the most
 	// assignments. It is nil if the server never locks.
 	main              *MutexHook
 	isMainKnown       bool // main was identified through GetState
@@ -65,15 +65,16 @@ var (
 // ballastSize is the size of the ballast, and so the minimum allocation between collections.
 const ballastSize = 16 << 20
 
-// MakeCalled is called before Make.
+// MakeCalled is called before Make. It registers a new incarnation of the server.
 func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if lastIncarnation++; lastIncarnation == 1 {
 		ballast = make([]byte, ballastSize)
-		watchHolders()
+		watchLockHolders()
 	}
-	// Kill is not hooked if it is promoted from an embedded struct.
+	// Mark the previous incarnation as killed. Its Kill method is not hooked if it is promoted from
+	// an embedded struct.
 	for _, earlier := range running {
 		if earlier.id == me {
 			earlier.kill()
@@ -93,7 +94,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 		}
 	}
 	line := newLine().number("start", me).number("life", s.incarnation).number("of", ends.Len())
-	line.testLine().write()
+	line.appendTestLine().write()
 	return s
 }
 
@@ -127,7 +128,8 @@ func addressOf(value any) unsafe.Pointer {
 	return nil
 }
 
-// MakeReturned is called after Make.
+// MakeReturned is called after Make. It locates the server's state and mutexes, and traces the
+// initial state.
 func (s *Server) MakeReturned(raft any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -146,9 +148,9 @@ func (s *Server) MakeReturned(raft any) {
 	}
 	findImplementations(value)
 	s.layout = layoutOf(value.Type().Elem())
-	s.learnName()
+	s.recordServerName()
 	s.layout.initialize(s.raft)
-	s.report()
+	s.traceState()
 	s.isMainKnown = s.main != nil
 	for i, other := range running {
 		if other.id == s.id {
@@ -215,8 +217,8 @@ func (s *Server) updateMainMutex() {
 // isInspecting is true while the kit calls a server's GetState or reads a peer.
 var isInspecting bool
 
-// ShouldSkip reports whether to skip a lock operation because the kit itself is the caller. In that
-// case the server's mutex is either already held or free.
+// ShouldSkip reports whether to skip a lock operation because the kit itself is the caller. Locking
+// would deadlock if the server already holds the mutex, and is unnecessary otherwise.
 func (m *MutexHook) ShouldSkip() bool {
 	if m.server != nil && m.server.isHalted {
 		select {}
@@ -234,11 +236,11 @@ func (m *MutexHook) BeforeUnlock() {
 		return
 	}
 	kitLock.Lock()
-	s.report()
+	s.traceState()
 	kitLock.Unlock()
 }
 
-// callGetState calls GetState.
+// callGetState calls the kit's copy of GetState with lock operations and hooks disabled.
 func (s *Server) callGetState() (term int, isLeader bool) {
 	isInspecting = true
 	if s.isMainKnown {
@@ -264,8 +266,8 @@ func (s *Server) kill() {
 		return
 	}
 	s.isKilled = true
-	s.roleChanged()
-	newLine().number("kill", s.id).number("life", s.incarnation).testLine().write()
+	s.notifyRoleChange()
+	newLine().number("kill", s.id).number("life", s.incarnation).appendTestLine().write()
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(serversByApplyCh, s.applyCh)
@@ -276,7 +278,7 @@ func (s *Server) kill() {
 	s.applyCh, s.disk, s.api = nil, nil, nil
 }
 
-// StartReturned is called after Start.
+// StartReturned is called after Start. It traces the command if the server accepted it as leader.
 func StartReturned(raft, command any, index, term int, isLeader bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -284,32 +286,33 @@ func StartReturned(raft, command any, index, term int, isLeader bool) {
 	if s == nil || !isLeader {
 		return
 	}
-	s.learnRole(true)
-	s.reportUnlocked()
-	s.checkLog(command, index, term)
+	s.recordRoleValue(true)
+	s.traceStateIfUnlocked()
+	s.calibrateLogIndexes(command, index, term)
 	line := newLine().number("command", index).number("to", s.id).number("in", term)
-	line.value("is", command).testLine().write()
+	line.value("is", command).appendTestLine().write()
 }
 
-// GetStateReturned is called after GetState.
+// GetStateReturned is called after GetState. It records whether the current role value means
+// leader.
 func GetStateReturned(raft any, isLeader bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s := servers[addressOf(raft)]; s != nil {
-		s.learnRole(isLeader)
+		s.recordRoleValue(isLeader)
 	}
 }
 
-// learnRole records whether the current role value means leader, for servers whose GetState the kit
-// cannot call.
-func (s *Server) learnRole(isLeader bool) {
+// recordRoleValue records whether the current role value means leader, for servers whose GetState
+// the kit cannot call.
+func (s *Server) recordRoleValue(isLeader bool) {
 	if s.getState == nil && s.layout.role != nil {
 		s.layout.leaders[s.layout.readRole(s.raft)] = isLeader
 		s.layout.knowsLeader = s.layout.knowsLeader || isLeader
 	}
 }
 
-// SnapshotCalled is called before Snapshot.
+// SnapshotCalled is called before Snapshot. It records the snapshot index.
 func SnapshotCalled(raft any, index int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -318,7 +321,7 @@ func SnapshotCalled(raft any, index int) {
 	}
 }
 
-// SnapshotReturned is called after Snapshot.
+// SnapshotReturned is called after Snapshot. It traces the snapshot.
 func SnapshotReturned(raft any, index int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -342,7 +345,7 @@ func recordApply(applyCh, message any) bool {
 		return false
 	}
 	s.delivered = max(s.delivered, applyMsgIndex(message))
-	s.reportUnlocked()
+	s.traceStateIfUnlocked()
 	newLine().number("apply", s.id).number("life", s.incarnation).value("is", message).write()
 	return true
 }
@@ -368,7 +371,7 @@ func OnEventLoopIteration() {
 	for _, s := range running {
 		if s.isDirty && s.main == nil && !s.isKilled {
 			kitLock.Lock()
-			s.report()
+			s.traceState()
 			kitLock.Unlock()
 		}
 	}

@@ -21,7 +21,7 @@ func newTestServer(id int, raft any) *Server {
 
 func expectState(t *testing.T, s *Server, want string) {
 	t.Helper()
-	s.report()
+	s.traceState()
 	if got := string(s.reported.line); !strings.Contains(got, want) {
 		t.Errorf("%s does not contain %s", got, want)
 	}
@@ -40,7 +40,7 @@ func TestEntriesMayBeTuplesOrMaps(t *testing.T) {
 		maps.log = append(maps.log, map[string]any{"command": 7 + i, "rf.currentTerm": term})
 	}
 	for _, s := range all {
-		s.checkLog(9, 3, 3)
+		s.calibrateLogIndexes(9, 3, 3)
 		expectState(t, s, `"last":3,"log":[[1,1],[3,3]]`)
 	}
 }
@@ -56,7 +56,7 @@ func TestSnapshotTermIsNotEntryTerm(t *testing.T) {
 	expectState(t, s, `"last":1,"log":[[1,2]]`)
 }
 
-func TestLogMayBeInInterface(t *testing.T) {
+func TestFindsLogBehindInterfaceField(t *testing.T) {
 	type ClientEnd struct{}
 	type peer struct {
 		end  *ClientEnd
@@ -74,7 +74,7 @@ func TestLogMayBeInInterface(t *testing.T) {
 	expectState(t, s, `"last":1,"log":[[1,4]]`)
 }
 
-func TestNumbersMayBeInInterfaces(t *testing.T) {
+func TestReadsIntegersStoredInInterfaces(t *testing.T) {
 	raft := &struct {
 		votedFor    any
 		commitIndex atomic.Value
@@ -122,23 +122,23 @@ func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	raft.currentTerm = 2
 	expectState(t, s, `"term":2,"vote":-1`)
 
-	// Here only candidates write the field.
+	// In this variant, only candidates write votedForTerm, so it must be ignored.
 	delete(layouts, reflect.TypeFor[termRaft]())
 	*raft = termRaft{votedFor: -1}
 	s = newTestServer(0, raft)
 	*raft = termRaft{1, 0, 1}
-	s.report()
+	s.traceState()
 	*raft = termRaft{2, 2, 1}
 	expectState(t, s, `"term":2,"vote":2`)
 
-	// Here the field is not persisted.
+	// In this variant, votedForTerm is not persisted, so it is 0 after a restart.
 	delete(layouts, reflect.TypeFor[termRaft]())
 	newTestServer(0, &termRaft{votedFor: -1})
 	expectState(t, newTestServer(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
 }
 
 // The service does not receive no-op entries, and the commit index is relative to the slice.
-func TestIndexedEntriesNeedNoSnapshotBase(t *testing.T) {
+func TestReadsCompactedLogWithoutBaseField(t *testing.T) {
 	type entry struct{ CommandIndex, LogIndex, Term int }
 	raft := &struct {
 		log                      []entry
@@ -149,7 +149,7 @@ func TestIndexedEntriesNeedNoSnapshotBase(t *testing.T) {
 		raft.log = append(raft.log, entry{max(0, index-3), index, 1})
 	}
 	raft.commitIndex, raft.lastApplied = 8, 7
-	s.report()
+	s.traceState()
 	for _, cut := range []int{5, 2} {
 		raft.log = raft.log[cut:]
 		raft.commitIndex, raft.lastApplied = raft.commitIndex-cut, raft.lastApplied-cut
@@ -159,7 +159,7 @@ func TestIndexedEntriesNeedNoSnapshotBase(t *testing.T) {
 }
 
 // Only the results of Start reveal that the service skips the first entry of each term.
-func TestHiddenEntriesDoNotShiftIndexes(t *testing.T) {
+func TestHiddenNoOpEntriesDoNotShiftIndexes(t *testing.T) {
 	type entry struct {
 		Index, Term int
 		Command     any
@@ -171,15 +171,15 @@ func TestHiddenEntriesDoNotShiftIndexes(t *testing.T) {
 	s := newTestServer(0, raft)
 	for term := 1; term <= 3; term++ {
 		raft.log = append(raft.log, entry{2*term - 1, term, nil}, entry{2 * term, term, 10 * term})
-		s.report()
-		s.checkLog(10*term, term, term)
+		s.traceState()
+		s.calibrateLogIndexes(10*term, term, term)
 	}
 	expectState(t, s, `"last":6,"log":[[1,1],[3,2],[5,3]]`)
 	raft.log, raft.snapshotIndex, s.snapshot = raft.log[4:], 2, 2
 	expectState(t, s, `"last":6,"log":[[5,3]]`)
 }
 
-func TestLongCommandTakesTime(t *testing.T) {
+func TestStartWithLongCommandIsDelayed(t *testing.T) {
 	start := time.Now()
 	StartCalled(strings.Repeat("x", 100*longCommandLen))
 	if took := time.Since(start); took < time.Millisecond {
@@ -221,7 +221,7 @@ func TestFindsEndpointsInTransport(t *testing.T) {
 }
 
 // The request counter happens to be 5 when the snapshot at index 5 is taken.
-func TestFieldChangedBeforeSnapshotIsNotBase(t *testing.T) {
+func TestCounterIsNotMistakenForSnapshotIndex(t *testing.T) {
 	raft := &struct {
 		log                         []testEntry
 		requestID, lastAppliedIndex int
@@ -230,9 +230,9 @@ func TestFieldChangedBeforeSnapshotIsNotBase(t *testing.T) {
 	s := newTestServer(0, raft)
 	raft.log, raft.requestID, raft.commitIndex = make([]testEntry, 8), 5, 7
 	s.delivered = 6
-	s.report()
+	s.traceState()
 	raft.log, raft.lastAppliedIndex, s.snapshot = raft.log[5:], 5, 5
-	s.report()
+	s.traceState()
 	raft.requestID = 6
 	expectState(t, s, `"commit":7,"applied":6,"last":7,"log":[[6,0]]`)
 }
@@ -251,13 +251,13 @@ func TestInfersNoOpIndexingFromCommitIndex(t *testing.T) {
 	expectState(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
 }
 
-func TestRoleMayBeType(t *testing.T) {
+func TestRoleMayBeEncodedAsDynamicType(t *testing.T) {
 	type follower struct{ ticks int }
 	type leader struct{ ticks int }
 	raft := &struct{ role any }{&follower{}}
 	s := newTestServer(0, raft)
 	raft.role = &leader{}
-	s.learnRole(true)
+	s.recordRoleValue(true)
 	raft.role = &leader{ticks: 1}
 	expectState(t, s, `"leads":true`)
 	raft.role = &follower{}
@@ -281,8 +281,8 @@ func TestLastIndexMayBeRelativeToSnapshot(t *testing.T) {
 	}{log: make([]testEntry, 1)}
 	s := newTestServer(0, raft)
 	raft.log, raft.lastLogIndex = make([]testEntry, 8), 7
-	s.report()
-	s.checkLog(nil, 7, 0)
+	s.traceState()
+	s.calibrateLogIndexes(nil, 7, 0)
 	raft.log, raft.lastLogIndex, raft.snapshotIndex, s.snapshot = raft.log[5:], 2, 5, 5
 	expectState(t, s, `"last":7,"log":[[6,0]]`)
 }

@@ -16,8 +16,8 @@ type callStack struct {
 // maxFrames is the maximum number of frames in a callStack.
 const maxFrames = 16
 
-// stackHash returns a hash of the current stack. The builder adds it to Go's runtime. It is nil if
-// that patch fails.
+// stackHash returns a hash of the current stack. The builder adds this function to Go's runtime.
+// The variable is nil if that patch fails.
 //
 //go:linkname stackHash runtime.raftkitStackHash
 var stackHash func() uint64

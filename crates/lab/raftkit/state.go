@@ -16,20 +16,20 @@ const (
 	truncationPart
 	// voteClearedPart is a vote that was cleared within its term before another vote was cast.
 	voteClearedPart
-	// appliedRewindPart is a decrease of the applied index before it increased again.
+	// appliedRewindPart is a temporary decrease of the applied index between two state lines.
 	appliedRewindPart
 	partCount
 )
 
-// numberParts is the number of parts that are a single integer. They come first.
-const numberParts = int(logPart)
+// numericPartCount is the number of parts that are a single integer. They come first.
+const numericPartCount = int(logPart)
 
 var partNames = [partCount]string{
 	"term", "vote", "leads", "commit", "applied", "log", "cut", "clear", "back",
 }
 
 // numbers holds the values of the integer parts.
-type numbers [numberParts]int
+type numbers [numericPartCount]int
 
 // reportedState holds the contents of the last state line.
 type reportedState struct {
@@ -41,14 +41,14 @@ type reportedState struct {
 // stateLine is a reusable buffer. The state is read at every unlock but rarely changes.
 var stateLine line
 
-// report writes a state line if the state has changed.
-func (s *Server) report() {
+// traceState writes a state line if the state has changed.
+func (s *Server) traceState() {
 	if s.layout == nil || s.raft == nil {
 		return
 	}
 	l, now := s.layout, numbers{}
-	if l.log.isKnown() {
-		s.learnSnapshot()
+	if l.log.isReadable() {
+		s.inferSnapshotLayout()
 		s.log.read(l.log, s.raft)
 		s.detectPositionalIndexes()
 	}
@@ -71,7 +71,7 @@ func (s *Server) report() {
 	now[commitPart], now[appliedPart] = s.readCommit(), s.readApplied()
 	line = line.number("commit", now[commitPart]).number("applied", now[appliedPart])
 	log := len(line)
-	if l.log.isKnown() {
+	if l.log.isReadable() {
 		line = line.number("last", s.log.last)
 		line = append(appendPairs(line.key("log"), s.log.runs), ',')
 	}
@@ -86,7 +86,7 @@ func (s *Server) report() {
 	full := append(newLine().number("id", s.id).number("life", s.incarnation), line...)
 	s.appendAssignments(s.appendLocation(full), now, isLogNew).write()
 	if now[termPart] != old.numbers[termPart] || now[leaderPart] != old.numbers[leaderPart] {
-		s.roleChanged()
+		s.notifyRoleChange()
 	}
 	old.line, old.log, old.numbers = append(old.line[:0], line...), log, now
 	s.changed = changeTracker{numbers: now, log: s.layout.logFingerprint(s.raft)}
@@ -99,7 +99,7 @@ func (s *Server) readRole() (term int, isLeader, isKnown bool) {
 		return term, isLeader, true
 	}
 	if s.layout.term != nil {
-		term = s.layout.term.int(s.raft)
+		term = s.layout.term.readInt(s.raft)
 	}
 	if s.layout.role != nil {
 		isLeader, isKnown = s.layout.leaders[s.layout.readRole(s.raft)]
@@ -113,7 +113,7 @@ func (s *Server) readCommit() int {
 	if s.layout.commit == nil {
 		return s.lastDeliveredIndex()
 	}
-	commit := s.layout.commit.int(s.raft) - s.layout.commitStart
+	commit := s.layout.commit.readInt(s.raft) - s.layout.commitStart
 	return max(0, commit) + s.relativeOffset(s.layout.commitDrop)
 }
 
@@ -123,14 +123,14 @@ func (s *Server) readApplied() int {
 	if s.layout.applied == nil {
 		return min(s.lastDeliveredIndex(), s.readCommit())
 	}
-	applied := s.layout.applied.int(s.raft) - s.layout.appliedStart
+	applied := s.layout.applied.readInt(s.raft) - s.layout.appliedStart
 	return max(0, applied) + s.relativeOffset(s.layout.appliedDrop)
 }
 
-// learnSnapshot infers the log layout from the first snapshot that any server takes.
-func (s *Server) learnSnapshot() {
+// inferSnapshotLayout infers the log layout from the first snapshot that any server takes.
+func (s *Server) inferSnapshotLayout() {
 	l := s.layout
-	if !l.log.learnSnapshot(s.raft, s.snapshot, &s.log) {
+	if !l.log.inferSnapshotLayout(s.raft, s.snapshot, &s.log) {
 		return
 	}
 	s.tookFirstSnapshot = true
@@ -155,7 +155,8 @@ func (s *Server) detectRelativeIndexes() {
 	l.appliedDrop = drop(old[appliedPart], s.readApplied())
 }
 
-// relativeOffset returns the offset that makes such a relative index absolute.
+// relativeOffset returns the offset that converts a snapshot-relative commit or applied index to an
+// absolute index.
 func (s *Server) relativeOffset(initialDrop int) int {
 	if initialDrop <= 0 || s.log.snapshot == 0 {
 		return 0
@@ -174,15 +175,16 @@ func boolToInt(value bool) int {
 	return 0
 }
 
-// reportUnlocked reports changes that were made without locking. It does nothing while the main
-// mutex is held, because the state may be inconsistent.
-func (s *Server) reportUnlocked() {
+// traceStateIfUnlocked traces state changes unless the main mutex is held, in which case the state
+// may be inconsistent. This catches changes that were made without locking.
+func (s *Server) traceStateIfUnlocked() {
 	if s.main == nil || !s.main.IsHeld {
-		s.report()
+		s.traceState()
 	}
 }
 
-// logFingerprint is a fingerprint that is cheap to compare and differs after almost any log change.
+// A logFingerprint is a summary of a log that is cheap to compare and differs after almost any log
+// change.
 type logFingerprint struct {
 	length, address, lastTerm, base, end int
 }
@@ -194,27 +196,27 @@ func (l *layout) logFingerprint(server unsafe.Pointer) (shape logFingerprint) {
 	}
 	if address := log.field.address(server); address == nil {
 	} else if log.isMap {
-		shape.length, shape.address = log.field.value(server).Len(), *(*int)(address)
+		shape.length, shape.address = log.field.readValue(server).Len(), *(*int)(address)
 	} else {
-		entries, length := log.slice(server)
+		entries, length := log.sliceHeader(server)
 		shape.length, shape.address = length, int(uintptr(entries))
 		if length > 0 {
-			shape.lastTerm = log.entry.term.int(log.entry.at(entries, length-1))
+			shape.lastTerm = log.entry.term.readInt(log.entry.entryAt(entries, length-1))
 		}
 	}
 	if log.base != nil {
-		shape.base = log.base.int(server)
+		shape.base = log.base.readInt(server)
 	}
 	if log.end != nil {
-		shape.end = log.end.int(server)
+		shape.end = log.end.readInt(server)
 	}
 	return shape
 }
 
 // isShorterThan reports whether the log is shorter than old. Without an end field, this includes
 // compaction by a snapshot as well as truncation.
-func (s logFingerprint) isShorterThan(old logFingerprint, keepsOldEntries bool) bool {
-	if keepsOldEntries {
+func (s logFingerprint) isShorterThan(old logFingerprint, hasStaleEntries bool) bool {
+	if hasStaleEntries {
 		return s.end < old.end
 	}
 	return s.length < old.length

@@ -20,7 +20,8 @@ const (
 	maxStartupDelay = 50_000
 )
 
-// defaultWriteLatency is the default duration of a database write. A schedule can shorten it.
+// defaultWriteLatency is the default duration of a database write. The RAFTKIT_WRITE environment
+// variable overrides it.
 const defaultWriteLatency = 10_000
 
 // writeLatency is the duration of a database write in microseconds, or 0 if there are no stores.
@@ -36,29 +37,29 @@ func InitStores() {
 	rand.Seed(int64(rngState))
 	debug.SetGCPercent(gcPercent)
 	writeLatency = envInt("RAFTKIT_WRITE", defaultWriteLatency)
-	markPeerAssignments()
+	computePeerAssignmentParts()
 }
 
 // noopWriteLatency is the duration of a write that changes nothing. Some solutions persist all
 // state repeatedly, and with many regions they would have no time for anything else.
 const noopWriteLatency = 100
 
-// SimulateDiskWrite sleeps for the duration of a disk write. newRegionRank is false if the write
-// changes nothing.
+// SimulateDiskWrite sleeps for the duration of a disk write. isNew is false if the write changes
+// nothing.
 func SimulateDiskWrite(isNew bool) {
 	switch {
 	case writeLatency == 0:
 	case isNew:
-		sleep(writeLatency)
+		sleepMicros(writeLatency)
 	default:
-		sleep(min(writeLatency, noopWriteLatency))
+		sleepMicros(min(writeLatency, noopWriteLatency))
 	}
 }
 
 // BeforeStoreRequest is called when a client sends a request to a store.
 func BeforeStoreRequest() {
 	checkStalledWorkers()
-	sleep(requestLatency)
+	sleepMicros(requestLatency)
 	BlockIfTakenOver()
 }
 
@@ -69,7 +70,7 @@ func Random(limit int) int { return randomBelow(limit) }
 func StoreStarting(store uint64) (started func()) {
 	startedByTester := activeStoreSession == nil
 	isChanging[int(store)] = true
-	sleep(randomBelow(maxStartupDelay))
+	sleepMicros(randomBelow(maxStartupDelay))
 	return func() {
 		kitLock.Lock()
 		traceStoreStatus(int(store), true)
@@ -102,7 +103,7 @@ func FilterAdded(filter any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	filterType, _ := derefType(reflect.TypeOf(filter))
-	newLine().text("net", filterType.Name()).boolean("on", true).testLine().write()
+	newLine().text("net", filterType.Name()).boolean("on", true).appendTestLine().write()
 }
 
 // FiltersCleared is called when all filters are removed.
@@ -116,7 +117,7 @@ func FiltersCleared() {
 func traceCutLinks(isUp bool) {
 	for _, link := range cutLinks {
 		line := newLine().key("link")
-		append(appendPair(line, link[0], link[1]), ',').boolean("up", isUp).testLine().write()
+		append(appendPair(line, link[0], link[1]), ',').boolean("up", isUp).appendTestLine().write()
 	}
 }
 
@@ -124,14 +125,15 @@ func traceCutLinks(isUp bool) {
 // is a client.
 var busyClients = map[int]bool{}
 
-// A PendingStoreRequest is a pending client request.
+// A PendingStoreRequest identifies a TinyKV client request that has not finished yet.
 type PendingStoreRequest struct {
 	id, client int
 	written    *writtenKey // nil unless the request affects scan results
 }
 
-// scannedFamily is the column family that the tests use most, and the only one that they scan.
-const scannedFamily = "default"
+// defaultColumnFamily is the column family that the tests use most, and the only one that they
+// scan.
+const defaultColumnFamily = "default"
 
 // StoreRequestStarted is called when a client starts a request to the cluster.
 func StoreRequestStarted(call, family string, key []byte, values ...[]byte) PendingStoreRequest {
@@ -142,7 +144,7 @@ func StoreRequestStarted(call, family string, key []byte, values ...[]byte) Pend
 	}
 	busyClients[client] = true
 	var written *writtenKey
-	if family == scannedFamily && (call == "Put" || call == "Delete") {
+	if family == defaultColumnFamily && (call == "Put" || call == "Delete") {
 		written = beginWrite(string(key), string(bytes.Join(values, nil)))
 	}
 	kitLock.Unlock()
@@ -156,7 +158,7 @@ func StoreRequestStarted(call, family string, key []byte, values ...[]byte) Pend
 
 // historyKey returns the name of a key in the client history.
 func historyKey(family string, key []byte) string {
-	if family != scannedFamily {
+	if family != defaultColumnFamily {
 		return family + ":" + string(key)
 	}
 	return string(key)

@@ -49,12 +49,12 @@ type storeSession struct {
 }
 
 var (
-	// activeStoreSession is nil while the tester is in control.
+	// activeStoreSession is the active interactive session, or nil while the tester is in control.
 	activeStoreSession *storeSession
 	// testCluster is the most recently started cluster.
 	testCluster any
-	// isRunning is the set of running stores, and isChanging of those that are starting or
-	// stopping.
+	// isRunning is the set of running stores, and isChanging is the set of stores that are starting
+	// or stopping.
 	isRunning, isChanging = map[int]bool{}, map[int]bool{}
 )
 
@@ -81,9 +81,9 @@ func takeOverStores(isAfterTest bool) {
 	h.cluster.ReplaceFilters()
 	activeStoreSession = h
 	for store := range maxStores {
-		// The tester will not complete a power failure that is in progress.
+		// Finish any power failure that is in progress, because the tester is now blocked.
 		if left, fails := writesLeft[store]; fails && left == 0 {
-			h.crash(store)
+			h.crashStore(store)
 		} else {
 			delete(writesLeft, store)
 		}
@@ -107,17 +107,17 @@ func executeStoreCommand(command string) {
 	case name == "unreliable":
 		h.isUnreliable = a != 0
 	case name == "cut" || name == "mend":
-		h.setLink(a, b, name == "mend")
+		h.setLinkState(a, b, name == "mend")
 	case isMessageCommand(name):
-		h.handle(name, a, b)
+		h.applyCommand(name, a, b)
 	case name == "crash":
-		h.crash(a)
+		h.crashStore(a)
 	case name == "restart":
-		h.start(a)
+		h.startStore(a)
 	}
 }
 
-func (h *storeSession) setLink(from, to int, isUp bool) {
+func (h *storeSession) setLinkState(from, to int, isUp bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if link := [2]int{from, to}; h.isCut[link] == isUp {
@@ -126,8 +126,8 @@ func (h *storeSession) setLink(from, to int, isUp bool) {
 	}
 }
 
-// crash cuts the power of a store, so that it can no longer write or send.
-func (h *storeSession) crash(store int) {
+// crashStore cuts the power of a store, so that it can no longer write or send.
+func (h *storeSession) crashStore(store int) {
 	if !isRunning[store] || isChanging[store] {
 		return
 	}
@@ -146,7 +146,7 @@ func (h *storeSession) crash(store int) {
 	}()
 }
 
-func (h *storeSession) start(store int) {
+func (h *storeSession) startStore(store int) {
 	if hasStarted[store] && !isRunning[store] && !isChanging[store] {
 		isChanging[store] = true
 		RestorePower(uint64(store))
@@ -158,7 +158,7 @@ func (h *storeSession) start(store int) {
 // a store may have no peers.
 func traceStoreStatus(store int, isUp bool) {
 	isRunning[store], isChanging[store] = isUp, false
-	newLine().number("store", store).boolean("up", isUp).testLine().write()
+	newLine().number("store", store).boolean("up", isUp).appendTestLine().write()
 }
 
 // AllowMessage reports whether a message between two stores gets through in interactive mode.
@@ -168,8 +168,8 @@ func AllowMessage(from, to uint64) bool {
 	return !h.isCut[[2]int{int(from), int(to)}] && !isLost
 }
 
-// consumeDrop reports whether the user has dropped this message.
-func (h *storeSession) consumeDrop(call int) bool {
+// takeDropFlag reports whether the user has dropped this message, and clears the flag.
+func (h *storeSession) takeDropFlag(call int) bool {
 	if h == nil || !h.isDropped[call] {
 		return false
 	}
@@ -183,11 +183,12 @@ func (h *storeSession) deferIfDelayed(m Message, sent sentMessage, deliver func(
 	if h == nil || !h.isDelayed(sent.call) {
 		return false
 	}
-	// In the meantime, an equal message must not be mistaken for this one.
+	// Stop tracking this message while it is delayed, so that an equal message is not mistaken for
+	// it.
 	inFlight[m] = slices.DeleteFunc(inFlight[m],
 		func(other sentMessage) bool { return other == sent })
 	go func() {
-		h.await(sent.call)
+		h.waitWhileDelayed(sent.call)
 		inFlight[m] = slices.Insert(inFlight[m], 0, sent)
 		_ = deliver()
 	}()

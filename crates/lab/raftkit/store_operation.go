@@ -38,7 +38,7 @@ type StoreReply struct {
 	End     []byte // the end key of the scanned region
 }
 
-// The outcomes of a request or operation. The page has a message for each.
+// The outcomes of a request or operation. The page displays a localized message for each outcome.
 const (
 	Done      = "done"
 	Refused   = "refused"
@@ -56,8 +56,8 @@ const (
 	operationTimeout = 5 * time.Second
 	// readTimeout is how long a read waits before retrying. A write waits for the full timeout.
 	readTimeout = time.Second
-	// adminTimeout is how long an admin request waits for a rejection. Many solutions never
-	// respond.
+	// adminTimeout is how long an admin request waits for a rejection. Many solutions never respond
+	// to a successful admin request.
 	adminTimeout = 200 * time.Millisecond
 	// retryInterval is the interval between retries, and pollInterval is the polling interval.
 	retryInterval, pollInterval = 100 * time.Millisecond, 10 * time.Millisecond
@@ -94,16 +94,16 @@ func (h *storeSession) startOperation(command string) {
 	}
 	o.key, _ = hex.DecodeString(parts[5])
 	o.value, _ = hex.DecodeString(parts[6])
-	o.trace(append(appendEscaped(append(line{}.key("order"), '"'), command), '"', ','))
+	o.traceProgress(append(appendEscaped(append(line{}.key("order"), '"'), command), '"', ','))
 	go func() {
 		reply := o.execute()
 		l := line{}.text("outcome", reply.Outcome)
 		l = l.hex("error", []byte(reply.Error[:min(len(reply.Error), maxErrorLen)]))
-		o.trace(l.rows(reply.Rows))
+		o.traceProgress(l.appendRows(reply.Rows))
 	}()
 }
 
-func (o *operation) trace(fields line) {
+func (o *operation) traceProgress(fields line) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	append(newLine().number("operation", o.number), fields...).write()
@@ -112,29 +112,29 @@ func (o *operation) trace(fields line) {
 func (o *operation) execute() StoreReply {
 	switch o.verb {
 	case "put", "delete":
-		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Value: o.value,
+		return o.sendWithRetry(StoreRequest{Verb: o.verb, Key: o.key, Value: o.value,
 			Timeout: operationTimeout})
 	case "get":
-		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Timeout: readTimeout})
+		return o.sendWithRetry(StoreRequest{Verb: o.verb, Key: o.key, Timeout: readTimeout})
 	case "scan":
 		return o.scan(o.key, o.value, int(min(o.other, maxScanRows)))
 	case "split":
-		return o.split()
+		return o.splitRegion()
 	case "compact":
-		return o.compact()
+		return o.compactLog()
 	case "move":
-		if added := o.schedule("add", o.other); added.Outcome != Done {
+		if added := o.scheduleOperator("add", o.other); added.Outcome != Done {
 			return added
 		}
 		o.deadline = time.Now().Add(operationTimeout)
-		return o.schedule("remove", o.store)
+		return o.scheduleOperator("remove", o.store)
 	}
-	return o.schedule(o.verb, o.store)
+	return o.scheduleOperator(o.verb, o.store)
 }
 
-// request sends r to the leader of the key's region, retrying until it is no longer rejected or the
-// operation times out.
-func (o *operation) request(r StoreRequest) StoreReply {
+// sendWithRetry sends r to the leader of the key's region, retrying until it is no longer rejected
+// or the operation times out.
+func (o *operation) sendWithRetry(r StoreRequest) StoreReply {
 	reply := StoreReply{Outcome: noLeader}
 	for r.Family = o.family; time.Now().Before(o.deadline); time.Sleep(retryInterval) {
 		if r.Region, r.Store = o.cluster.RegionByKey(r.Key), o.store; r.Region == nil {
@@ -146,7 +146,7 @@ func (o *operation) request(r StoreRequest) StoreReply {
 		if r.Store == 0 {
 			continue
 		}
-		reply = o.send(r)
+		reply = o.sendOnce(r)
 		isLostWrite := reply.Outcome == Unknown && r.Timeout != readTimeout
 		if reply.Outcome == Done || reply.Outcome == Malformed || isLostWrite || o.store != 0 {
 			break
@@ -158,9 +158,9 @@ func (o *operation) request(r StoreRequest) StoreReply {
 // historyCallNames maps verbs to their names in the client history that the checker reads.
 var historyCallNames = map[string]string{"put": "Put", "delete": "Delete", "get": "Get"}
 
-// send makes one attempt on one store. The checker sees each attempt as a separate request, because
-// a store may apply a write that it has rejected.
-func (o *operation) send(r StoreRequest) StoreReply {
+// sendOnce makes one attempt on one store. The checker sees each attempt as a separate request,
+// because a store may apply a write that it has rejected.
+func (o *operation) sendOnce(r StoreRequest) StoreReply {
 	switch {
 	case !isRunning[int(r.Store)] || isChanging[int(r.Store)]:
 		return StoreReply{Outcome: StoreDown}
@@ -172,7 +172,7 @@ func (o *operation) send(r StoreRequest) StoreReply {
 			r.IDs = append(r.IDs, o.cluster.AllocID())
 		}
 	}
-	o.trace(line{}.number("sent", int(r.Store)))
+	o.traceProgress(line{}.number("sent", int(r.Store)))
 	// A test may have written this key without the write being traced.
 	_, isTraced := tracedValues[historyKey(r.Family, r.Key)]
 	call := historyCallNames[r.Verb]
@@ -209,11 +209,12 @@ func findLeader(region uint64) (leader *replica) {
 	return leader
 }
 
-// scan reads region by region. If end is empty, it continues through the last region.
+// scan reads a key range one region at a time. If end is empty, it continues through the last
+// region.
 func (o *operation) scan(start, end []byte, limit int) StoreReply {
 	all := StoreReply{Outcome: Done}
 	for len(all.Rows) < limit && (len(end) == 0 || bytes.Compare(start, end) < 0) {
-		part := o.request(StoreRequest{Verb: "scan", Key: start, Value: end,
+		part := o.sendWithRetry(StoreRequest{Verb: "scan", Key: start, Value: end,
 			Limit: limit - len(all.Rows), Timeout: readTimeout})
 		if part.Outcome != Done {
 			return part
@@ -230,8 +231,8 @@ func (o *operation) scan(start, end []byte, limit int) StoreReply {
 	return all
 }
 
-// split splits a region at o.key, or at its median key if o.key is empty.
-func (o *operation) split() StoreReply {
+// splitRegion splits a region at o.key, or at its median key if o.key is empty.
+func (o *operation) splitRegion() StoreReply {
 	key := o.key
 	if region := o.cluster.RegionByID(o.region); len(key) == 0 {
 		if region == nil {
@@ -246,15 +247,15 @@ func (o *operation) split() StoreReply {
 		}
 		key = all.Rows[len(all.Rows)/2].Key
 	}
-	return o.await(o.request(StoreRequest{Verb: "split", Key: key, Timeout: adminTimeout}),
-		func() bool {
-			region := o.cluster.RegionByKey(key)
-			return region != nil && bytes.Equal(region.Start, key)
-		})
+	reply := o.sendWithRetry(StoreRequest{Verb: "split", Key: key, Timeout: adminTimeout})
+	return o.waitForEffect(reply, func() bool {
+		region := o.cluster.RegionByKey(key)
+		return region != nil && bytes.Equal(region.Start, key)
+	})
 }
 
-// compact discards all applied entries except the last, like TinyKV's own log GC.
-func (o *operation) compact() StoreReply {
+// compactLog discards all applied entries except the last, like TinyKV's own log GC.
+func (o *operation) compactLog() StoreReply {
 	leader, region := findLeader(o.region), o.cluster.RegionByID(o.region)
 	if leader == nil || region == nil {
 		return StoreReply{Outcome: noLeader}
@@ -268,13 +269,14 @@ func (o *operation) compact() StoreReply {
 	if err != nil {
 		return StoreReply{Outcome: noEntries}
 	}
-	reply := o.send(StoreRequest{Verb: "compact", Region: region, Store: uint64(leader.store),
+	reply := o.sendOnce(StoreRequest{Verb: "compact", Region: region, Store: uint64(leader.store),
 		Index: index, Term: term, Timeout: adminTimeout})
-	return o.await(reply, func() bool { return peer.traced.First > index })
+	return o.waitForEffect(reply, func() bool { return peer.traced.First > index })
 }
 
-// schedule adds an operator to the scheduler, which resends it on each heartbeat from the leader.
-func (o *operation) schedule(verb string, store uint64) StoreReply {
+// scheduleOperator adds an operator to the scheduler, which resends it on each heartbeat from the
+// leader.
+func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 	region := o.cluster.RegionByID(o.region)
 	if region == nil {
 		return StoreReply{Outcome: noLeader}
@@ -287,7 +289,7 @@ func (o *operation) schedule(verb string, store uint64) StoreReply {
 		peer = o.cluster.AllocID()
 	}
 	o.cluster.Schedule(verb, o.region, store, peer)
-	return o.await(StoreReply{Outcome: Unknown}, func() bool {
+	return o.waitForEffect(StoreReply{Outcome: Unknown}, func() bool {
 		region, leader, r := o.cluster.RegionByID(o.region), findLeader(o.region), replicas[peer]
 		switch verb {
 		case "add":
@@ -300,8 +302,9 @@ func (o *operation) schedule(verb string, store uint64) StoreReply {
 	})
 }
 
-// await polls until a request that was not rejected takes effect, or the operation times out.
-func (o *operation) await(reply StoreReply, hasEffect func() bool) StoreReply {
+// waitForEffect polls until a request that was not rejected takes effect, or the operation times
+// out.
+func (o *operation) waitForEffect(reply StoreReply, hasEffect func() bool) StoreReply {
 	if reply.Outcome != Done && reply.Outcome != Unknown {
 		return reply
 	}

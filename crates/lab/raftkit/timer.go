@@ -31,7 +31,8 @@ func TimerRestarted(to any, timer string) {
 	}
 	s := servers[addressOf(to)]
 	if s == nil {
-		// Several timers of a server can have the same type.
+		// Qualify the timer with its field name, because a server can have several timers of one
+		// type.
 		var part string
 		s, part = findFieldOwner(to)
 		timer = part + " " + timer

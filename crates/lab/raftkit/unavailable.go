@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// outageThreshold is how long all requests to a region must fail before this is traced.
+	// outageThreshold is how long all requests to a region must fail before the outage is traced.
 	outageThreshold = 3 * time.Second
-	// outageReportInterval is the interval between repeated reports.
+	// outageReportInterval is the interval between repeated reports of the same outage.
 	outageReportInterval = time.Second
 )
 
@@ -17,8 +17,8 @@ type failure struct {
 	store int
 	error string // empty if there was no response
 	count int
-	// cost is the time that clients have lost to this failure. A hundred quick redirects matter
-	// less than one timeout.
+	// cost is the time that clients have lost to this failure. Failures are ranked by cost rather
+	// than count, because one timeout costs more than many quick redirects.
 	cost time.Duration
 }
 
@@ -31,16 +31,16 @@ type outage struct {
 // outages holds the current outage of each region.
 var outages = map[uint64]*outage{}
 
-// StoreReplied is called when a request to a store completes. problem is a pointer to TinyKV's
+// StoreReplied is called when a request to a store completes. storeErr is a pointer to TinyKV's
 // error message, or nil.
 func StoreReplied(store, region uint64, hasResponse bool, storeErr any) {
 	name := errorName(storeErr)
 	trackOutage(store, region, hasResponse, name)
 	switch {
 	case name == "EpochNotMatch":
-		sleep(staleEpochBackoff)
+		sleepMicros(staleEpochBackoff)
 	case name != "" || !hasResponse:
-		sleep(writeLatency)
+		sleepMicros(writeLatency)
 	}
 }
 
@@ -59,7 +59,7 @@ func trackOutage(store, region uint64, hasResponse bool, name string) {
 		o = &outage{since: now, last: now}
 		outages[region] = o
 	}
-	worst := o.add(int(store), name, now)
+	worst := o.recordFailure(int(store), name, now)
 	if duration := now.Sub(o.since); duration >= outageThreshold &&
 		now.Sub(o.lastReport) >= outageReportInterval {
 		o.lastReport = now
@@ -69,8 +69,8 @@ func trackOutage(store, region uint64, hasResponse bool, name string) {
 	}
 }
 
-// add records a failed request and returns the failure with the highest cost.
-func (o *outage) add(store int, name string, now time.Time) (worst *failure) {
+// recordFailure records a failed request and returns the failure with the highest cost.
+func (o *outage) recordFailure(store int, name string, now time.Time) (worst *failure) {
 	var same *failure
 	for _, f := range o.failures {
 		if f.store == store && f.error == name {

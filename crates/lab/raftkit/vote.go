@@ -7,9 +7,9 @@ import (
 	"unsafe"
 )
 
-// findVote finds the vote fields among the mutable fields. The server's name is immutable, so it is
-// looked up among all fields.
-func (l *layout) findVote(mutable, allFields []*field) {
+// findVoteFields finds the vote fields among the mutable fields. The server's name is immutable, so
+// it is looked up among all fields.
+func (l *layout) findVoteFields(mutable, allFields []*field) {
 	l.vote, l.voteTerm = voteName.findStateField(mutable,
 		"votedFor"), voteTermName.findInteger(mutable)
 	for _, f := range allFields {
@@ -18,8 +18,8 @@ func (l *layout) findVote(mutable, allFields []*field) {
 		}
 	}
 	for _, f := range mutable {
-		// As in "votedFor struct{ Value int; Valid bool }".
-		isInVote := voteName.matches(strings.TrimSuffix(f.longName(), f.name))
+		// The field may be nested in the vote, as in "votedFor struct{ Value int; Valid bool }".
+		isInVote := voteName.matches(strings.TrimSuffix(f.nameWithParent(), f.name))
 		isAssigned := slices.Contains(qualifiedFields(l.goType, f.path), VoteField)
 		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
 		isName := f.kind == reflect.String && (isAssigned || voteName.matches(f.name))
@@ -47,14 +47,14 @@ func (l *layout) initVote(server unsafe.Pointer) {
 		l.hasVoted = nil
 	}
 	if l.hasVoted != nil {
-		l.notVoted = l.hasVoted.int(server)
+		l.notVoted = l.hasVoted.readInt(server)
 	}
 }
 
-// learnName records the string that identifies this server in other servers' votes.
-func (s *Server) learnName() {
+// recordServerName records the string that identifies this server in other servers' votes.
+func (s *Server) recordServerName() {
 	if l := s.layout; l.ownName != nil {
-		if name := l.ownName.value(s.raft); name.IsValid() && name.Len() > 0 {
+		if name := l.ownName.readValue(s.raft); name.IsValid() && name.Len() > 0 {
 			l.ids[name.String()] = s.id
 		}
 	}
@@ -63,9 +63,9 @@ func (s *Server) learnName() {
 // readVote returns the server ID in the vote field, even if the vote is from an earlier term.
 func (l *layout) readVote(server unsafe.Pointer) int {
 	if l.vote.kind != reflect.String {
-		return l.vote.int(server)
+		return l.vote.readInt(server)
 	}
-	if name := l.vote.value(server); name.IsValid() {
+	if name := l.vote.readValue(server); name.IsValid() {
 		if id, isKnown := l.ids[name.String()]; isKnown {
 			return id
 		}
@@ -80,16 +80,17 @@ type voteFields struct {
 }
 
 // checkVoteTerm stops using the vote term field if it turns out to mean something else, such as the
-// term of the server's own candidacy. The sign is a vote that changes while the field stays at an
-// earlier term.
+// term of the server's own candidacy. This is detected when the vote changes while the field stays
+// at an earlier term.
 func (s *Server) checkVoteTerm(term int) {
 	l, old := s.layout, s.voteFields
 	if l.voteTerm == nil || !l.mayClearVote {
 		return
 	}
-	now := voteFields{l.readVote(s.raft), l.voteTerm.int(s.raft), true}
+	now := voteFields{l.readVote(s.raft), l.voteTerm.readInt(s.raft), true}
 	staysBehind := old.isRead && now.vote != old.vote && now.term == old.term && now.term != term
-	// No votes are cast in term 0, so in that case a restart restored the vote but not the field.
+	// No votes are cast in term 0, so a vote with term 0 means that a restart restored the vote but
+	// not the vote term field.
 	if staysBehind || now.vote >= 0 && now.term <= 0 {
 		l.voteTerm = nil
 	}
@@ -99,13 +100,13 @@ func (s *Server) checkVoteTerm(term int) {
 // voteInTerm returns the server that this one voted for in term, or -1.
 func (l *layout) voteInTerm(term int, server unsafe.Pointer) int {
 	if l.vote != nil {
-		if l.hasVoted != nil && l.hasVoted.int(server) == l.notVoted ||
-			l.voteTerm != nil && l.voteTerm.int(server) != term {
+		if l.hasVoted != nil && l.hasVoted.readInt(server) == l.notVoted ||
+			l.voteTerm != nil && l.voteTerm.readInt(server) != term {
 			return -1
 		}
 		return l.readVote(server)
 	}
-	votes := l.votes.value(server)
+	votes := l.votes.readValue(server)
 	if !votes.IsValid() {
 		return -1
 	}

@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// FNV-1a: small, and the same on every machine.
+/// An FNV-1a hasher, used because it is simple and gives the same result on every machine.
 struct Fnv(u64);
 
 impl Hasher for Fnv {

@@ -38,7 +38,7 @@ pub trait Core {
 }
 
 /// Moves messages to `out`. If `out` is empty, the whole list is swapped, which is faster.
-pub(crate) fn send<T>(messages: &mut Vec<T>, out: &mut Vec<T>) {
+pub(crate) fn move_messages<T>(messages: &mut Vec<T>, out: &mut Vec<T>) {
     if out.is_empty() {
         std::mem::swap(messages, out);
     } else {

@@ -8,10 +8,11 @@ use types::id::PeerId;
 use types::raft::{Entries, EntryKind, HardState, LogIndex, Message, Role};
 
 use crate::core::{
-    Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS, send,
+    Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS, move_messages,
 };
 
-/// In-memory storage: the log, in the batches (runs) that `Ready` provides, and the hard state.
+/// In-memory storage for the hard state and the log. The log is kept as runs: the batches of
+/// entries that `Ready` provides.
 #[derive(Debug, Default)]
 struct Disk {
     runs: VecDeque<Entries>,
@@ -119,14 +120,14 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
 
     fn drain(&mut self, ready: &mut Ready, out: &mut Vec<Message>, applied: &mut Applied) {
         while self.node.ready_into(ready) {
-            send(&mut ready.messages, out);
+            move_messages(&mut ready.messages, out);
             if let Some(state) = ready.hard_state {
                 self.disk.state = state;
             }
             if !ready.entries.is_empty() {
                 self.disk.write(std::mem::take(&mut ready.entries));
             }
-            send(&mut ready.messages_after_persist, out);
+            move_messages(&mut ready.messages_after_persist, out);
             self.node.persisted(ready.number);
             for entry in &ready.committed {
                 if entry.kind == EntryKind::Normal {

@@ -29,7 +29,7 @@ pub enum Setup {
 }
 
 impl Setup {
-    /// The setups that ours can be compared with, by their serialized names.
+    /// The setups that our implementation can be compared with, keyed by their serialized names.
     const REFERENCES: [(&str, Self); 3] = [
         ("instrumented", Self::Instrumented),
         ("raft_rs", Self::RaftRs),
@@ -64,9 +64,9 @@ pub struct Sample {
     pub hash: String,
 }
 
-/// Runs a warm-up round and then `rounds` measured rounds of a case. Each round runs ours, the
-/// reference, the reference and ours again, so that gradual changes in machine speed affect both
-/// equally. `now` returns the time in seconds.
+/// Runs a warm-up round and then `rounds` measured rounds of a case. Each round runs our
+/// implementation (A) and the reference (B) in the order ABBA, so that gradual changes in machine
+/// speed affect both equally. `now` returns the time in seconds.
 ///
 /// # Errors
 ///
@@ -89,25 +89,25 @@ pub fn run(
     // The first round warms up the caches and gives the JIT time to optimize hot code.
     let order = std::iter::repeat_n(round, rounds + 1).flatten();
     let all = order.map(|setup| match setup {
-        Setup::Ours => sample::<Ours>(setup, case, now),
-        Setup::Instrumented => sample::<Ours<Instrumented>>(setup, case, now),
-        Setup::RaftRs => sample::<RaftRs>(setup, case, now),
-        Setup::RaftRsLean => sample::<RaftRsLean>(setup, case, now),
+        Setup::Ours => measure_case::<Ours>(setup, case, now),
+        Setup::Instrumented => measure_case::<Ours<Instrumented>>(setup, case, now),
+        Setup::RaftRs => measure_case::<RaftRs>(setup, case, now),
+        Setup::RaftRsLean => measure_case::<RaftRsLean>(setup, case, now),
     });
     Ok(all.skip(round.len()).collect())
 }
 
-fn sample<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) -> Sample {
+fn measure_case<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) -> Sample {
     let mut cluster = Cluster::<C>::new(case);
     for _ in 0..case.passes / WARM_UP_DIVISOR {
         cluster.run_pass();
     }
-    let (allocated, started) = (allocations(), now());
+    let (allocated, started) = (allocation_count(), now());
     for _ in 0..case.passes {
         cluster.run_pass();
     }
     let seconds = now() - started;
-    let allocations = allocations().zip(allocated).map(|(now, then)| now - then);
+    let allocations = allocation_count().zip(allocated).map(|(now, then)| now - then);
     let applied = cluster.applied();
     Sample {
         setup,
@@ -120,13 +120,13 @@ fn sample<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) -> Sampl
 }
 
 #[cfg(feature = "count")]
-fn allocations() -> Option<u64> {
+fn allocation_count() -> Option<u64> {
     let stats = stats_alloc::INSTRUMENTED_SYSTEM.stats();
     Some((stats.allocations + stats.reallocations) as u64)
 }
 
 #[cfg(not(feature = "count"))]
-fn allocations() -> Option<u64> {
+fn allocation_count() -> Option<u64> {
     None
 }
 
@@ -134,7 +134,7 @@ fn allocations() -> Option<u64> {
 mod tests {
     use super::*;
 
-    fn applied<C: Core>(case: &'static Case) -> crate::core::Applied {
+    fn run_case<C: Core>(case: &'static Case) -> crate::core::Applied {
         let mut cluster = Cluster::<C>::new(case);
         for _ in 0..30 {
             cluster.run_pass();
@@ -145,10 +145,10 @@ mod tests {
     #[test]
     fn all_setups_apply_identical_commands() {
         for case in &CASES {
-            let ours = applied::<Ours>(case);
-            assert_eq!(ours, applied::<Ours<Instrumented>>(case), "{}", case.name);
-            assert_eq!(ours, applied::<RaftRs>(case), "{}", case.name);
-            assert_eq!(ours, applied::<RaftRsLean>(case), "{}", case.name);
+            let ours = run_case::<Ours>(case);
+            assert_eq!(ours, run_case::<Ours<Instrumented>>(case), "{}", case.name);
+            assert_eq!(ours, run_case::<RaftRs>(case), "{}", case.name);
+            assert_eq!(ours, run_case::<RaftRsLean>(case), "{}", case.name);
             let proposed = match case.work {
                 crate::cases::Work::Propose(batch) => 30 * case.groups * batch,
                 crate::cases::Work::Tick => 0,

@@ -1,4 +1,4 @@
-//! Displays, audits and boots from the rows of an IndexedDB database.
+//! Fuzzes the code that reads IndexedDB rows: the row viewer, the disk audit and store startup.
 
 #![no_main]
 
@@ -17,7 +17,7 @@ use types::{
 };
 
 const EVENT: EventId = EventId { segment: 1, seq: 1 };
-/// Enough inputs for an election timeout.
+/// Maximum number of inputs per store, which is enough to reach an election timeout.
 const MAX_INPUTS: usize = 50;
 
 fn boot_config(store: StoreId) -> BootConfig {
@@ -49,7 +49,7 @@ fuzz_target!(|bytes: &[u8]| {
     // A database returns its rows in key order, and each key once.
     image.rows.sort_by(|a, b| a.key.cmp(&b.key));
     image.rows.dedup_by(|a, b| a.key == b.key);
-    // Otherwise nearly every mutation would be rejected by the checksum.
+    // Recompute the checksums. Otherwise, nearly every mutation would fail the checksum test.
     for row in &mut image.rows {
         row.value.crc = rows::checksum(&row.key, &row.value.bytes);
     }

@@ -4,10 +4,11 @@ use cluster::{Recording, Server, replay::replay_nodes};
 use mutants::RULE_REGISTRIES;
 use types::codec;
 
-/// Longer runs are decoded but not simulated, which keeps each execution short.
+/// Maximum virtual duration to simulate, in microseconds. Longer runs are only decoded, which keeps
+/// each execution short.
 pub const MAX_RUN_US: u64 = 5_000_000;
 
-/// The chunk header is described in `cluster::recording`.
+/// Size of a chunk header, whose format is described in `cluster::recording`.
 const HEADER_BYTES: usize = 26;
 
 /// Overwrites the hash of every chunk with the correct one, as an attacker would. Without this,

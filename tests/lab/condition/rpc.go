@@ -132,7 +132,7 @@ func (r *Raft) Append(args *AppendArgs, reply *AppendReply) {
 		reply.Size = r.size()
 		return
 	case args.Size > r.discarded && r.termAt(args.Size-1) != args.SizeTerm:
-		// Skip the whole term.
+		// Back up past all entries of the conflicting term.
 		reply.Size = args.Size - 1
 		for reply.Size > r.discarded && r.termAt(reply.Size-1) == r.termAt(args.Size-1) {
 			reply.Size--
@@ -185,7 +185,7 @@ func (r *Raft) sendHeartbeats() {
 	}
 }
 
-// replicate sends to one peer whenever there is something new.
+// replicate sends a request to one peer each time its sender is notified.
 func (r *Raft) replicate(peer int) {
 	r.lock.Lock()
 	defer r.lock.Unlock()

@@ -4,7 +4,7 @@ import "time"
 
 // Bugs that make a run fail in different ways. Each test triggers one of them.
 
-// applyUnderLock sends while it holds the lock, and the receiver needs the lock first.
+// applyUnderLock deadlocks: it sends on a channel while holding the lock that the receiver needs.
 func (rf *Raft) applyUnderLock() {
 	applied := make(chan int)
 	go func() {

@@ -9,8 +9,8 @@ func withLeader(t *testing.T, act func(*Raft)) {
 	act(cfg.replicas[cfg.checkOneLeader()].raft)
 }
 
-// Every second test first runs with delays, which raises its timeout to five minutes. Tests that
-// never finish are therefore placed in the other positions.
+// The kit injects delays into the first run of every second test, which raises its timeout to five
+// minutes. Tests that never finish are ordered so that they avoid those positions.
 
 func TestDeadlock3A(t *testing.T) { withLeader(t, (*Raft).applyUnderLock) }
 func TestPanic3A(t *testing.T)    { withLeader(t, func(rf *Raft) { rf.readBeyondLog() }) }

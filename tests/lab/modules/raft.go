@@ -80,7 +80,7 @@ func (rf *Raft) Start(command interface{}) (index, term int, isLeader bool) {
 	return index, rf.hard.Term, true
 }
 
-// Snapshot is called by the service.
+// Snapshot persists the service's snapshot and discards the entries up to and including index.
 func (rf *Raft) Snapshot(index int, data []byte) {
 	rf.Lock()
 	defer rf.Unlock()

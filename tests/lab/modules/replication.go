@@ -56,7 +56,7 @@ func (rf *Raft) HandleSnapshot(request *SnapshotRequest, reply *AppendReply) {
 	}
 }
 
-// follow accepts the leader of the current term.
+// follow records the leader and resets the election timer. It returns false if term is stale.
 func (rf *Raft) follow(term, leader int) bool {
 	if !rf.observe(term) {
 		return false

@@ -40,7 +40,7 @@ type Raft struct {
 
 	currentTerm int
 	votedFor    int
-	// log[0] is the last entry of the snapshot, or empty.
+	// log[0] is a placeholder for the last entry in the snapshot, if there is one.
 	log               []Entry
 	lastIncludedIndex int
 
@@ -214,7 +214,7 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 		return
 	}
 	if term := rf.entry(args.PrevLogIndex).Term; term != args.PrevLogTerm {
-		// Skip the whole term.
+		// Back up past all entries of the conflicting term.
 		reply.NextIndex = args.PrevLogIndex
 		for reply.NextIndex > rf.lastIncludedIndex+1 && rf.entry(reply.NextIndex-1).Term == term {
 			reply.NextIndex--

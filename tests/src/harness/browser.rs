@@ -287,7 +287,7 @@ impl Session {
 
     /// Returns an action chain with instant pointer moves. By default, each move takes 250 ms.
     #[must_use]
-    pub fn pointer(&self) -> ActionChain {
+    pub fn action_chain(&self) -> ActionChain {
         self.driver
             .action_chain_with_delay(None, Some(Duration::ZERO))
     }
@@ -382,7 +382,7 @@ impl Session {
     /// # Errors
     ///
     /// Fails if the browser does not respond.
-    pub async fn source(&self) -> Result<String> {
+    pub async fn page_source(&self) -> Result<String> {
         let source = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.source()).await;
         Ok(source.context("timed out reading the page source")??)
     }
@@ -393,7 +393,7 @@ impl Session {
     /// # Errors
     ///
     /// Fails if the browser does not respond.
-    pub async fn console(&self) -> Result<String> {
+    pub async fn console_log(&self) -> Result<String> {
         if self.kind == Kind::Firefox {
             return Ok(format!("see {}\n", self.log.display()));
         }

@@ -94,7 +94,7 @@ impl Database {
     ///
     /// Fails if the database does not exist or cannot be read.
     pub async fn rows(&self, page: &Page) -> Result<Vec<StoredRow>> {
-        page.task(READ_ALL, &[json!(self.name)]).await
+        page.eval_async(READ_ALL, &[json!(self.name)]).await
     }
 
     /// Returns whether the `meta` object store contains the test hook's marker row.

@@ -14,7 +14,7 @@ use super::browser::{Kind, Options, Session};
 use super::page::Page;
 use super::pool::{self, WaitingGuard, in_shared_runtime};
 use super::server::{Hosting, Server};
-use super::target;
+use super::target_dir;
 
 /// Query parameters used by most tests: a single region with a replica on every store.
 pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
@@ -53,7 +53,7 @@ where
     F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run(
+    run_with_locks(
         false,
         Box::new(|fixture| async { body(fixture).await }.boxed_local()),
     )
@@ -70,7 +70,7 @@ where
     F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run(
+    run_with_locks(
         true,
         Box::new(|fixture| async { body(fixture).await }.boxed_local()),
     )
@@ -80,7 +80,7 @@ where
 /// A type-erased test body, so that the surrounding code is compiled only once.
 type Body<'a> = Box<dyn FnOnce(Arc<Fixture>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
 
-async fn run(exclusive: bool, body: Body<'_>) -> Result<()> {
+async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
     let waiting = WaitingGuard::new();
     // Concurrent tests take the lock immediately, so exclusive tests run last and wait only once
     // for the machine to become free.
@@ -152,7 +152,7 @@ impl Fixture {
     /// Removes the artifacts of this test's previous run.
     fn remove_artifacts(&self) -> Result<()> {
         let stem = self.file_stem();
-        for entry in std::fs::read_dir(target("e2e")?)? {
+        for entry in std::fs::read_dir(target_dir("e2e")?)? {
             let entry = entry?;
             let name = entry.file_name().to_string_lossy().into_owned();
             if name
@@ -209,7 +209,7 @@ impl Fixture {
         };
         let session = match idle {
             Some(session) => session,
-            None => self.start(options, is_shared).await?,
+            None => self.start_browser(options, is_shared).await?,
         };
         if let Some(dir) = &options.downloads {
             session.set_download_dir(dir).await?;
@@ -218,9 +218,9 @@ impl Fixture {
         Ok(session)
     }
 
-    async fn start(&self, options: &Options, is_shared: bool) -> Result<Arc<Session>> {
+    async fn start_browser(&self, options: &Options, is_shared: bool) -> Result<Arc<Session>> {
         let number = self.sessions().len();
-        let log = target("e2e")?.join(format!("{}-driver-{number}.log", self.file_stem()));
+        let log = target_dir("e2e")?.join(format!("{}-driver-{number}.log", self.file_stem()));
         let options = Options {
             low_cpu: !self.is_exclusive,
             ..options.clone()
@@ -291,17 +291,17 @@ impl Fixture {
         if session.is_closed() {
             return Ok(());
         }
-        let dir = target("e2e")?;
+        let dir = target_dir("e2e")?;
         let file = |suffix: &str| dir.join(format!("{}-{number}{suffix}", self.file_stem()));
         let reports = [
             save_artifact(&file(".png"), session.screenshot().await),
             save_artifact(
                 &file(".html"),
-                session.source().await.map(String::into_bytes),
+                session.page_source().await.map(String::into_bytes),
             ),
             save_artifact(
                 &file("-console.log"),
-                session.console().await.map(String::into_bytes),
+                session.console_log().await.map(String::into_bytes),
             ),
             save_artifact(
                 &file("-frame.json"),
@@ -325,5 +325,5 @@ fn save_artifact(path: &Path, bytes: Result<Vec<u8>>) -> String {
 
 /// Returns the directory that contains the built page.
 fn dist_dir() -> PathBuf {
-    std::env::var_os("E2E_DIST").map_or_else(|| super::root().join("dist"), PathBuf::from)
+    std::env::var_os("E2E_DIST").map_or_else(|| super::repo_root().join("dist"), PathBuf::from)
 }

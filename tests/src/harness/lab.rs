@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use tokio::process::Command;
 
-use super::{Page, by, root};
+use super::{Page, by, repo_root};
 
 /// Copies a directory recursively.
 pub fn copy_dir(from: &Path, to: &Path) -> Result<()> {
@@ -21,19 +21,21 @@ pub fn copy_dir(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Builds a solution of our lab, with one change in its code.
+/// Builds the reference solution in `mutex/`, and returns the path of the WebAssembly module.
+/// `change` is an optional `(old, new)` replacement to apply to `raft.go` first.
 pub async fn build_lab(dir: &Path, change: Option<(&str, &str)>) -> Result<PathBuf> {
     build_patched_lab(dir, "mutex/raft.go", change).await
 }
 
-/// Builds the directory that contains a file of our lab, with one change to that file.
+/// Builds the lab package that contains `file`, and returns the path of the WebAssembly module.
+/// `change` is an optional `(old, new)` replacement to apply to `file` first.
 pub async fn build_patched_lab(
     dir: &Path,
     file: &str,
     change: Option<(&str, &str)>,
 ) -> Result<PathBuf> {
     let lab = dir.join(if change.is_some() { "bug" } else { "good" });
-    copy_dir(&root().join("tests/lab"), &lab)?;
+    copy_dir(&repo_root().join("tests/lab"), &lab)?;
     if let Some((old, new)) = change {
         let path = lab.join(file);
         let code = std::fs::read_to_string(&path)?;

@@ -34,7 +34,7 @@ use anyhow::{Context, Result};
 ///
 /// Panics if the package directory has no parent.
 #[must_use]
-pub fn root() -> PathBuf {
+pub fn repo_root() -> PathBuf {
     let package = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
     package
         .parent()
@@ -48,9 +48,9 @@ pub fn root() -> PathBuf {
 /// # Errors
 ///
 /// Fails if the directory cannot be created.
-pub fn target(name: &str) -> Result<PathBuf> {
+pub fn target_dir(name: &str) -> Result<PathBuf> {
     let parent =
-        std::env::var_os("E2E_TARGET").map_or_else(|| root().join("target"), PathBuf::from);
+        std::env::var_os("E2E_TARGET").map_or_else(|| repo_root().join("target"), PathBuf::from);
     let dir = parent.join(name);
     std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
     Ok(dir)

@@ -71,7 +71,7 @@ impl Page {
         let description = format!("the page is in phase {expected}");
         let script = "return document.documentElement.dataset.phase ?? ''";
         until(description, TIMEOUT, || async {
-            let phase: String = self.script(script, &[]).await?;
+            let phase: String = self.eval(script, &[]).await?;
             Ok((phase == expected).then_some(()))
         })
         .await
@@ -82,7 +82,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the script throws or its result cannot be deserialized as `T`.
-    pub async fn script<T: DeserializeOwned>(&self, script: &str, args: &[Value]) -> Result<T> {
+    pub async fn eval<T: DeserializeOwned>(&self, script: &str, args: &[Value]) -> Result<T> {
         let driver = &self.session.driver;
         let returned = driver.execute(script, args.to_vec()).await;
         from_json(
@@ -97,7 +97,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the script throws or its result cannot be deserialized as `T`.
-    pub async fn task<T: DeserializeOwned>(&self, body: &str, args: &[Value]) -> Result<T> {
+    pub async fn eval_async<T: DeserializeOwned>(&self, body: &str, args: &[Value]) -> Result<T> {
         let script = format!(
             "const done = arguments[arguments.length - 1];
              const a = Array.prototype.slice.call(arguments, 0, -1);
@@ -125,14 +125,14 @@ impl Page {
     ) -> Result<A> {
         let text = serde_json::to_string(request).context("failed to serialize the request")?;
         let body = "return await window.playground[a[0]](a[1]);";
-        let answer: String = self.task(body, &[json!(method), json!(text)]).await?;
+        let answer: String = self.eval_async(body, &[json!(method), json!(text)]).await?;
         serde_json::from_str(&answer).with_context(|| format!("{method}({text}) returned {answer}"))
     }
 
     async fn send_to_hook<Q: Serialize>(&self, method: &str, message: &Q) -> Result<()> {
         let text = serde_json::to_string(message).context("failed to serialize the message")?;
         let body = "await window.playground[a[0]](a[1]);";
-        let _: Value = self.task(body, &[json!(method), json!(text)]).await?;
+        let _: Value = self.eval_async(body, &[json!(method), json!(text)]).await?;
         Ok(())
     }
 
@@ -288,7 +288,7 @@ impl Page {
     /// Fails on timeout.
     pub async fn pause(&self) -> Result<Frame> {
         self.run(Run::Pause).await?;
-        self.frame_with("the cluster is paused", |frame| {
+        self.wait_for_frame("the cluster is paused", |frame| {
             (!frame.pace.running).then(|| frame.clone())
         })
         .await
@@ -301,7 +301,7 @@ impl Page {
     /// Fails on timeout.
     pub async fn play(&self) -> Result<()> {
         self.run(Run::Play).await?;
-        self.frame_with("the cluster is running", |frame| {
+        self.wait_for_frame("the cluster is running", |frame| {
             frame.pace.running.then_some(())
         })
         .await
@@ -312,7 +312,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page rejects the hook.
-    pub async fn hook(&self, hook: Hook) -> Result<()> {
+    pub async fn inject_fault(&self, hook: Hook) -> Result<()> {
         self.send_to_hook("hook", &hook).await
     }
 
@@ -341,7 +341,7 @@ impl Page {
         let body = "const name = 'e2eJob' + performance.now();
             window[name] = window.playground.replay(a[0]);
             return name;";
-        self.task(body, &[json!(text)]).await
+        self.eval_async(body, &[json!(text)]).await
     }
 
     /// Waits for the result of a job started with `start_replay`.
@@ -351,7 +351,7 @@ impl Page {
     /// Fails if the page does not respond.
     pub async fn replay_result(&self, handle: &str) -> Result<Result<ReplayResult, ReplayError>> {
         let answer: String = self
-            .task("return await window[a[0]];", &[json!(handle)])
+            .eval_async("return await window[a[0]];", &[json!(handle)])
             .await?;
         serde_json::from_str(&answer)
             .with_context(|| format!("the replay worker returned {answer}"))
@@ -362,7 +362,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page rejects the request.
-    pub async fn end_replay(&self) -> Result<()> {
+    pub async fn stop_replay_worker(&self) -> Result<()> {
         self.send_to_hook("endReplay", &()).await
     }
 
@@ -429,7 +429,7 @@ impl Page {
     async fn try_frame(&self) -> Result<Option<Frame>> {
         let script = "return window.playground ? window.playground.frame() : 'null'";
         // Firefox returns no value while it is navigating.
-        let Some(text) = self.script::<Option<String>>(script, &[]).await? else {
+        let Some(text) = self.eval::<Option<String>>(script, &[]).await? else {
             return Ok(None);
         };
         serde_json::from_str(&text).with_context(|| format!("invalid frame: {text}"))
@@ -449,20 +449,20 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn frame_with<T>(
+    pub async fn wait_for_frame<T>(
         &self,
         description: &str,
         find: impl Fn(&Frame) -> Option<T>,
     ) -> Result<T> {
-        self.frame_within(description, TIMEOUT, find).await
+        self.wait_for_frame_within(description, TIMEOUT, find).await
     }
 
-    /// Like [`Page::frame_with`], with a custom timeout.
+    /// Like [`Page::wait_for_frame`], with a custom timeout.
     ///
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn frame_within<T>(
+    pub async fn wait_for_frame_within<T>(
         &self,
         description: &str,
         timeout: Duration,
@@ -481,7 +481,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn leader(&self) -> Result<StoreFrame> {
-        self.frame_with("a majority follows one leader", followed_leader)
+        self.wait_for_frame("a majority follows one leader", followed_leader)
             .await
     }
 
@@ -496,7 +496,7 @@ impl Page {
         expected: &ProcessStatus,
     ) -> Result<StoreFrame> {
         let description = format!("{store} is {expected:?}");
-        self.frame_with(&description, |frame| {
+        self.wait_for_frame(&description, |frame| {
             let found = frame
                 .stores
                 .iter()
@@ -512,7 +512,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn wait_for_convergence(&self) -> Result<Frame> {
-        self.frame_with("all stores have flushed the same log", |frame| {
+        self.wait_for_frame("all stores have flushed the same log", |frame| {
             let leader = followed_leader(frame)?;
             let is_caught_up = |store: &StoreFrame| {
                 store.life == ProcessStatus::Up

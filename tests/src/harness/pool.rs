@@ -50,7 +50,7 @@ pub(crate) async fn in_shared_runtime<F: Future>(future: F) -> F::Output {
 
 /// Takes an idle browser with a blank tab from the pool.
 pub(crate) fn take(is_low_cpu: bool) -> Option<Arc<Session>> {
-    let mut idle = idle();
+    let mut idle = idle_sessions();
     let found = idle
         .iter()
         .position(|session| session.is_low_cpu == is_low_cpu)?;
@@ -60,7 +60,7 @@ pub(crate) fn take(is_low_cpu: bool) -> Option<Arc<Session>> {
 /// Resets a browser and returns it to the pool.
 pub(crate) async fn release(session: &Arc<Session>) -> Result<()> {
     session.reset().await?;
-    idle().push(Arc::clone(session));
+    idle_sessions().push(Arc::clone(session));
     Ok(())
 }
 
@@ -73,7 +73,7 @@ pub(crate) async fn shut_down_if_unused() {
 
 /// Shuts down the idle browsers that match `predicate`.
 pub(crate) async fn shut_down_idle(predicate: impl Fn(&Session) -> bool) {
-    let sessions: Vec<Arc<Session>> = idle()
+    let sessions: Vec<Arc<Session>> = idle_sessions()
         .extract_if(.., |session| predicate(session))
         .collect();
     for session in sessions {
@@ -81,6 +81,6 @@ pub(crate) async fn shut_down_idle(predicate: impl Fn(&Session) -> bool) {
     }
 }
 
-fn idle() -> MutexGuard<'static, Vec<Arc<Session>>> {
+fn idle_sessions() -> MutexGuard<'static, Vec<Arc<Session>>> {
     IDLE.lock().unwrap_or_else(PoisonError::into_inner)
 }

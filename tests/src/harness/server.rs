@@ -157,13 +157,16 @@ impl Site {
         Ok(connection.await?)
     }
 
-    /// An error closes the connection without a response.
+    /// Builds the response to a request. Returning an error closes the connection without a
+    /// response.
     fn respond(&self, request: &hyper::Request<Incoming>) -> Result<Response<Full<Bytes>>> {
         let hosting = Arc::clone(&lock(&self.hosting));
         ensure!(!hosting.is_down, "the server is down");
         let path = request.uri().path();
         let body = match *request.method() {
-            Method::GET | Method::HEAD => self.read(&hosting, path).ok_or(StatusCode::NOT_FOUND),
+            Method::GET | Method::HEAD => {
+                self.read_file(&hosting, path).ok_or(StatusCode::NOT_FOUND)
+            }
             _ => Err(StatusCode::METHOD_NOT_ALLOWED),
         };
         let (status, content_type, body) = match body {
@@ -193,7 +196,7 @@ impl Site {
         Ok(response.body(body.into())?)
     }
 
-    fn read(&self, hosting: &Hosting, path: &str) -> Option<Vec<u8>> {
+    fn read_file(&self, hosting: &Hosting, path: &str) -> Option<Vec<u8>> {
         if let Some(page) = hosting.pages.get(path) {
             return Some(page.clone());
         }
@@ -209,7 +212,9 @@ impl Site {
         let file = format!("{file}{index}");
         let path = match file.rsplit('/').next() {
             // The page loads this test-only program for `?hooks=1`.
-            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => super::root().join(HOOKS_DIR).join(name),
+            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => {
+                super::repo_root().join(HOOKS_DIR).join(name)
+            }
             _ => self.dist.join(&file),
         };
         let read = || std::fs::read(&path).ok();

@@ -138,8 +138,9 @@ impl Page {
             return String(before) === String(center()) ? before : null;";
         let description = format!("{selector} stops moving");
         let selector = [json!(selector.0)];
-        let [x, y]: [i64; 2] = until(description, TIMEOUT, || self.task(script, &selector)).await?;
-        let chain = self.session.pointer();
+        let [x, y]: [i64; 2] =
+            until(description, TIMEOUT, || self.eval_async(script, &selector)).await?;
+        let chain = self.session.action_chain();
         chain.move_to(x, y).click().perform().await?;
         Ok(())
     }
@@ -190,7 +191,7 @@ impl Page {
             TIMEOUT,
             || async {
                 let element = self.find(selector).await?;
-                let chain = self.session.pointer().move_to_element_center(&element);
+                let chain = self.session.action_chain().move_to_element_center(&element);
                 chain.context_click().perform().await?;
                 let menus = driver.find_all(By::Css(opened.as_str())).await?;
                 Ok((!menus.is_empty()).then_some(()))
@@ -221,7 +222,7 @@ impl Page {
     pub async fn data<T: DeserializeOwned>(&self, selector: &Selector) -> Result<Vec<T>> {
         let script = "return Array.from(document.querySelectorAll(arguments[0]), \
             (element) => Object.assign({}, element.dataset))";
-        self.script(script, &[json!(selector.0)]).await
+        self.eval(script, &[json!(selector.0)]).await
     }
 
     /// Waits until an element's data attribute has this value.
@@ -239,9 +240,8 @@ impl Page {
         let script = "return document.querySelector(arguments[0])?.dataset[arguments[1]] ?? null";
         let description = format!("{name} of {selector} is {expected:?}");
         let found = until(description, TIMEOUT, || async {
-            let value: Option<String> = self
-                .script(script, &[json!(selector.0), json!(name)])
-                .await?;
+            let value: Option<String> =
+                self.eval(script, &[json!(selector.0), json!(name)]).await?;
             let matches = value.as_deref() == Some(expected);
             last_seen.replace(value);
             Ok(matches.then_some(()))
@@ -288,7 +288,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if a message element lacks an attribute.
-    pub async fn dots(&self) -> Result<Vec<Dot>> {
+    pub async fn message_dots(&self) -> Result<Vec<Dot>> {
         self.data(&by("message")).await
     }
 }

@@ -13,7 +13,7 @@ use crate::regions::views::ReportedPeer;
 use crate::regions::{Regions, views};
 use crate::violation::{FailedCheck, Violation};
 
-/// Arguments to [`Checker::converged`].
+/// Arguments to [`Checker::check_converged`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ConvergenceInput<'a> {
     pub region: RegionId,
@@ -36,8 +36,8 @@ pub struct Checker {
     /// The event in which each running store started. A peer that starts in a later event was
     /// created at runtime.
     booted: SortedMap<StoreId, EventId>,
-    /// The most recently removed peer. If another peer of the same region starts on the same store
-    /// in the same event, it replaces the removed one and its disk write is still pending.
+    /// The most recently removed peer. A peer that starts in the same region, store and event is
+    /// its replacement, and the disk write that creates the replacement is still pending.
     removed: Option<(RegionId, StoreId, EventId)>,
     regions: Regions,
     /// Whether the checker has observed the run since it began.
@@ -52,8 +52,8 @@ impl Checker {
 
     /// Declares that the run is observed from the beginning, when a single region covered all keys.
     /// This enables the key coverage check (M1), which requires every region to be reported.
-    pub fn begin(&mut self) {
-        self.regions.begin();
+    pub fn assume_full_history(&mut self) {
+        self.regions.assume_full_history();
         self.has_full_history = true;
     }
 
@@ -98,15 +98,16 @@ impl Checker {
             && self.has_full_history
             && !self.groups.contains_key(&region)
         {
-            // A new region inherits its membership from the split. This needs the full history:
-            // otherwise other stores may have applied the split and later changes unobserved.
+            // A new region inherits its membership from the split. This requires the full history.
+            // Without it, other stores may have applied the split and later membership changes
+            // before the checker started.
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();
         let check_result = self.regions.observe(moment.event, store, observation);
-        check_result.map_err(|failure| violation(region, group, moment, store, failure))?;
+        check_result.map_err(|failure| build_violation(region, group, moment, store, failure))?;
         let check_result = group.observe(moment, store, observation);
-        check_result.map_err(|failure| violation(region, group, moment, store, failure))?;
+        check_result.map_err(|failure| build_violation(region, group, moment, store, failure))?;
         let Observation::Fact(fact) = observation else {
             return Ok(());
         };
@@ -117,7 +118,7 @@ impl Checker {
                 // a store is down.
                 let booted = *self.booted.entry(store).or_insert(moment.event);
                 if moment.event != booted || self.removed == here {
-                    group.await_creation(store);
+                    group.mark_creation_pending(store);
                 }
             }
             FactBody::PeerRemoved { .. } => self.removed = here,
@@ -143,13 +144,13 @@ impl Checker {
     /// # Errors
     ///
     /// Returns a [`Violation`] if M12 or M1 does not hold.
-    pub fn regions_converged(
+    pub fn check_regions_converged(
         &self,
         moment: Moment,
         peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
         if let Some((peer, failure)) = views::find_removed_peer(peers) {
-            return Err(self.store_violation(moment, (peer.store, peer.region), failure));
+            return Err(self.build_store_violation(moment, (peer.store, peer.region), failure));
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for reported in peers {
@@ -159,16 +160,17 @@ impl Checker {
                 *known = reported;
             }
         }
-        match views::find_gap(newest.values().map(|reported| &reported.shape)) {
+        match views::find_gap_or_overlap(newest.values().map(|reported| &reported.shape)) {
             None => Ok(()),
             Some(failure) => {
-                Err(self.store_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
+                Err(self.build_store_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
             }
         }
     }
 
-    /// Builds a violation that is not specific to one group.
-    fn store_violation(
+    /// Builds a violation for a failed multi-region check. It includes the trace of `region`, if
+    /// the checker knows that region.
+    fn build_store_violation(
         &self,
         moment: Moment,
         (store, region): (StoreId, RegionId),
@@ -176,7 +178,7 @@ impl Checker {
     ) -> Box<Violation> {
         let empty = Group::default();
         let group = self.groups.get(&region).unwrap_or(&empty);
-        violation(region, group, moment, store, failure)
+        build_violation(region, group, moment, store, failure)
     }
 
     fn observe_store(
@@ -187,7 +189,7 @@ impl Checker {
     ) -> Result<(), Box<Violation>> {
         let check_result = self.regions.observe(moment.event, store, observation);
         check_result
-            .map_err(|failure| self.store_violation(moment, (store, RegionId::ZERO), failure))
+            .map_err(|failure| self.build_store_violation(moment, (store, RegionId::ZERO), failure))
     }
 
     /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
@@ -196,7 +198,7 @@ impl Checker {
     /// # Errors
     ///
     /// Returns a [`Violation`] describing the first unmet condition.
-    pub fn converged(
+    pub fn check_converged(
         &self,
         moment: Moment,
         input: &ConvergenceInput<'_>,
@@ -205,8 +207,8 @@ impl Checker {
             return Ok(());
         };
         let store = input.stores.first().copied().unwrap_or_default();
-        let check_result = group.converged(input.stores, input.written);
-        check_result.map_err(|failure| violation(input.region, group, moment, store, failure))
+        let check_result = group.check_converged(input.stores, input.written);
+        check_result.map_err(|failure| build_violation(input.region, group, moment, store, failure))
     }
 
     /// Returns the counters summed over all groups.
@@ -224,13 +226,14 @@ impl Checker {
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
             let check_result = group.observe(moment, store, Observation::Down);
-            check_result.map_err(|failure| violation(*region, group, moment, store, failure))?;
+            check_result
+                .map_err(|failure| build_violation(*region, group, moment, store, failure))?;
         }
         Ok(())
     }
 }
 
-fn violation(
+fn build_violation(
     region: RegionId,
     group: &Group,
     moment: Moment,
@@ -252,7 +255,7 @@ fn violation(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{REGION, TestCluster, at, brief, index, peer};
+    use crate::test_cluster::{REGION, TestCluster, entry_brief, index, log_position, peer};
     use crate::trace::TraceEvent;
     use crate::violation::Invariant;
     use types::raft::{EntryKind, RaftFact, Role, RoleReason, Term, TransferEnd};
@@ -287,11 +290,11 @@ mod tests {
     }
 
     #[test]
-    fn violation_includes_trace_and_moment() {
+    fn violation_includes_trace_and_time() {
         let mut cluster = TestCluster::settled();
         let invalid = RaftFact::ConflictsDeleted { from: index(2) };
         let violation = cluster
-            .raft(2, invalid)
+            .report_raft_fact(2, invalid)
             .expect_err("the entry is committed");
         assert_eq!(violation.moment, cluster.moment());
         let last = violation
@@ -302,7 +305,7 @@ mod tests {
             (last.store, last.seen),
             (StoreId::new(2), TraceEvent::ConflictsDeleted(index(2)))
         );
-        let led = TraceEvent::Appended(at(3, 1));
+        let led = TraceEvent::Appended(log_position(3, 1));
         assert_eq!(
             violation
                 .trace
@@ -314,23 +317,25 @@ mod tests {
         assert_eq!(violation.to_string().lines().count(), 1);
     }
 
-    fn transfer(cluster: &mut TestCluster, end: Option<TransferEnd>) {
+    fn report_transfer(cluster: &mut TestCluster, end: Option<TransferEnd>) {
         let to = peer(2);
         let fact = end.map_or(RaftFact::TransferStarted { to }, |end| {
             RaftFact::TransferEnded { to, end }
         });
-        cluster.raft(1, fact).expect("a transfer should pass");
+        cluster
+            .report_raft_fact(1, fact)
+            .expect("a transfer should pass");
     }
 
     #[test]
     fn transfers_are_counted_by_outcome() {
         let mut cluster = TestCluster::settled();
-        transfer(&mut cluster, None);
-        transfer(&mut cluster, Some(TransferEnd::TimedOut));
-        transfer(&mut cluster, None);
-        transfer(&mut cluster, Some(TransferEnd::Canceled));
-        transfer(&mut cluster, None);
-        transfer(&mut cluster, Some(TransferEnd::Deposed));
+        report_transfer(&mut cluster, None);
+        report_transfer(&mut cluster, Some(TransferEnd::TimedOut));
+        report_transfer(&mut cluster, None);
+        report_transfer(&mut cluster, Some(TransferEnd::Canceled));
+        report_transfer(&mut cluster, None);
+        report_transfer(&mut cluster, Some(TransferEnd::Deposed));
         assert_eq!(
             cluster.checker.counts().transfers_completed,
             0,
@@ -348,8 +353,8 @@ mod tests {
     #[test]
     fn transfer_is_incomplete_if_other_peer_wins() {
         let mut cluster = TestCluster::settled();
-        transfer(&mut cluster, None);
-        transfer(&mut cluster, Some(TransferEnd::Deposed));
+        report_transfer(&mut cluster, None);
+        report_transfer(&mut cluster, Some(TransferEnd::Deposed));
         cluster.elect(3, 2, &[1, 2]);
         assert_eq!(cluster.checker.counts().transfers_completed, 0);
     }
@@ -360,7 +365,7 @@ mod tests {
         let (mut leader, mut term) = (1, 1);
         for round in 0..2_000_u64 {
             let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-            cluster.write(leader, &others, EntryKind::Normal);
+            cluster.write_entry(leader, &others, EntryKind::Normal);
             if round % 10 == 9 {
                 cluster.append(leader, EntryKind::Normal);
                 cluster.persist(leader);
@@ -391,16 +396,16 @@ mod tests {
         };
         let stuck = cluster
             .checker
-            .converged(cluster.moment(), &input)
+            .check_converged(cluster.moment(), &input)
             .expect_err("the log has an uncommitted tail");
         assert_eq!(stuck.invariant, Invariant::Liveness);
         let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-        cluster.write(leader, &others, EntryKind::Normal);
+        cluster.write_entry(leader, &others, EntryKind::Normal);
         cluster
             .checker
-            .converged(cluster.moment(), &input)
+            .check_converged(cluster.moment(), &input)
             .expect("group should have converged");
-        let invalid = brief(1, 1, EntryKind::Normal);
+        let invalid = entry_brief(1, 1, EntryKind::Normal);
         cluster
             .report_append(leader, &[invalid], 0)
             .expect_err("a leader must not overwrite its log");

@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Counts {
     pub observations: u64,
-    /// Peer starts other than the first.
+    /// Number of times a peer restarted.
     pub restarts: u64,
-    /// Transitions to candidate.
+    /// Number of times a peer became a candidate.
     pub elections: u64,
-    /// Transitions to leader.
+    /// Number of times a peer became the leader.
     pub leaders: u64,
     /// Elections won by a store other than the previous leader's.
     pub leader_changes: u64,
@@ -23,9 +23,9 @@ pub struct Counts {
     pub snapshots: u64,
     /// Membership changes, counted once per group rather than per peer.
     pub conf_changes: u64,
-    /// Changes to a joint configuration.
+    /// Number of times a group entered a joint configuration.
     pub joint_phases: u64,
-    /// Joint configurations in which a leader was elected.
+    /// Number of joint configurations during which a leader was elected.
     pub joint_leader_changes: u64,
     /// Leadership transfers after which the transferee became leader.
     pub transfers_completed: u64,

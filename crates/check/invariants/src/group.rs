@@ -104,13 +104,14 @@ impl Group {
         }
     }
 
-    /// Checks that these stores have recovered after all faults. See [`crate::Checker::converged`].
-    pub(crate) fn converged(&self, stores: &[StoreId], written: LogIndex) -> CheckResult {
+    /// Checks that the peers on `stores` have recovered after all faults have ended. See
+    /// [`crate::Checker::check_converged`].
+    pub(crate) fn check_converged(&self, stores: &[StoreId], written: LogIndex) -> CheckResult {
         let mut replicas = Vec::new();
         for store in stores {
             match self.replicas.get(store) {
                 Some(replica) => replicas.push(replica),
-                None => liveness::report_missing(*store, self.replicas.values().next())?,
+                None => liveness::report_missing_store(*store, self.replicas.values().next())?,
             }
         }
         liveness::check_converged(&replicas, written, &self.ledger, &self.applied)
@@ -123,9 +124,9 @@ impl Group {
         }
     }
 
-    /// Marks a peer as created at runtime. Until its first disk write completes, disk reports refer
-    /// to its predecessor.
-    pub(crate) fn await_creation(&mut self, store: StoreId) {
+    /// Marks a peer as created at runtime. Until its first disk write completes, reported disk
+    /// writes belong to the previous peer of this region on the same store.
+    pub(crate) fn mark_creation_pending(&mut self, store: StoreId) {
         if let Some(replica) = self.replicas.get_mut(&store) {
             replica.awaits_creation = true;
         }
@@ -154,7 +155,7 @@ impl Group {
     }
 }
 
-// Disk writes and messages.
+// Handlers for disk writes, sent messages and progress reports.
 
 impl Group {
     fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
@@ -262,7 +263,7 @@ impl Group {
                     applied: *applied,
                 },
             ),
-            // A store is ignored until its first start.
+            // Ignore the facts of a store until it reports `Started` for this group.
             _ if !self.replicas.contains_key(&store) => Ok(()),
             FactBody::Raft(fact) => self.on_raft_fact(store, fact),
             FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
@@ -285,7 +286,8 @@ impl Group {
         let before = self.replicas.get(&store);
         let is_same = |before: &&Replica| before.peer == start.peer && !before.awaits_creation;
         match before.filter(is_same) {
-            // A split has initialized an empty peer that was created by a message.
+            // This is not a restart: a split has initialized a peer that a Raft message had created
+            // earlier.
             Some(before)
                 if before.incarnation == start.incarnation && before.is_uninitialized() =>
             {
@@ -301,13 +303,13 @@ impl Group {
         order::check_start(start)?;
         log_matching::check_start(start, &mut self.ledger)?;
         let applied_config = AppliedConfig::new(start, &self.memberships);
-        let replica = Replica::start(store, start, applied_config);
+        let replica = Replica::from_start(store, start, applied_config);
         let commit = start.hard_state.commit;
-        let known = self.ledger.commit();
+        let known = self.ledger.commit_index();
         self.store_of_peer.insert(start.peer, store);
         self.replicas.insert(store, replica);
         let replica = &self.replicas[&store];
-        let newest = self.memberships.newest();
+        let newest = self.memberships.newest_membership();
         quorum_commit::check_restart(replica, commit, newest, &self.ledger, self.disks())?;
         committed_immutable::check_start(start, &mut self.ledger)?;
         if commit > known
@@ -317,7 +319,7 @@ impl Group {
                 index: commit,
                 term,
             };
-            self.ledger.commit_in(start.hard_state.term, at);
+            self.ledger.record_leader_commit(start.hard_state.term, at);
         }
         Ok(())
     }
@@ -394,7 +396,7 @@ impl Group {
         };
         monotonic::check_term_change(replica, from, to)?;
         self.reads.end_lease(store);
-        replica.end_term();
+        replica.reset_term_state();
         replica.term = to;
         replica.vote = None;
         Ok(())
@@ -451,7 +453,10 @@ impl Group {
 
     fn on_elected(&mut self, peer: PeerId, term: Term) {
         self.counts.leaders += 1;
-        let is_joint = self.memberships.newest().is_some_and(ConfState::is_joint);
+        let is_joint = self
+            .memberships
+            .newest_membership()
+            .is_some_and(ConfState::is_joint);
         if is_joint && !self.has_elected_jointly {
             self.has_elected_jointly = true;
             self.counts.joint_leader_changes += 1;
@@ -489,7 +494,9 @@ impl Group {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        let change = self.memberships.apply_config(replica, conf_state)?;
+        let change = self
+            .memberships
+            .check_reported_membership(replica, conf_state)?;
         self.counts.conf_changes += u64::from(change.is_new);
         if change.enters_joint {
             self.counts.joint_phases += 1;
@@ -596,7 +603,7 @@ impl Group {
                 if let Some(at) = at {
                     let leaders = self.replicas.values();
                     leader_completeness::check_commit(leaders, replica.term, at)?;
-                    self.ledger.commit_in(replica.term, at);
+                    self.ledger.record_leader_commit(replica.term, at);
                 }
                 self.counts.commits += 1;
             }
@@ -606,9 +613,10 @@ impl Group {
             CommitEvidence::Vote { .. } if self.memberships.is_complete() => {
                 quorum_commit::check_follower_commit(replica, to, &self.ledger)?;
             }
-            // After a reload, a tombstone may be the only record of an earlier commit.
+            // After a saved cluster is reloaded, the peer that committed the entry may have been
+            // removed, so the ledger may lack the commit. Check for a quorum on disk instead.
             CommitEvidence::Vote { .. } | CommitEvidence::Restart => {
-                let newest = self.memberships.newest();
+                let newest = self.memberships.newest_membership();
                 quorum_commit::check_restart(replica, to, newest, &self.ledger, self.disks())?;
             }
         }
@@ -627,7 +635,8 @@ impl Group {
     fn on_read(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         match fact {
             RaftFact::ReadAsked { from, id, .. } => {
-                self.reads.on_request(*from, *id, self.ledger.commit());
+                self.reads
+                    .on_request(*from, *id, self.ledger.commit_index());
                 Ok(())
             }
             RaftFact::ReadConfirmed {
@@ -638,12 +647,12 @@ impl Group {
             } => {
                 let leader = &self.replicas[&store];
                 self.reads.check_read_index(leader, (*from, *id), *index)?;
-                reads::check_evidence(leader, *index, evidence, self.leaders.newest())?;
+                reads::check_evidence(leader, *index, evidence, self.leaders.newest_leader())?;
                 match evidence {
                     ReadEvidence::Round { .. } => self.counts.reads_by_round += 1,
                     ReadEvidence::Lease { now_us, until_us } => {
                         let until = self.now.plus(until_us.saturating_sub(*now_us));
-                        self.reads.hold_lease(store, leader.term, until);
+                        self.reads.record_lease(store, leader.term, until);
                         self.counts.reads_by_lease += 1;
                     }
                 }

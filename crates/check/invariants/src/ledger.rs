@@ -9,14 +9,14 @@ use types::sorted::SortedMap;
 /// Maximum number of terms for which the highest committed position is kept.
 const MAX_TRACKED_TERMS: usize = 4_096;
 
-/// What is known about the entry with one index and term.
+/// The recorded properties of a log entry, which is identified by its index and term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct KnownEntry {
     term: Term,
     /// The term of the previous entry, and the entry's own kind. `None` if only its position is
     /// known.
     summary: Option<(Term, EntryKind)>,
-    /// The prefix hash up to this entry; zero if unknown.
+    /// The hash of the log up to this entry, or zero if no peer has reported it.
     prefix_hash: u64,
 }
 
@@ -29,7 +29,7 @@ struct Slot {
     committed: Option<Term>,
 }
 
-/// The entries of all logs of the group.
+/// A record of every entry seen in any peer's log, and of which entries are committed.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Ledger {
     slots: BTreeMap<LogIndex, Slot>,
@@ -41,7 +41,8 @@ pub(crate) struct Ledger {
     by_term: SortedMap<Term, LogPosition>,
 }
 
-/// Two entries with the same index and term differ. `known` is what was seen first.
+/// The error for two different entries with the same index and term. `known` holds the preceding
+/// term and the kind of the entry that was recorded first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Mismatch {
     pub(crate) known: (Term, EntryKind),
@@ -49,22 +50,22 @@ pub(crate) struct Mismatch {
 
 impl Ledger {
     /// The highest index that was committed by any peer.
-    pub(crate) fn commit(&self) -> LogIndex {
+    pub(crate) fn commit_index(&self) -> LogIndex {
         self.commit
     }
 
     /// Returns the term of the entry committed at `index`, or `None` if unknown or discarded.
-    pub(crate) fn committed(&self, index: LogIndex) -> Option<Term> {
+    pub(crate) fn committed_term(&self, index: LogIndex) -> Option<Term> {
         self.slots.get(&index)?.committed
     }
 
     /// The highest position that was committed by a leader of a term before `term`.
-    pub(crate) fn committed_before(&self, term: Term) -> Option<LogPosition> {
+    pub(crate) fn last_commit_before(&self, term: Term) -> Option<LogPosition> {
         let (_, position) = self.by_term.range(..term).next_back()?;
         Some(*position)
     }
 
-    /// The prefix hash up to a position; zero if unknown.
+    /// Returns the hash of the log up to `position`, or zero if no peer has reported it.
     pub(crate) fn prefix_hash(&self, position: LogPosition) -> u64 {
         let slot = self.slots.get(&position.index);
         let known =
@@ -118,7 +119,7 @@ impl Ledger {
 
     /// Marks an entry as committed. If a different entry was committed at this index, returns that
     /// entry's term as the error.
-    pub(crate) fn commit_entry(&mut self, position: LogPosition) -> Result<(), Term> {
+    pub(crate) fn mark_committed(&mut self, position: LogPosition) -> Result<(), Term> {
         if self.is_discarded(position.index) {
             return Ok(());
         }
@@ -135,7 +136,7 @@ impl Ledger {
     }
 
     /// Records the highest position that the leader of `term` committed.
-    pub(crate) fn commit_in(&mut self, term: Term, position: LogPosition) {
+    pub(crate) fn record_leader_commit(&mut self, term: Term, position: LogPosition) {
         let highest = self.by_term.entry(term).or_insert(position);
         if position.index > highest.index {
             *highest = position;
@@ -178,7 +179,7 @@ impl Ledger {
 mod tests {
     use super::*;
 
-    fn at(index: u64, term: u64) -> LogPosition {
+    fn log_position(index: u64, term: u64) -> LogPosition {
         LogPosition {
             index: LogIndex::new(index),
             term: Term::new(term),
@@ -186,22 +187,22 @@ mod tests {
     }
 
     #[test]
-    fn reentered_entry_must_match_first() {
+    fn entry_recorded_twice_must_be_identical() {
         let mut ledger = Ledger::default();
         let one = Term::new(1);
         assert_eq!(
-            ledger.record_entry(at(3, 2), one, EntryKind::Normal),
+            ledger.record_entry(log_position(3, 2), one, EntryKind::Normal),
             Ok(true)
         );
         assert_eq!(
-            ledger.record_entry(at(3, 2), one, EntryKind::Normal),
+            ledger.record_entry(log_position(3, 2), one, EntryKind::Normal),
             Ok(false)
         );
         assert_eq!(
-            ledger.record_entry(at(3, 1), one, EntryKind::NoOp),
+            ledger.record_entry(log_position(3, 1), one, EntryKind::NoOp),
             Ok(true)
         );
-        let other = ledger.record_entry(at(3, 2), Term::new(2), EntryKind::Normal);
+        let other = ledger.record_entry(log_position(3, 2), Term::new(2), EntryKind::Normal);
         let known = (one, EntryKind::Normal);
         assert_eq!(other, Err(Mismatch { known }));
     }
@@ -209,37 +210,40 @@ mod tests {
     #[test]
     fn hash_must_match_first_nonzero_hash() {
         let mut ledger = Ledger::default();
-        assert_eq!(ledger.record_hash(at(3, 2), 0), Ok(()));
-        assert_eq!(ledger.record_hash(at(3, 2), 7), Ok(()));
-        assert_eq!(ledger.record_hash(at(3, 2), 8), Err(7));
-        assert_eq!(ledger.record_hash(at(3, 3), 8), Ok(()));
-        assert_eq!(ledger.prefix_hash(at(3, 3)), 8);
+        assert_eq!(ledger.record_hash(log_position(3, 2), 0), Ok(()));
+        assert_eq!(ledger.record_hash(log_position(3, 2), 7), Ok(()));
+        assert_eq!(ledger.record_hash(log_position(3, 2), 8), Err(7));
+        assert_eq!(ledger.record_hash(log_position(3, 3), 8), Ok(()));
+        assert_eq!(ledger.prefix_hash(log_position(3, 3)), 8);
     }
 
     #[test]
     fn commits_are_tracked_by_index_and_term() {
         let mut ledger = Ledger::default();
-        assert_eq!(ledger.commit_entry(at(1, 1)), Ok(()));
-        assert_eq!(ledger.commit_entry(at(2, 1)), Ok(()));
-        assert_eq!(ledger.commit_entry(at(2, 3)), Err(Term::new(1)));
-        ledger.commit_in(Term::new(2), at(2, 1));
-        ledger.commit_in(Term::new(4), at(9, 4));
-        assert_eq!(ledger.commit(), LogIndex::new(2));
-        assert_eq!(ledger.committed_before(Term::new(4)), Some(at(2, 1)));
-        assert_eq!(ledger.committed_before(Term::new(2)), None);
+        assert_eq!(ledger.mark_committed(log_position(1, 1)), Ok(()));
+        assert_eq!(ledger.mark_committed(log_position(2, 1)), Ok(()));
+        assert_eq!(ledger.mark_committed(log_position(2, 3)), Err(Term::new(1)));
+        ledger.record_leader_commit(Term::new(2), log_position(2, 1));
+        ledger.record_leader_commit(Term::new(4), log_position(9, 4));
+        assert_eq!(ledger.commit_index(), LogIndex::new(2));
+        assert_eq!(
+            ledger.last_commit_before(Term::new(4)),
+            Some(log_position(2, 1))
+        );
+        assert_eq!(ledger.last_commit_before(Term::new(2)), None);
     }
 
     #[test]
     fn discarded_entries_are_not_checked() {
         let mut ledger = Ledger::default();
         ledger
-            .record_hash(at(1, 1), 5)
+            .record_hash(log_position(1, 1), 5)
             .expect("the first hash is accepted");
         ledger
-            .record_hash(at(2, 1), 6)
+            .record_hash(log_position(2, 1), 6)
             .expect("the first hash is accepted");
         ledger.discard_below(LogIndex::new(2));
-        assert_eq!(ledger.record_hash(at(1, 1), 9), Ok(()));
-        assert_eq!(ledger.record_hash(at(2, 1), 9), Err(6));
+        assert_eq!(ledger.record_hash(log_position(1, 1), 9), Ok(()));
+        assert_eq!(ledger.record_hash(log_position(2, 1), 9), Err(6));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use types::raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term};
 
-/// The terms of a log, from its last compacted entry on.
+/// The term and kind of each entry in a peer's log, plus the position of the last compacted entry.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LogMirror {
     truncated: LogPosition,
@@ -49,12 +49,12 @@ impl LogMirror {
     }
 
     /// Whether the log has an entry at `index`, or had one before compaction.
-    pub(crate) fn covers(&self, index: LogIndex) -> bool {
+    pub(crate) fn has_index(&self, index: LogIndex) -> bool {
         index <= self.last_index()
     }
 
     /// Whether the log contains exactly this entry. Compacted entries are assumed to match.
-    pub(crate) fn holds(&self, position: LogPosition) -> bool {
+    pub(crate) fn has_entry(&self, position: LogPosition) -> bool {
         position.index < self.truncated.index || self.term(position.index) == Some(position.term)
     }
 
@@ -104,14 +104,14 @@ impl LogMirror {
 mod tests {
     use super::*;
 
-    fn at(index: u64, term: u64) -> LogPosition {
+    fn log_position(index: u64, term: u64) -> LogPosition {
         LogPosition {
             index: LogIndex::new(index),
             term: Term::new(term),
         }
     }
 
-    fn log(truncated: LogPosition, terms: &[u64]) -> LogMirror {
+    fn log_with_terms(truncated: LogPosition, terms: &[u64]) -> LogMirror {
         let mut log = LogMirror::new(truncated);
         for &term in terms {
             let fits = log.push(EntryBrief {
@@ -125,43 +125,54 @@ mod tests {
     }
 
     #[test]
-    fn log_holds_live_and_compacted_entries() {
-        let log = log(at(5, 2), &[2, 3]);
-        assert_eq!(log.last(), at(7, 3));
-        assert!(log.holds(at(3, 1)) && log.holds(at(5, 2)) && log.holds(at(7, 3)));
-        assert!(!log.holds(at(5, 1)) && !log.holds(at(7, 2)) && !log.holds(at(8, 3)));
-        assert!(log.covers(LogIndex::new(7)) && !log.covers(LogIndex::new(8)));
+    fn has_entry_accepts_stored_and_compacted_entries() {
+        let log = log_with_terms(log_position(5, 2), &[2, 3]);
+        assert_eq!(log.last(), log_position(7, 3));
+        assert!(
+            log.has_entry(log_position(3, 1))
+                && log.has_entry(log_position(5, 2))
+                && log.has_entry(log_position(7, 3))
+        );
+        assert!(
+            !log.has_entry(log_position(5, 1))
+                && !log.has_entry(log_position(7, 2))
+                && !log.has_entry(log_position(8, 3))
+        );
+        assert!(log.has_index(LogIndex::new(7)) && !log.has_index(LogIndex::new(8)));
     }
 
     #[test]
     fn push_rejects_gap() {
-        let mut log = log(at(0, 0), &[1]);
+        let mut log = log_with_terms(log_position(0, 0), &[1]);
         let entry = EntryBrief {
             index: LogIndex::new(3),
             term: Term::new(1),
             kind: EntryKind::Normal,
         };
         assert!(!log.push(entry));
-        assert_eq!(log.last(), at(1, 1));
+        assert_eq!(log.last(), log_position(1, 1));
     }
 
     #[test]
     fn compact_to_keeps_suffix_only_if_position_matches() {
-        let mut kept = log(at(0, 0), &[1, 1, 2, 2]);
-        kept.compact_to(at(2, 1));
-        assert_eq!((kept.truncated(), kept.last()), (at(2, 1), at(4, 2)));
-        let mut replaced = log(at(0, 0), &[1, 1, 2, 2]);
-        replaced.compact_to(at(3, 3));
-        assert_eq!(replaced.last(), at(3, 3));
+        let mut kept = log_with_terms(log_position(0, 0), &[1, 1, 2, 2]);
+        kept.compact_to(log_position(2, 1));
+        assert_eq!(
+            (kept.truncated(), kept.last()),
+            (log_position(2, 1), log_position(4, 2))
+        );
+        let mut replaced = log_with_terms(log_position(0, 0), &[1, 1, 2, 2]);
+        replaced.compact_to(log_position(3, 3));
+        assert_eq!(replaced.last(), log_position(3, 3));
     }
 
     #[test]
     fn truncate_from_removes_suffix() {
-        let mut log = log(at(2, 1), &[1, 2, 2]);
+        let mut log = log_with_terms(log_position(2, 1), &[1, 2, 2]);
         log.truncate_from(LogIndex::new(4));
-        assert_eq!(log.last(), at(3, 1));
+        assert_eq!(log.last(), log_position(3, 1));
         log.truncate_from(LogIndex::new(1));
-        assert_eq!(log.last(), at(2, 1));
+        assert_eq!(log.last(), log_position(2, 1));
         assert_eq!(log.entries().count(), 0);
     }
 }

@@ -18,7 +18,7 @@ pub enum Observation<'a> {
     /// A disk transaction completed.
     Disk(&'a DiskChange),
     Sent(&'a StoreMessage),
-    /// A leader's view of its followers, after an event.
+    /// A leader reported its followers' replication progress at the end of an event.
     Progress(ProgressReport<'a>),
     /// The keys that a disk transaction deleted and wrote. Report this after the transaction's
     /// other changes. M10 is checked only if these are reported.
@@ -97,18 +97,18 @@ pub type DataKey = (ColumnFamily, Bytes);
 /// The changes that a transaction made to a persisted log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogChange {
-    /// Old entries were deleted from this index on.
+    /// The index from which existing entries were deleted.
     pub from: LogIndex,
     /// The new entries, starting at index `from`.
     pub entries: Vec<EntryBrief>,
 }
 
-/// A leader's view of its followers.
+/// The replication progress that a leader tracks for each of its followers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ProgressReport<'a> {
     pub region: RegionId,
     pub leader: PeerId,
-    /// The leader's term. If the store has reported another term, the view is not checked.
+    /// The leader's term. If the store has reported another term, this report is not checked.
     pub term: Term,
     pub limits: ProgressLimits,
     pub seen: &'a [FollowerProgress],
@@ -125,7 +125,7 @@ pub struct ProgressLimits {
     pub append_bytes: u64,
 }
 
-/// A leader's view of one follower.
+/// The replication progress that a leader tracks for one follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowerProgress {
     pub peer: PeerId,

@@ -66,7 +66,7 @@ pub(crate) struct Start<'a> {
 
 impl Start<'_> {
     pub(crate) fn last(&self) -> LogPosition {
-        self.entries.last().map_or(self.truncated, position)
+        self.entries.last().map_or(self.truncated, entry_position)
     }
 
     /// Returns the term at `index`, or `None` outside the range from the truncated index to the
@@ -86,14 +86,18 @@ impl Replica {
     pub(crate) fn is_durable(&self, to: LogIndex) -> bool {
         let disk = &self.disk.log;
         match self.log.term(to) {
-            Some(term) => disk.holds(LogPosition { index: to, term }),
-            None => disk.covers(to),
+            Some(term) => disk.has_entry(LogPosition { index: to, term }),
+            None => disk.has_index(to),
         }
     }
 
     /// Creates the model of a newly started peer, assuming that its disk holds exactly the reported
     /// state.
-    pub(crate) fn start(store: StoreId, start: &Start<'_>, applied_config: AppliedConfig) -> Self {
+    pub(crate) fn from_start(
+        store: StoreId,
+        start: &Start<'_>,
+        applied_config: AppliedConfig,
+    ) -> Self {
         let mut log = LogMirror::new(start.truncated);
         for &entry in start.entries {
             log.push(entry);
@@ -129,15 +133,16 @@ impl Replica {
         self.cut = Some(self.cut.map_or(from, |cut| cut.min(from)));
     }
 
-    /// Called after a disk write. If the logs in memory and on disk have the same last entry, they
-    /// are equal (Log Matching).
+    /// Clears `cut` once the disk has caught up with memory. By log matching, the two logs are
+    /// equal if they have the same last entry.
     pub(crate) fn on_disk_write(&mut self) {
         if self.disk.log.last() == self.log.last() {
             self.cut = None;
         }
     }
 
-    /// Whether the peer is empty: a message created it, and it has no snapshot yet.
+    /// Whether the peer has an empty log and no commits, as when it was created in response to a
+    /// Raft message and has not received a snapshot yet.
     pub(crate) fn is_uninitialized(&self) -> bool {
         self.log.last().index == LogIndex::ZERO && self.commit == LogIndex::ZERO
     }
@@ -151,19 +156,19 @@ impl Replica {
         self.is_leader() && self.term == term
     }
 
-    /// The applied index, including snapshots.
-    pub(crate) fn applied_or_restored(&self) -> LogIndex {
+    /// Returns the applied index or the index of the last restored snapshot, whichever is higher.
+    pub(crate) fn effective_applied_index(&self) -> LogIndex {
         self.applied.max(self.restored)
     }
 
     pub(crate) fn on_down(&mut self) {
-        self.end_term();
+        self.reset_term_state();
         self.leader = None;
     }
 
     /// Resets per-term state. `leader` is kept because a follower reports no change if the same
     /// peer is reelected.
-    pub(crate) fn end_term(&mut self) {
+    pub(crate) fn reset_term_state(&mut self) {
         self.role = Role::Follower;
         self.votes.clear();
         self.follower_views.clear();
@@ -180,7 +185,7 @@ impl Replica {
     }
 }
 
-pub(crate) fn position(entry: &EntryBrief) -> LogPosition {
+pub(crate) fn entry_position(entry: &EntryBrief) -> LogPosition {
     LogPosition {
         index: entry.index,
         term: entry.term,

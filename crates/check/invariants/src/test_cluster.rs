@@ -25,7 +25,8 @@ pub(crate) type Outcome = Result<(), Box<Violation>>;
 pub(crate) struct TestPeer {
     pub(crate) incarnation: u64,
     pub(crate) hard_state: HardState,
-    /// All entries from index 1 on. Compacted ones stay here, because prefix hashes need them.
+    /// All entries from index 1 on. Compacted entries are kept because they are needed to compute
+    /// prefix hashes.
     pub(crate) log: Vec<EntryBrief>,
     pub(crate) truncated: LogPosition,
     pub(crate) applied: u64,
@@ -56,7 +57,7 @@ pub(crate) fn peer(peer: u64) -> PeerId {
     PeerId::new(peer)
 }
 
-pub(crate) fn at(index: u64, term: u64) -> LogPosition {
+pub(crate) fn log_position(index: u64, term: u64) -> LogPosition {
     LogPosition {
         index: LogIndex::new(index),
         term: Term::new(term),
@@ -67,7 +68,7 @@ pub(crate) fn voters(ids: &[u64]) -> ConfState {
     ConfState::from_voters(ids.iter().copied().map(peer).collect())
 }
 
-pub(crate) fn brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
+pub(crate) fn entry_brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
     EntryBrief {
         index: LogIndex::new(index),
         term: Term::new(term),
@@ -133,7 +134,7 @@ impl TestCluster {
         self.observe(store, Observation::Fact(&fact))
     }
 
-    pub(crate) fn raft(&mut self, store: u64, fact: RaftFact) -> Outcome {
+    pub(crate) fn report_raft_fact(&mut self, store: u64, fact: RaftFact) -> Outcome {
         self.report_fact(store, FactBody::Raft(fact))
     }
 
@@ -167,7 +168,7 @@ impl TestCluster {
     }
 
     pub(crate) fn report_role(&mut self, store: u64, role: Role, in_term: u64) -> Outcome {
-        self.raft(
+        self.report_raft_fact(
             store,
             RaftFact::RoleChanged {
                 role,
@@ -184,7 +185,7 @@ impl TestCluster {
         entries: &[EntryBrief],
         hash: u64,
     ) -> Outcome {
-        self.raft(
+        self.report_raft_fact(
             store,
             RaftFact::Appended {
                 entries: entries.to_vec(),
@@ -220,7 +221,7 @@ impl TestCluster {
         self.peers.entry(id).or_default()
     }
 
-    pub(crate) fn last(&self, id: u64) -> u64 {
+    pub(crate) fn last_index(&self, id: u64) -> u64 {
         self.peers[&id]
             .log
             .last()
@@ -231,7 +232,7 @@ impl TestCluster {
         self.peers[&id].hard_state.commit.get()
     }
 
-    pub(crate) fn hash(&self, id: u64, to: u64) -> u64 {
+    pub(crate) fn prefix_hash(&self, id: u64, to: u64) -> u64 {
         prefix_hash(&self.peers[&id].log, to)
     }
 
@@ -289,12 +290,12 @@ impl TestCluster {
             peer_state.hard_state.term = term(to);
             peer_state.hard_state.vote = None;
             let to = term(to);
-            self.raft(id, RaftFact::TermChanged { from, to })
+            self.report_raft_fact(id, RaftFact::TermChanged { from, to })
                 .expect("unexpected violation");
         }
     }
 
-    /// Writes everything in memory to disk.
+    /// Persists the peer's hard state and log, and reports the write to the checker.
     pub(crate) fn persist(&mut self, id: u64) {
         let peer_state = self.peer_mut(id);
         let common = peer_state.log.iter().zip(&peer_state.durable_log);
@@ -309,10 +310,10 @@ impl TestCluster {
             }),
             ..DiskChange::default()
         };
-        let to = index(self.last(id));
+        let to = index(self.last_index(id));
         self.report_disk_write(id, change)
             .expect("unexpected violation");
-        self.raft(id, RaftFact::Durable { to })
+        self.report_raft_fact(id, RaftFact::Durable { to })
             .expect("unexpected violation");
     }
 
@@ -353,7 +354,7 @@ impl TestCluster {
     }
 
     pub(crate) fn count_vote(&mut self, candidate: u64, voter: u64) -> Outcome {
-        self.raft(
+        self.report_raft_fact(
             candidate,
             RaftFact::VoteCounted {
                 voter: peer(voter),
@@ -368,7 +369,7 @@ impl TestCluster {
     }
 
     pub(crate) fn report_vote(&mut self, id: u64, candidate: u64, in_term: u64) -> Outcome {
-        self.raft(
+        self.report_raft_fact(
             id,
             RaftFact::VoteDecided {
                 candidate: peer(candidate),
@@ -382,7 +383,7 @@ impl TestCluster {
     }
 
     /// Persists and sends a vote, which the candidate then counts.
-    pub(crate) fn grant(&mut self, id: u64, candidate: u64, in_term: u64) {
+    pub(crate) fn grant_vote(&mut self, id: u64, candidate: u64, in_term: u64) {
         self.enter_term(id, in_term);
         self.report_vote(id, candidate, in_term)
             .expect("unexpected violation");
@@ -394,7 +395,7 @@ impl TestCluster {
             .expect("unexpected violation");
     }
 
-    pub(crate) fn win(&mut self, id: u64, in_term: u64) {
+    pub(crate) fn become_leader(&mut self, id: u64, in_term: u64) {
         self.report_role(id, Role::Leader, in_term)
             .expect("unexpected violation");
     }
@@ -407,16 +408,17 @@ impl TestCluster {
             term: term(in_term),
             reason: RoleReason::LeaderContact,
         };
-        self.raft(id, fact).expect("unexpected violation");
+        self.report_raft_fact(id, fact)
+            .expect("unexpected violation");
     }
 
-    /// Elects a leader with the votes of `others`.
+    /// Elects peer `id` as the leader of `in_term` with the votes of `others`.
     pub(crate) fn elect(&mut self, id: u64, in_term: u64, others: &[u64]) {
         self.campaign(id, in_term);
         for &other in others {
-            self.grant(other, id, in_term);
+            self.grant_vote(other, id, in_term);
         }
-        self.win(id, in_term);
+        self.become_leader(id, in_term);
         for &other in others {
             self.follow_leader(other, id, in_term);
         }
@@ -424,13 +426,13 @@ impl TestCluster {
 
     /// Appends an entry to a leader's in-memory log and returns its index.
     pub(crate) fn append(&mut self, id: u64, kind: EntryKind) -> u64 {
-        let entry = brief(
-            self.last(id) + 1,
+        let entry = entry_brief(
+            self.last_index(id) + 1,
             self.peers[&id].hard_state.term.get(),
             kind,
         );
         self.peer_mut(id).log.push(entry);
-        let hash = self.hash(id, entry.index.get());
+        let hash = self.prefix_hash(id, entry.index.get());
         self.report_append(id, &[entry], hash)
             .expect("unexpected violation");
         entry.index.get()
@@ -447,12 +449,12 @@ impl TestCluster {
             .count();
         if same < own.len() {
             let from = index(same as u64 + 1);
-            self.raft(id, RaftFact::ConflictsDeleted { from })
+            self.report_raft_fact(id, RaftFact::ConflictsDeleted { from })
                 .expect("unexpected violation");
         }
         self.peer_mut(id).log = leader_log.clone();
         if same < leader_log.len() {
-            let hash = self.hash(id, leader_log.len() as u64);
+            let hash = self.prefix_hash(id, leader_log.len() as u64);
             self.report_append(id, &leader_log[same..], hash)
                 .expect("unexpected violation");
         }
@@ -462,7 +464,10 @@ impl TestCluster {
     pub(crate) fn replicate(&mut self, leader: u64, id: u64) {
         self.copy_log(leader, id);
         self.persist(id);
-        let (in_term, last) = (self.peers[&leader].hard_state.term.get(), self.last(id));
+        let (in_term, last) = (
+            self.peers[&leader].hard_state.term.get(),
+            self.last_index(id),
+        );
         self.send_append_ack(id, leader, in_term, last)
             .expect("unexpected violation");
     }
@@ -470,10 +475,10 @@ impl TestCluster {
     pub(crate) fn report_commit(&mut self, id: u64, to: u64, evidence: CommitEvidence) -> Outcome {
         let fact = RaftFact::Committed {
             to: index(to),
-            prefix_hash: self.hash(id, to),
+            prefix_hash: self.prefix_hash(id, to),
             evidence,
         };
-        self.raft(id, fact)
+        self.report_raft_fact(id, fact)
     }
 
     /// Reports a quorum commit up to `to`, using the voters' persisted logs as match indexes.
@@ -503,8 +508,8 @@ impl TestCluster {
         )
     }
 
-    pub(crate) fn commit(&mut self, id: u64) {
-        let to = self.last(id);
+    pub(crate) fn commit_all(&mut self, id: u64) {
+        let to = self.last_index(id);
         self.report_quorum_commit(id, to)
             .expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
@@ -533,7 +538,7 @@ impl TestCluster {
     /// Applies all committed entries.
     pub(crate) fn apply(&mut self, id: u64) {
         let to = self.commit_index(id);
-        let data_hash = self.hash(id, to) + 1;
+        let data_hash = self.prefix_hash(id, to) + 1;
         self.report_apply(id, to, data_hash)
             .expect("unexpected violation");
         self.peer_mut(id).applied = to;
@@ -541,13 +546,13 @@ impl TestCluster {
 
     /// Appends an entry and replicates, commits and applies it on `id` and `others`. Returns its
     /// index.
-    pub(crate) fn write(&mut self, id: u64, others: &[u64], kind: EntryKind) -> u64 {
+    pub(crate) fn write_entry(&mut self, id: u64, others: &[u64], kind: EntryKind) -> u64 {
         let to = self.append(id, kind);
         self.persist(id);
         for &other in others {
             self.replicate(id, other);
         }
-        self.commit(id);
+        self.commit_all(id);
         self.apply(id);
         for &other in others {
             self.advance_commit(other, to);
@@ -558,12 +563,13 @@ impl TestCluster {
 
     pub(crate) fn report_conf_change(&mut self, id: u64, conf_state: &ConfState) -> Outcome {
         let conf_state = conf_state.clone();
-        self.raft(id, RaftFact::ConfChanged { conf_state })
+        self.report_raft_fact(id, RaftFact::ConfChanged { conf_state })
     }
 
-    /// Like `write`, but for a membership change.
+    /// Commits and applies a membership change to `conf` on `id` and `others`. Returns the index of
+    /// its entry.
     pub(crate) fn change_membership(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
-        let to = self.write(id, others, EntryKind::ConfChange);
+        let to = self.write_entry(id, others, EntryKind::ConfChange);
         for each in [&[id], others].concat() {
             self.report_conf_change(each, conf)
                 .expect("unexpected violation");
@@ -575,8 +581,8 @@ impl TestCluster {
     /// Compacts the log up to the applied index, in memory and on disk.
     pub(crate) fn compact(&mut self, id: u64) {
         let to = self.peers[&id].applied;
-        let to = at(to, self.peers[&id].log[to as usize - 1].term.get());
-        self.raft(id, RaftFact::Compacted { to })
+        let to = log_position(to, self.peers[&id].log[to as usize - 1].term.get());
+        self.report_raft_fact(id, RaftFact::Compacted { to })
             .expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         (peer_state.truncated, peer_state.durable_truncated) = (to, to);
@@ -596,9 +602,9 @@ impl TestCluster {
     pub(crate) fn settled() -> Self {
         let mut cluster = Self::new(3);
         cluster.elect(1, 1, &[2, 3]);
-        cluster.write(1, &[2, 3], EntryKind::NoOp);
-        cluster.write(1, &[2, 3], EntryKind::Normal);
-        cluster.write(1, &[2, 3], EntryKind::Normal);
+        cluster.write_entry(1, &[2, 3], EntryKind::NoOp);
+        cluster.write_entry(1, &[2, 3], EntryKind::Normal);
+        cluster.write_entry(1, &[2, 3], EntryKind::Normal);
         cluster
     }
 }

@@ -5,7 +5,7 @@ use crate::problem::Problem;
 use crate::search::{Partial, SearchResult, search};
 use crate::verdict::{Budget, Report, Verdict};
 
-/// The resources used so far.
+/// The search steps and cache space that a check has used so far.
 #[derive(Debug, Default)]
 pub(crate) struct Usage {
     /// Total steps across all searches.
@@ -15,7 +15,7 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
-    pub(crate) fn report(self, verdict: Verdict) -> Report {
+    pub(crate) fn into_report(self, verdict: Verdict) -> Report {
         Report {
             verdict,
             steps: self.steps,
@@ -24,7 +24,7 @@ impl Usage {
     }
 }
 
-/// The result for one key.
+/// The outcome of checking the operations on one key.
 pub(crate) enum KeyResult {
     Ordered(Vec<usize>),
     /// The key is not linearizable. See [`Verdict::NotLinearizable`] for the fields.
@@ -40,17 +40,18 @@ pub(crate) enum KeyResult {
 /// The linearizability checker for one key.
 pub(crate) struct KeyChecker<'a> {
     pub(crate) history: &'a History,
-    /// The positions of the key's operations in the history, sorted by `Operation::rank`.
+    /// The positions of the key's operations in the history, sorted by `Operation::sort_key`.
     pub(crate) operations: &'a [usize],
-    /// The step limit includes the steps spent on earlier keys.
+    /// The budget for this key. Its step limit is cumulative: it includes the steps spent on
+    /// earlier keys.
     pub(crate) limits: Budget,
     pub(crate) usage: &'a mut Usage,
 }
 
 impl KeyChecker<'_> {
     pub(crate) fn check_key(&mut self) -> KeyResult {
-        let returns = Problem::returns(self.history, self.operations);
-        match self.search(&returns, returns.len()) {
+        let returns = Problem::return_order(self.history, self.operations);
+        match self.search_cut(&returns, returns.len()) {
             SearchResult::Order(order) => KeyResult::Ordered(order),
             SearchResult::NoOrder { failing_cut, best } => {
                 self.find_first_violation(&returns, failing_cut, best)
@@ -60,8 +61,8 @@ impl KeyChecker<'_> {
     }
 
     /// Searches for an order of the first `cut` returns, using at most half of the remaining steps
-    /// so that other cuts can still be tried.
-    fn search(&mut self, returns: &[usize], cut: usize) -> SearchResult {
+    /// so that prefixes of other lengths can still be tried.
+    fn search_cut(&mut self, returns: &[usize], cut: usize) -> SearchResult {
         let problem = Problem::new(self.history, self.operations, returns, cut);
         let remaining = self.limits.steps.saturating_sub(self.usage.steps);
         let limits = Budget {
@@ -71,18 +72,19 @@ impl KeyChecker<'_> {
         search(&problem, limits, self.usage)
     }
 
-    /// Fallback for when the full search exceeds its budget. Tries growing cuts, starting just past
-    /// the best prefix so far, until one is not linearizable.
+    /// Checks increasingly long prefixes of the history, starting just past `best`, until one is
+    /// not linearizable. This is the fallback when the search of the full history exceeds its
+    /// budget.
     fn search_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
         let mut step = 1;
         while best.returns + step < returns.len() {
             let cut = best.returns + step;
-            match self.search(returns, cut) {
+            match self.search_cut(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
                 SearchResult::NoOrder {
                     failing_cut,
                     best: other,
-                } => return self.find_first_violation(returns, failing_cut, best.or(other)),
+                } => return self.find_first_violation(returns, failing_cut, best.longer_of(other)),
                 SearchResult::OutOfBudget { .. } => break,
             }
             step *= 2;
@@ -107,17 +109,17 @@ impl KeyChecker<'_> {
                 failing_cut - 1
             };
             bisect = !bisect;
-            match self.search(returns, cut) {
+            match self.search_cut(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
                 SearchResult::NoOrder {
                     failing_cut: earlier,
                     best: other,
                 } => {
                     failing_cut = earlier;
-                    best = best.or(other);
+                    best = best.longer_of(other);
                 }
                 SearchResult::OutOfBudget { best: other } => {
-                    best = best.or(other);
+                    best = best.longer_of(other);
                     break;
                 }
             }

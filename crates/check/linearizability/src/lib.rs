@@ -120,7 +120,7 @@ pub fn check(history: &History, budget: Budget) -> Report {
                 blocked,
                 longest,
             } => {
-                return usage.report(Verdict::NotLinearizable {
+                return usage.into_report(Verdict::NotLinearizable {
                     key: key.to_vec(),
                     prefix,
                     blocked,
@@ -133,8 +133,8 @@ pub fn check(history: &History, budget: Budget) -> Report {
         }
     }
     if let Some(key) = unknown {
-        return usage.report(Verdict::Unknown { key, budget });
+        return usage.into_report(Verdict::Unknown { key, budget });
     }
     witness.sort();
-    usage.report(Verdict::Linearizable { witness })
+    usage.into_report(Verdict::Linearizable { witness })
 }

@@ -32,7 +32,7 @@ pub const MAX_PENDING: usize = 12;
 const MAX_PARKED: usize = 4_096;
 /// Maximum number of configurations examined per response.
 const MAX_CONFIGURATIONS: usize = 20_000;
-/// Number of most recent operations kept in each order.
+/// Maximum number of recent operations that an `Order` keeps for use in violation reports.
 const MAX_ORDER_LEN: usize = 12;
 
 /// The value of a key, or `None` if the key does not exist.
@@ -51,7 +51,7 @@ enum State {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct PendingOp {
     id: u64,
-    /// The request. Its response fields are not yet meaningful.
+    /// The requested action. Its response fields are placeholders until the operation returns.
     request: Action,
     /// Whether the client has stopped waiting. A response may still arrive.
     is_abandoned: bool,
@@ -109,7 +109,8 @@ type Configurations = BTreeMap<Configuration, Order>;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
     pending: Vec<Option<PendingOp>>,
-    /// Abandoned puts that no response has needed and that no configuration has applied.
+    /// Abandoned puts that are kept out of `pending` and the configurations until a response could
+    /// depend on them.
     parked: Vec<PendingOp>,
     configurations: Configurations,
     /// Number of operations invoked so far.
@@ -207,12 +208,12 @@ impl LiveHistory {
     /// Checks the response to operation `id`. `response` is the action with its response fields
     /// set.
     pub fn complete(&mut self, id: u64, response: &Action) {
-        self.resolve(id, |key, slot| key.complete(slot, response));
+        self.finish_operation(id, |key, slot| key.complete(slot, response));
     }
 
     /// Removes an operation that definitely had no effect and never will.
     pub fn cancel(&mut self, id: u64) {
-        self.resolve(id, Key::cancel);
+        self.finish_operation(id, Key::cancel);
     }
 
     /// Records that the client stopped waiting. The operation may take effect at any time, or
@@ -226,7 +227,7 @@ impl LiveHistory {
         }
     }
 
-    fn resolve(&mut self, id: u64, check: impl FnOnce(&mut Key, usize) -> CheckResult) {
+    fn finish_operation(&mut self, id: u64, check: impl FnOnce(&mut Key, usize) -> CheckResult) {
         if self.has_violation() {
             return;
         }
@@ -236,10 +237,10 @@ impl LiveHistory {
         let Some(key_state) = self.keys.get_mut(&key) else {
             return;
         };
-        if key_state.unpark(|put| put.id == id).is_none() {
+        if key_state.unpark_puts(|put| put.id == id).is_none() {
             return self.stop_checking(key);
         }
-        // An abandoned operation may already have been retired.
+        // An abandoned operation may already have been removed by `retire_abandoned`.
         let Some(slot) = key_state.slot_of(id) else {
             return;
         };
@@ -297,11 +298,11 @@ impl Key {
     /// Adds a pending operation. Returns `None` if that would exceed [`MAX_PENDING`].
     fn invoke(&mut self, id: u64, request: Action) -> Option<()> {
         if is_read_modify_write(&request) {
-            self.unpark(|_| true)?;
+            self.unpark_puts(|_| true)?;
         }
         let slot = self.pending.iter().position(Option::is_none)?;
         if reads_value(&request) {
-            self.update_all(|configuration| {
+            self.update_configurations(|configuration| {
                 configuration
                     .seen
                     .insert(slot, BTreeSet::from([configuration.state.clone()]));
@@ -323,7 +324,7 @@ impl Key {
         self.pending.iter().position(has_id)
     }
 
-    fn update_all(&mut self, update: impl Fn(&mut Configuration)) {
+    fn update_configurations(&mut self, update: impl Fn(&mut Configuration)) {
         let configurations = std::mem::take(&mut self.configurations).into_iter();
         self.configurations = configurations
             .map(|(mut configuration, order)| {
@@ -340,7 +341,7 @@ impl Key {
         if let Action::Get { value: Some(read) } = response {
             let is_read =
                 |put: &PendingOp| matches!(&put.request, Action::Put { value } if value == read);
-            if self.unpark(is_read).is_none() {
+            if self.unpark_puts(is_read).is_none() {
                 return CheckResult::LimitExceeded;
             }
         }
@@ -357,7 +358,7 @@ impl Key {
             if let Some((mut consistent, is_certain)) = configuration.match_response(slot, response)
             {
                 let mut order = order.clone();
-                if !mutates(response) {
+                if !can_modify_key(response) {
                     order.push(pending.id);
                 }
                 consistent.clear_slot(slot);
@@ -369,7 +370,7 @@ impl Key {
             for (other, pending) in self.pending.iter().enumerate() {
                 let Some(pending) = pending
                     .as_ref()
-                    .filter(|_| configuration.done & bit(other) == 0)
+                    .filter(|_| configuration.done & slot_mask(other) == 0)
                 else {
                     continue;
                 };
@@ -380,11 +381,12 @@ impl Key {
                 }
             }
         }
-        self.retire(slot, surviving)
+        self.retire_operation(slot, surviving)
     }
 
-    /// Retires the operation at `slot` and keeps only the configurations in `surviving`.
-    fn retire(&mut self, slot: usize, surviving: Configurations) -> CheckResult {
+    /// Removes the operation at `slot` from `pending` and keeps only the configurations in
+    /// `surviving`.
+    fn retire_operation(&mut self, slot: usize, surviving: Configurations) -> CheckResult {
         let before = std::mem::replace(&mut self.configurations, surviving);
         self.pending[slot] = None;
         if !self.configurations.is_empty() {
@@ -395,7 +397,8 @@ impl Key {
         CheckResult::Broken(order.unwrap_or_default())
     }
 
-    /// Retires each abandoned operation that has taken effect in every configuration.
+    /// Removes from `pending` each abandoned operation that has taken effect in every
+    /// configuration.
     fn retire_abandoned(&mut self) {
         let all = self
             .configurations
@@ -403,24 +406,24 @@ impl Key {
             .fold(u16::MAX, |all, configuration| all & configuration.done);
         for slot in 0..MAX_PENDING {
             let is_abandoned = matches!(&self.pending[slot], Some(pending) if pending.is_abandoned);
-            if is_abandoned && all & bit(slot) != 0 {
+            if is_abandoned && all & slot_mask(slot) != 0 {
                 self.pending[slot] = None;
-                self.update_all(|configuration| configuration.clear_slot(slot));
+                self.update_configurations(|configuration| configuration.clear_slot(slot));
             }
         }
-        self.park();
+        self.park_abandoned_puts();
     }
 
     fn cancel(&mut self, slot: usize) -> CheckResult {
         let configurations = self.configurations.clone().into_iter();
         let unaffected =
-            configurations.filter(|(configuration, _)| configuration.done & bit(slot) == 0);
+            configurations.filter(|(configuration, _)| configuration.done & slot_mask(slot) == 0);
         let surviving = unaffected.map(|(mut configuration, order)| {
             configuration.clear_slot(slot);
             (configuration, order)
         });
         let surviving = surviving.collect();
-        self.retire(slot, surviving)
+        self.retire_operation(slot, surviving)
     }
 
     fn abandon(&mut self, slot: usize) {
@@ -429,17 +432,17 @@ impl Key {
         };
         pending.is_abandoned = true;
         // An abandoned read does not constrain the order.
-        if !mutates(&pending.request) {
+        if !can_modify_key(&pending.request) {
             self.pending[slot] = None;
         }
-        self.update_all(|configuration| {
+        self.update_configurations(|configuration| {
             configuration.seen.remove(&slot);
         });
         self.retire_abandoned();
     }
 }
 
-const fn bit(slot: usize) -> u16 {
+const fn slot_mask(slot: usize) -> u16 {
     1 << slot
 }
 
@@ -457,7 +460,7 @@ const fn is_read_modify_write(request: &Action) -> bool {
 }
 
 /// Whether an operation can modify the key. A failed compare-and-set cannot.
-const fn mutates(request: &Action) -> bool {
+const fn can_modify_key(request: &Action) -> bool {
     !matches!(
         request,
         Action::Get { .. } | Action::CompareAndSet { ok: false, .. }
@@ -467,19 +470,20 @@ const fn mutates(request: &Action) -> bool {
 impl Configuration {
     /// Clears the state of the operation at `slot`.
     fn clear_slot(&mut self, slot: usize) {
-        self.done &= !bit(slot);
+        self.done &= !slot_mask(slot);
         self.seen.remove(&slot);
     }
 
     /// Returns this configuration if it is consistent with the response of the operation at
     /// `slot`.
     ///
-    /// The flag is false if that requires an assumption about the key's unknown initial value.
-    /// Other configurations may then also be consistent, so the search must continue.
+    /// The returned flag is `false` if the match relies on an assumption about the key's unknown
+    /// initial value. Other configurations may then also be consistent, so the search must
+    /// continue.
     fn match_response(&self, slot: usize, response: &Action) -> Option<(Self, bool)> {
-        let is_done = self.done & bit(slot) != 0;
+        let is_done = self.done & slot_mask(slot) != 0;
         let certain = || (self.clone(), true);
-        if mutates(response) {
+        if can_modify_key(response) {
             return is_done.then(certain);
         }
         if is_done {
@@ -554,7 +558,7 @@ impl Configuration {
             let id = pending.id;
             configuration.overwrite = Some(Overwrite { id, invoked });
         }
-        configuration.done |= bit(slot);
+        configuration.done |= slot_mask(slot);
         for seen in configuration.seen.values_mut() {
             seen.insert(state.clone());
         }

@@ -56,7 +56,7 @@ pub struct Operation {
 impl Operation {
     /// The sort key for one client's operations. If several were invoked at the same instant, all
     /// but the last had zero duration or no response, and their order is unknown.
-    pub(crate) fn rank(&self) -> (u64, Option<u64>) {
+    pub(crate) fn sort_key(&self) -> (u64, Option<u64>) {
         (self.invoked, self.returned)
     }
 }
@@ -91,9 +91,9 @@ pub enum HistoryError {
         operation: usize,
         /// The position of the operation that was still pending.
         earlier: usize,
-        /// When the later one was invoked.
+        /// The invocation time of the later operation.
         invoked: u64,
-        /// When the earlier one returned.
+        /// The return time of the earlier operation.
         earlier_returned: u64,
     },
 }
@@ -103,7 +103,7 @@ pub enum HistoryError {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct History {
     operations: Vec<Operation>,
-    /// Positions by key, ordered by `Operation::rank`.
+    /// For each key, the positions of its operations, sorted by `Operation::sort_key`.
     by_key: BTreeMap<Vec<u8>, Vec<usize>>,
     absent_is_empty: bool,
 }
@@ -122,7 +122,7 @@ impl History {
             });
         }
         let mut order: Vec<usize> = (0..operations.len()).collect();
-        order.sort_by_key(|&position| operations[position].rank());
+        order.sort_by_key(|&position| operations[position].sort_key());
         check_times(&operations)?;
         check_clients(&operations, &order)?;
         let mut by_key: BTreeMap<Vec<u8>, Vec<usize>> = BTreeMap::new();
@@ -151,8 +151,8 @@ impl History {
         }
     }
 
-    /// Normalizes a value according to `absent_is_empty`.
-    pub(crate) fn value<'a>(&self, value: Option<&'a [u8]>) -> Option<&'a [u8]> {
+    /// Replaces a missing value with the empty value if `absent_is_empty` is set.
+    pub(crate) fn normalize_value<'a>(&self, value: Option<&'a [u8]>) -> Option<&'a [u8]> {
         if self.absent_is_empty {
             Some(value.unwrap_or_default())
         } else {

@@ -6,7 +6,7 @@ pub(crate) struct Set(pub(crate) u32);
 
 #[derive(Debug, Clone, Copy)]
 struct Node {
-    /// The set without the call.
+    /// The index of the node for the same set without `call`.
     parent: u32,
     call: u32,
     /// The number of calls in the set.
@@ -44,7 +44,7 @@ impl OptionalCalls {
         self.used.pop();
     }
 
-    /// The number of calls in the current order.
+    /// Returns the number of optional calls in the current order.
     pub(crate) fn len(&self) -> usize {
         self.used.len()
     }
@@ -65,7 +65,7 @@ impl OptionalCalls {
         Set(self.used.last().and_then(|(_, set)| *set).unwrap_or(0))
     }
 
-    /// Whether all calls of a set are in the current order.
+    /// Whether all calls in `set` are in the current order.
     pub(crate) fn is_subset(&self, set: Set, is_used: impl Fn(usize) -> bool) -> bool {
         let mut at = set.0;
         while at != 0 {

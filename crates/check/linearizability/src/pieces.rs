@@ -3,9 +3,10 @@
 /// An index for testing whether a value starts or ends with an appended piece.
 #[derive(Debug)]
 pub(crate) struct Pieces<'a> {
-    /// Sorted, omitting pieces that have another piece as a prefix.
+    /// The pieces in sorted order, omitting those that have another piece as a prefix.
     starts: Vec<&'a [u8]>,
-    /// Sorted by reversed bytes, omitting pieces that have another piece as a suffix.
+    /// The pieces sorted by their reversed bytes, omitting those that have another piece as a
+    /// suffix.
     ends: Vec<&'a [u8]>,
     has_empty: bool,
 }
@@ -32,16 +33,17 @@ impl<'a> Pieces<'a> {
     }
 
     /// Whether `value` starts with a piece. An empty piece matches only the empty value.
-    pub(crate) fn is_prefix_of(&self, value: &[u8]) -> bool {
+    pub(crate) fn has_prefix_of(&self, value: &[u8]) -> bool {
         // If a piece is a prefix of the value, everything sorted between the two shares that prefix
-        // and was omitted. So only the greatest piece not above the value can match.
+        // and was omitted. Therefore only the greatest piece that is less than or equal to the
+        // value can match.
         let later = self.starts.partition_point(|piece| *piece <= value);
         let last = later.checked_sub(1).map(|last| self.starts[last]);
         last.is_some_and(|piece| value.starts_with(piece)) || value.is_empty() && self.has_empty
     }
 
     /// Whether `value` ends with a piece. An empty piece matches only the empty value.
-    pub(crate) fn is_suffix_of(&self, value: &[u8]) -> bool {
+    pub(crate) fn has_suffix_of(&self, value: &[u8]) -> bool {
         let not_after = |piece: &&[u8]| piece.iter().rev().le(value.iter().rev());
         let later = self.ends.partition_point(not_after);
         let last = later.checked_sub(1).map(|last| self.ends[last]);
@@ -65,17 +67,17 @@ mod tests {
             let is_empty = value.is_empty();
             let bytes = value.as_bytes();
             assert_eq!(
-                pieces.is_prefix_of(bytes),
+                pieces.has_prefix_of(bytes),
                 is_empty || all.iter().any(begins),
                 "{value}"
             );
             assert_eq!(
-                pieces.is_suffix_of(bytes),
+                pieces.has_suffix_of(bytes),
                 is_empty || all.iter().any(ends),
                 "{value}"
             );
         }
-        assert!(!Pieces::new(vec![b"a"]).is_prefix_of(b""));
+        assert!(!Pieces::new(vec![b"a"]).has_prefix_of(b""));
         assert!(Pieces::new(Vec::new()).is_empty());
         assert!(!Pieces::new(vec![b""]).is_empty());
     }

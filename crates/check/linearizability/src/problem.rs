@@ -1,4 +1,4 @@
-//! The history of one key up to a cut, prepared for a search.
+//! The input of a search: one key's history, cut off after a given number of returns.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::value::{ValueId, Values};
 /// The precondition that a call's response imposes on the key's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Precondition {
-    /// The call is blind: it does not read the key.
+    /// The call does not read the key, so any value is acceptable.
     Anything,
     Is(ValueId),
     IsNot(ValueId),
@@ -33,7 +33,8 @@ pub(crate) struct Call<'a> {
     pub(crate) position: usize,
     pub(crate) precondition: Precondition,
     pub(crate) effect: Effect<'a>,
-    /// The call's index among the returns before the cut. If set, the call must be in the order.
+    /// The call's index in return order, or `None` if it did not return within the prefix being
+    /// checked. A call that returned must be part of the linearization.
     pub(crate) returned: Option<usize>,
     /// The invocation time.
     pub(crate) from: u64,
@@ -57,6 +58,8 @@ impl Call<'_> {
         self.is_mandatory() || self.precedes
     }
 
+    /// Whether this call's response is independent of the key's value, as for a put, an append or a
+    /// delete.
     pub(crate) fn is_blind(&self) -> bool {
         self.precondition == Precondition::Anything
     }
@@ -67,10 +70,10 @@ impl Call<'_> {
     }
 }
 
-/// The calls of one key up to a cut.
+/// The calls in the prefix of one key's history that a search must linearize.
 #[derive(Debug)]
 pub(crate) struct Problem<'a> {
-    /// Sorted by invocation time.
+    /// The calls, sorted by invocation time.
     pub(crate) calls: Vec<Call<'a>>,
     pub(crate) values: Values<'a>,
     /// The value of the key before the first call.
@@ -90,7 +93,7 @@ struct ClientReturns {
 
 impl<'a> Problem<'a> {
     /// Returns the positions of the completed operations in return order.
-    pub(crate) fn returns(history: &History, operations: &[usize]) -> Vec<usize> {
+    pub(crate) fn return_order(history: &History, operations: &[usize]) -> Vec<usize> {
         let all = history.operations();
         let mut returned: Vec<(u64, usize)> = operations
             .iter()
@@ -102,7 +105,7 @@ impl<'a> Problem<'a> {
     }
 
     /// Builds the search problem for the first `cut` returns of one key. `operations` must be
-    /// sorted by `Operation::rank`.
+    /// sorted by `Operation::sort_key`.
     pub(crate) fn new(
         history: &'a History,
         operations: &[usize],
@@ -120,7 +123,7 @@ impl<'a> Problem<'a> {
         let values = intern_values(history, operations);
         let mut problem = Self {
             calls: Vec::with_capacity(operations.len()),
-            first: values.id(history.value(None)),
+            first: values.id(history.normalize_value(None)),
             values,
         };
         let return_index: BTreeMap<usize, usize> = returns[..cut]
@@ -151,8 +154,9 @@ impl<'a> Problem<'a> {
     ) -> Option<Call<'a>> {
         let operation = &history.operations()[position];
         let known = operation.returned.is_some();
-        let id = |value: &'a Option<Vec<u8>>| self.values.id(history.value(value.as_deref()));
-        let written = |value: &'a Vec<u8>| self.values.id(history.value(Some(value)));
+        let id =
+            |value: &'a Option<Vec<u8>>| self.values.id(history.normalize_value(value.as_deref()));
+        let written = |value: &'a Vec<u8>| self.values.id(history.normalize_value(Some(value)));
         let (precondition, effect) = match &operation.action {
             Action::Get { value } if known => (Precondition::Is(id(value)), Effect::Nothing),
             Action::Get { .. } => return None,
@@ -230,18 +234,18 @@ impl<'a> Problem<'a> {
 
 fn intern_values<'a>(history: &'a History, operations: &[usize]) -> Values<'a> {
     let mut pieces = Vec::new();
-    let mut named = vec![history.value(None)];
+    let mut named = vec![history.normalize_value(None)];
     for &position in operations {
         match &history.operations()[position].action {
-            Action::Get { value } => named.push(history.value(value.as_deref())),
-            Action::Put { value } => named.push(history.value(Some(value))),
+            Action::Get { value } => named.push(history.normalize_value(value.as_deref())),
+            Action::Put { value } => named.push(history.normalize_value(Some(value))),
             Action::Append { value } => pieces.push(value.as_slice()),
             Action::Delete => {}
             Action::CompareAndSet {
                 expected, value, ..
             } => {
-                named.push(history.value(expected.as_deref()));
-                named.push(history.value(Some(value)));
+                named.push(history.normalize_value(expected.as_deref()));
+                named.push(history.normalize_value(Some(value)));
             }
         }
     }

@@ -7,7 +7,7 @@ struct Link {
     after: usize,
 }
 
-/// Several queues. Each call is in at most one of them.
+/// A set of doubly linked queues of call indexes. Each call is in at most one queue.
 #[derive(Debug)]
 pub(crate) struct Queues {
     /// The links of all calls, followed by one sentinel per circular queue. A call that is in no
@@ -43,18 +43,18 @@ impl Queues {
     }
 
     pub(crate) fn first(&self, queue: usize) -> Option<usize> {
-        self.after(self.calls + queue)
+        self.successor(self.calls + queue)
     }
 
     /// Returns the next call in the queue. For a removed call, this is its successor at the time of
     /// removal.
-    pub(crate) fn after(&self, call: usize) -> Option<usize> {
+    pub(crate) fn successor(&self, call: usize) -> Option<usize> {
         let after = self.links[call].after;
         (after < self.calls).then_some(after)
     }
 
     pub(crate) fn iter(&self, queue: usize) -> impl Iterator<Item = usize> {
-        std::iter::successors(self.first(queue), |&call| self.after(call))
+        std::iter::successors(self.first(queue), |&call| self.successor(call))
     }
 
     /// Removes a call from its queue.
@@ -85,11 +85,11 @@ mod tests {
             queues.remove(call);
         }
         assert_eq!(all(&queues), [vec![5], vec![2]]);
-        assert_eq!(queues.after(1), Some(5));
+        assert_eq!(queues.successor(1), Some(5));
         for call in [0, 4, 3, 1] {
             queues.reinsert(call);
         }
         assert_eq!(all(&queues), [vec![3, 1, 5], vec![0, 2]]);
-        assert_eq!(queues.after(5), None);
+        assert_eq!(queues.successor(5), None);
     }
 }

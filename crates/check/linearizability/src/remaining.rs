@@ -6,7 +6,7 @@ use crate::problem::{Call, Effect, NEVER, Precondition, Problem};
 use crate::queue::Queues;
 use crate::value::ValueId;
 
-/// The remaining calls.
+/// The calls that the search has not yet placed in the order.
 #[derive(Debug)]
 pub(crate) struct Remaining {
     /// All calls in invocation order, in two queues: required and optional.
@@ -25,7 +25,7 @@ pub(crate) struct Remaining {
     writers_of: Queues,
     /// One queue per combination of precondition and effect, in return order.
     equivalents: Queues,
-    /// The queue of each call in `equivalents`.
+    /// For each call, the index of its queue in `equivalents`.
     group: Vec<usize>,
     /// The number of required calls that read the key.
     pub(crate) required_reads: usize,
@@ -93,26 +93,26 @@ impl Remaining {
             writers_of,
             equivalents,
             group,
-            required_reads: calls.iter().filter(|call| reads_value(call)).count(),
+            required_reads: calls.iter().filter(|call| is_mandatory_read(call)).count(),
         }
     }
 
     pub(crate) fn remove(&mut self, index: usize, call: &Call) {
-        for queues in self.queues() {
+        for queues in self.all_queues_mut() {
             queues.remove(index);
         }
-        self.required_reads -= usize::from(reads_value(call));
+        self.required_reads -= usize::from(is_mandatory_read(call));
     }
 
     /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::remove`].
     pub(crate) fn reinsert(&mut self, index: usize, call: &Call) {
-        for queues in self.queues() {
+        for queues in self.all_queues_mut() {
             queues.reinsert(index);
         }
-        self.required_reads += usize::from(reads_value(call));
+        self.required_reads += usize::from(is_mandatory_read(call));
     }
 
-    fn queues(&mut self) -> [&mut Queues; 8] {
+    fn all_queues_mut(&mut self) -> [&mut Queues; 8] {
         [
             &mut self.all,
             &mut self.returns,
@@ -135,9 +135,10 @@ impl Remaining {
         self.all.first(OPTIONAL_QUEUE)
     }
 
-    /// The next invocation in the same queue.
-    pub(crate) fn after(&self, call: usize) -> Option<usize> {
-        self.all.after(call)
+    /// Returns the call invoked next after `call`. Required and optional calls are traversed
+    /// separately.
+    pub(crate) fn next_call(&self, call: usize) -> Option<usize> {
+        self.all.successor(call)
     }
 
     /// Iterates over the non-optional calls in invocation order.
@@ -146,7 +147,7 @@ impl Remaining {
     }
 
     /// Iterates over the optional calls in invocation order.
-    pub(crate) fn optional(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn optional_calls(&self) -> impl Iterator<Item = usize> {
         self.all.iter(OPTIONAL_QUEUE)
     }
 
@@ -155,10 +156,10 @@ impl Remaining {
     }
 
     pub(crate) fn return_after(&self, call: usize) -> Option<usize> {
-        self.returns.after(call)
+        self.returns.successor(call)
     }
 
-    pub(crate) fn returns(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn in_return_order(&self) -> impl Iterator<Item = usize> {
         self.returns.iter(MAIN_QUEUE)
     }
 
@@ -182,7 +183,7 @@ impl Remaining {
         self.failed_cas.iter(MAIN_QUEUE)
     }
 
-    /// The earliest invoked call that sets this value.
+    /// Returns the earliest-invoked call that writes the value `id`.
     pub(crate) fn first_writer_of(&self, id: ValueId) -> Option<usize> {
         self.writers_of.first(id.index())
     }
@@ -194,7 +195,8 @@ impl Remaining {
     }
 }
 
-/// The value that a call needs. Optional reads need none: they are never placed.
+/// Returns the value that the key must hold for `call` to be placed, if any. Returns `None` for
+/// optional reads, because the search never places them.
 fn required_value(call: &Call) -> Option<ValueId> {
     match call.precondition {
         Precondition::Is(id) if call.is_required() || !call.is_read() => Some(id),
@@ -202,7 +204,7 @@ fn required_value(call: &Call) -> Option<ValueId> {
     }
 }
 
-fn reads_value(call: &Call) -> bool {
+fn is_mandatory_read(call: &Call) -> bool {
     call.is_mandatory() && !call.is_blind()
 }
 

@@ -20,14 +20,15 @@ pub(crate) fn hash(numbers: [u64; 3]) -> u128 {
 /// collision probability for two million of them is below 1 in 2^54.
 #[derive(Debug)]
 pub(crate) struct Seen {
-    /// The configuration is in the upper 96 bits, and the set in the lower 32.
+    /// The hash table. Each slot holds a configuration's hash in its upper 96 bits and a `Set`
+    /// handle in its lower 32 bits.
     slots: Vec<u128>,
     len: usize,
     limit: usize,
 }
 
 /// Marks an empty slot. [`key_bits`] never returns it.
-const EMPTY: u128 = 0;
+const EMPTY_SLOT: u128 = 0;
 const MIN_SLOTS: usize = 64;
 const SET_BITS: u32 = 32;
 /// Maximum number of sets stored per configuration.
@@ -37,7 +38,7 @@ impl Seen {
     /// Creates a table that holds at most `limit` configurations.
     pub(crate) fn new(limit: usize) -> Self {
         Self {
-            slots: vec![EMPTY; MIN_SLOTS],
+            slots: vec![EMPTY_SLOT; MIN_SLOTS],
             len: 0,
             limit,
         }
@@ -56,18 +57,18 @@ impl Seen {
         self.len >= self.limit
     }
 
-    /// Adds a configuration with a set. Does nothing if the table or the configuration is at its
-    /// limit.
+    /// Records that `configuration` was visited with the optional calls in `set`. Does nothing if
+    /// the table is full or the configuration already has `MAX_SETS` sets.
     pub(crate) fn insert(&mut self, configuration: u128, set: Set) {
-        if self.is_full() || self.sets(configuration).count() >= MAX_SETS {
+        if self.is_full() || self.optional_sets(configuration).count() >= MAX_SETS {
             return;
         }
         self.insert_slot(key_bits(configuration) | u128::from(set.0));
         self.len += 1;
         if self.len * 4 > self.slots.len() * 3 {
-            let slots = vec![EMPTY; self.slots.len() * 2];
+            let slots = vec![EMPTY_SLOT; self.slots.len() * 2];
             for slot in std::mem::replace(&mut self.slots, slots) {
-                if slot != EMPTY {
+                if slot != EMPTY_SLOT {
                     self.insert_slot(slot);
                 }
             }
@@ -77,15 +78,15 @@ impl Seen {
     fn insert_slot(&mut self, content: u128) {
         let slot = self
             .probe_sequence(content)
-            .find(|&slot| self.slots[slot] == EMPTY);
+            .find(|&slot| self.slots[slot] == EMPTY_SLOT);
         self.slots[slot.expect("the table always has a free slot")] = content;
     }
 
-    /// The sets with which a configuration was added.
-    pub(crate) fn sets(&self, configuration: u128) -> impl Iterator<Item = Set> {
+    /// Iterates over the sets of optional calls with which `configuration` was visited.
+    pub(crate) fn optional_sets(&self, configuration: u128) -> impl Iterator<Item = Set> {
         let bits = key_bits(configuration);
         let contents = self.probe_sequence(bits).map(|slot| self.slots[slot]);
-        let chain = contents.take_while(|&content| content != EMPTY);
+        let chain = contents.take_while(|&content| content != EMPTY_SLOT);
         let same = chain.filter(move |content| content >> SET_BITS == bits >> SET_BITS);
         same.map(|content| Set((content & u128::from(u32::MAX)) as u32))
     }
@@ -101,7 +102,11 @@ impl Seen {
 /// The bits that identify a configuration in a slot.
 fn key_bits(configuration: u128) -> u128 {
     let bits = configuration >> SET_BITS << SET_BITS;
-    if bits == EMPTY { 1 << SET_BITS } else { bits }
+    if bits == EMPTY_SLOT {
+        1 << SET_BITS
+    } else {
+        bits
+    }
 }
 
 #[cfg(test)]
@@ -137,7 +142,7 @@ mod tests {
     fn lookup_works_after_table_grows() {
         let configurations = |from: u128| (from..from + 5_000).map(|number| number << 40);
         let seen = table_with(10_000, configurations(0));
-        let contains = |configuration| seen.sets(configuration).eq([Set(7)]);
+        let contains = |configuration| seen.optional_sets(configuration).eq([Set(7)]);
         assert!(configurations(0).all(contains));
         assert!(!configurations(5_000).any(contains));
         assert_eq!(seen.len(), 5_000);
@@ -147,7 +152,7 @@ mod tests {
     fn full_table_ignores_inserts_and_keeps_entries() {
         let seen = table_with(3, (1..=5).map(|number| number << 40));
         assert_eq!((seen.len(), seen.slots.len()), (3, MIN_SLOTS));
-        let known = (1..=5).filter(|number| seen.sets(number << 40).next().is_some());
+        let known = (1..=5).filter(|number| seen.optional_sets(number << 40).next().is_some());
         assert!(known.eq(1..=3));
     }
 }

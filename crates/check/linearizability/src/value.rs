@@ -29,14 +29,15 @@ pub(crate) enum KeyState {
         end: usize,
         length: usize,
     },
-    /// A value that is not named and that appends cannot extend to a named value.
+    /// A value that no operation writes, reads or expects, and that appends cannot extend to such a
+    /// value.
     Other,
 }
 
 /// The named values of one key: those that its operations write, read or expect.
 #[derive(Debug)]
 pub(crate) struct Values<'a> {
-    /// Sorted, without duplicates.
+    /// The named values in sorted order, without duplicates.
     named: Vec<&'a [u8]>,
     /// For each value, the end of the range of values that appends can extend it to. The range
     /// starts at the value itself.
@@ -44,8 +45,8 @@ pub(crate) struct Values<'a> {
     pieces: Pieces<'a>,
 }
 
-/// Maximum number of longer values to compare. Beyond this, a value is assumed to be extensible to
-/// one of them.
+/// Maximum number of longer values to examine when testing whether appends can extend a value. If
+/// there are more, the value is assumed to be extensible.
 const MAX_EXTENSIONS: usize = 64;
 
 impl<'a> Values<'a> {
@@ -64,7 +65,7 @@ impl<'a> Values<'a> {
                     let length = named[start].len();
                     let mut longer = named[start + 1..index].iter();
                     let grows = index - start > MAX_EXTENSIONS
-                        || longer.any(|other| pieces.is_prefix_of(&other[length..]));
+                        || longer.any(|other| pieces.has_prefix_of(&other[length..]));
                     if grows {
                         ends[start] = index;
                     }
@@ -84,7 +85,7 @@ impl<'a> Values<'a> {
         self.named.len() + 1
     }
 
-    pub(crate) fn all(&self) -> impl Iterator<Item = ValueId> + use<> {
+    pub(crate) fn all_ids(&self) -> impl Iterator<Item = ValueId> + use<> {
         (0..self.id_count()).map(ValueId)
     }
 
@@ -111,7 +112,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// Returns the ID of the held value, or `None` if it is not a named value.
+    /// Returns the ID of the value that `state` represents, or `None` if it is not a named value.
     pub(crate) fn id_of(&self, state: KeyState) -> Option<ValueId> {
         match state {
             KeyState::Absent => Some(ValueId::ABSENT),
@@ -122,8 +123,8 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// The value after an append.
-    pub(crate) fn append(&self, state: KeyState, piece: &[u8]) -> KeyState {
+    /// Returns the state that results from appending `piece` to a key in `state`.
+    pub(crate) fn state_after_append(&self, state: KeyState, piece: &[u8]) -> KeyState {
         let (first, end, length) = match state {
             KeyState::Absent => (0, self.named.len(), 0),
             KeyState::Prefix { first, end, length } => (first, end, length),
@@ -154,17 +155,17 @@ impl<'a> Values<'a> {
     }
 
     /// Whether `state` is the value `id` or can be extended to it by appends.
-    pub(crate) fn may_become(&self, state: KeyState, id: ValueId) -> bool {
+    pub(crate) fn can_become(&self, state: KeyState, id: ValueId) -> bool {
         match (state, id.0.checked_sub(1)) {
             (KeyState::Absent, None) => true,
-            (KeyState::Absent, Some(index)) => self.pieces.is_prefix_of(self.named[index]),
+            (KeyState::Absent, Some(index)) => self.pieces.has_prefix_of(self.named[index]),
             (KeyState::Prefix { first, end, .. }, Some(index)) => (first..end).contains(&index),
             (KeyState::Prefix { .. }, None) | (KeyState::Other, _) => false,
         }
     }
 
     /// Whether appends can extend `state` to a different named value.
-    pub(crate) fn may_grow(&self, state: KeyState) -> bool {
+    pub(crate) fn can_grow(&self, state: KeyState) -> bool {
         match state {
             KeyState::Absent => self.has_appends() && !self.named.is_empty(),
             KeyState::Prefix { first, end, length } => {
@@ -175,10 +176,10 @@ impl<'a> Values<'a> {
     }
 
     /// Whether the value must come from a put, because it ends with no appended piece.
-    pub(crate) fn is_written(&self, id: ValueId) -> bool {
+    pub(crate) fn requires_put(&self, id: ValueId) -> bool {
         match id.0.checked_sub(1) {
             None => true,
-            Some(index) => !self.pieces.is_suffix_of(self.named[index]),
+            Some(index) => !self.pieces.has_suffix_of(self.named[index]),
         }
     }
 
@@ -211,7 +212,7 @@ mod tests {
     fn append_result_is_independent_of_piece_boundaries() {
         let values = values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
         let content = |pieces: &[&str]| {
-            let add = |state, piece: &&str| values.append(state, piece.as_bytes());
+            let add = |state, piece: &&str| values.state_after_append(state, piece.as_bytes());
             pieces.iter().fold(KeyState::Absent, add)
         };
         let abc = values.state_of(values.id(Some(b"abc")));
@@ -226,16 +227,16 @@ mod tests {
     }
 
     #[test]
-    fn may_become_requires_matching_piece() {
+    fn can_become_requires_matching_appended_piece() {
         let values = values(&["1", "12", "123", "2", "3"], &["23", "3"]);
         let id = |value: &str| values.id(Some(value.as_bytes()));
-        let becomes = |from, to| values.may_become(values.state_of(id(from)), id(to));
+        let becomes = |from, to| values.can_become(values.state_of(id(from)), id(to));
         assert!(becomes("1", "123") && becomes("12", "123") && becomes("1", "1"));
         assert!(!becomes("2", "12") && !becomes("123", "12") && !becomes("2", "3"));
-        assert!(!values.may_grow(values.state_of(id("2"))));
-        assert!(values.may_become(KeyState::Absent, id("3")));
-        assert!(!values.may_become(KeyState::Absent, id("12")));
-        assert!(!values.may_become(values.state_of(id("1")), ValueId::ABSENT));
+        assert!(!values.can_grow(values.state_of(id("2"))));
+        assert!(values.can_become(KeyState::Absent, id("3")));
+        assert!(!values.can_become(KeyState::Absent, id("12")));
+        assert!(!values.can_become(values.state_of(id("1")), ValueId::ABSENT));
         let origins = values.origins(|written| written == id("1"));
         assert_eq!(origins[id("123").index()], Some(id("1")));
         assert_eq!(origins[id("2").index()], None);

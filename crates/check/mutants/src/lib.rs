@@ -60,21 +60,21 @@ pub struct SchedulerBug {
 
 /// Registries that resolve injected bug names to store and scheduler rules.
 pub const RULE_REGISTRIES: RuleRegistries = RuleRegistries {
-    stores: RuleRegistry::new(rules),
+    stores: RuleRegistry::new(store_rules),
     scheduler: RuleRegistry::new(scheduler_rules),
 };
 
 /// Looks up a Raft core bug by name.
 #[must_use]
-pub fn find(name: &str) -> Option<&'static InjectedBug> {
+pub fn find_raft_bug(name: &str) -> Option<&'static InjectedBug> {
     CATALOG.iter().find(|bug| bug.name == name)
 }
 
 /// Returns the store rules for the named Raft or store bug, or `None` if there is no such bug.
 #[must_use]
-pub fn rules(name: &str) -> Option<&'static raftstore::Rules> {
+pub fn store_rules(name: &str) -> Option<&'static raftstore::Rules> {
     let store_bug = || STORES.iter().find(|bug| bug.name == name);
-    find(name)
+    find_raft_bug(name)
         .map(|bug| bug.store)
         .or_else(|| store_bug().map(|bug| bug.rules))
 }
@@ -86,9 +86,9 @@ pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
     bug.map(|bug| bug.rules)
 }
 
-/// Returns `name` with a static lifetime, or `None` if there is no such bug.
+/// Returns the catalog's `'static` copy of the bug name `name`, or `None` if there is no such bug.
 #[must_use]
-pub fn name(name: &str) -> Option<&'static str> {
+pub fn static_bug_name(name: &str) -> Option<&'static str> {
     let raft_names = CATALOG.iter().map(|bug| bug.name);
     let store_names = STORES.iter().map(|bug| bug.name);
     let scheduler_names = SCHEDULING.iter().map(|bug| bug.name);
@@ -114,11 +114,11 @@ mod tests {
         let distinct: BTreeSet<&str> = names.iter().copied().collect();
         assert_eq!(distinct.len(), names.len());
         for name in names {
-            assert_eq!(super::name(name), Some(name));
-            assert!(rules(name).is_some() != scheduler_rules(name).is_some());
-            assert!(find(name).is_none_or(|bug| bug.name == name));
+            assert_eq!(super::static_bug_name(name), Some(name));
+            assert!(store_rules(name).is_some() != scheduler_rules(name).is_some());
+            assert!(find_raft_bug(name).is_none_or(|bug| bug.name == name));
         }
-        assert!(rules("no such rule").is_none() && scheduler_rules("none").is_none());
-        assert_eq!(super::name("no such rule"), None);
+        assert!(store_rules("no such rule").is_none() && scheduler_rules("none").is_none());
+        assert_eq!(super::static_bug_name("no such rule"), None);
     }
 }

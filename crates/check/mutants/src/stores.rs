@@ -103,7 +103,8 @@ bugs! {
     next_below_its_base: "next_after_rejection" { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
 }
 
-/// A client receives the result of the entry that overwrote its proposal.
+/// Proposals are matched by index but not by term, so a client can receive the result of the entry
+/// that overwrote its proposal.
 fn match_by_index_only(check: &ReplyCheck) -> ReplyVerdict {
     if check.proposed_at.index == check.at.index {
         ReplyVerdict::Result
@@ -112,7 +113,8 @@ fn match_by_index_only(check: &ReplyCheck) -> ReplyVerdict {
     }
 }
 
-/// The oldest waiting client gets the result.
+/// An entry's result goes to the oldest waiting client, even if that client proposed a different
+/// entry.
 fn reply_to_oldest_waiter(check: &ReplyCheck) -> ReplyVerdict {
     if check.proposed_at.index <= check.at.index {
         ReplyVerdict::Result

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use mutants::CATALOG;
 
-fn read(path: &str) -> String {
+fn read_repo_file(path: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
     std::fs::read_to_string(root.join(path)).expect("failed to read source file")
 }
 
 #[test]
 fn web_app_lists_each_raft_bug_once() {
-    let source = read("crates/web/app-logic/src/i18n/injected_bugs.rs");
+    let source = read_repo_file("crates/web/app-logic/src/i18n/injected_bugs.rs");
     let names = source.lines().filter_map(|line| {
         let line = line.trim();
         line.strip_prefix('"')?.strip_suffix("\",")
@@ -47,9 +47,10 @@ fn docs_reference_existing_bugs_and_tests() {
         "crates/core/raftstore/tests/store/commands.rs",
         "crates/core/raftstore/tests/store/regions.rs",
     ];
-    let tests = tests.map(read).concat();
+    let tests = tests.map(read_repo_file).concat();
     for name in quoted(include_str!("../../../../docs/reference/pitfalls.md")) {
-        let is_known = mutants::name(&name).is_some() || tests.contains(&format!("fn {name}()"));
+        let is_known =
+            mutants::static_bug_name(&name).is_some() || tests.contains(&format!("fn {name}()"));
         assert!(is_known, "{name}");
     }
 }

@@ -31,20 +31,20 @@ fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(dir).join(name)
 }
 
-fn read(name: &str) -> Vec<u8> {
+fn read_fixture(name: &str) -> Vec<u8> {
     std::fs::read(fixture_path(name)).expect("failed to read fixture")
 }
 
 /// Reads a fixture, first regenerating it with `generate` if `UPDATE_FIXTURES` is set.
-fn fixture(name: &str, generate: impl FnOnce() -> Vec<u8>) -> Vec<u8> {
+fn load_or_update_fixture(name: &str, generate: impl FnOnce() -> Vec<u8>) -> Vec<u8> {
     if std::env::var_os("UPDATE_FIXTURES").is_some() {
         std::fs::create_dir_all(fixture_path("")).expect("failed to create fixture directory");
         std::fs::write(fixture_path(name), generate()).expect("failed to write fixture");
     }
-    read(name)
+    read_fixture(name)
 }
 
-fn config() -> SimulationConfig {
+fn fixture_config() -> SimulationConfig {
     let mut config = SimulationConfig::without_faults(17);
     config.cluster.settings = Settings {
         seed: 17,
@@ -62,7 +62,7 @@ fn config() -> SimulationConfig {
 
 /// Runs a sample of user actions, including a conductor reload.
 fn run_sample_actions() -> Sim {
-    let mut sim = Sim::with_setup(config(), RULE_REGISTRIES);
+    let mut sim = Sim::with_setup(fixture_config(), RULE_REGISTRIES);
     let act = |sim: &mut Sim, action: Action| {
         sim.act(action).expect("action should be valid");
     };
@@ -109,7 +109,8 @@ fn run_sample_actions() -> Sim {
     sim
 }
 
-/// Formats one line per segment end. Type names are omitted because they may change.
+/// Formats the hashes at the end of each recording segment, one line per segment. Type names are
+/// omitted because they may change.
 fn format_hashes(ends: &[SegmentEnd]) -> String {
     let mut text = String::new();
     for end in ends {
@@ -133,27 +134,27 @@ fn format_hashes(ends: &[SegmentEnd]) -> String {
 
 #[test]
 fn old_recording_replays_to_same_hashes() {
-    let bytes = fixture("run.recording", || {
+    let bytes = load_or_update_fixture("run.recording", || {
         run_sample_actions().recording().to_vec()
     });
     let recording = Recording::decode(&bytes).expect("failed to decode recording");
     let replayed = replay_nodes::<Server>(&recording, &RULE_REGISTRIES).expect("replay diverged");
     let found = format_hashes(&replayed.segments);
-    let expected = fixture("run.hashes", || found.clone().into_bytes());
+    let expected = load_or_update_fixture("run.hashes", || found.clone().into_bytes());
     assert_eq!(found, String::from_utf8_lossy(&expected));
 }
 
 #[test]
 fn old_saved_cluster_resumes_to_same_hashes() {
-    let bytes = fixture("cluster.saved", || {
+    let bytes = load_or_update_fixture("cluster.saved", || {
         run_sample_actions().conductor().saved().encode()
     });
     let saved = SavedCluster::decode(&bytes).expect("failed to decode saved cluster");
     assert!(saved.encode() == bytes, "encoding should round-trip");
-    let mut sim = Sim::with_setup(config(), RULE_REGISTRIES);
+    let mut sim = Sim::with_setup(fixture_config(), RULE_REGISTRIES);
     sim.reload_from(saved);
     sim.run_ms(3_000);
-    let found = format_hashes(&[sim.end()]);
-    let expected = fixture("cluster.hashes", || found.clone().into_bytes());
+    let found = format_hashes(&[sim.segment_end()]);
+    let expected = load_or_update_fixture("cluster.hashes", || found.clone().into_bytes());
     assert_eq!(found, String::from_utf8_lossy(&expected));
 }

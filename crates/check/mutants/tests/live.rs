@@ -10,20 +10,20 @@ use cluster::sim::{HostConfig, Simulation};
 use mutants::{CATALOG, InjectedBug, RULE_REGISTRIES};
 use types::{action::Action, frame::ProcessStatus, id::StoreId, io::Stop, time::VirtualTime};
 
-use support::on_two_threads;
+use support::map_on_two_threads;
 
 const END_TIME: VirtualTime = VirtualTime::new(15_000_000);
 
 /// How a run ended.
 #[derive(Default)]
 struct Outcome {
-    /// The number of the violated invariant.
+    /// The number that identifies the violated invariant, or `None` if there was no violation.
     violated: Option<u8>,
     /// The panic message, if a store panicked.
     panic: Option<String>,
 }
 
-fn run(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
+fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
     let mut config = simulator::random_config(seed, END_TIME);
     if let Some(bug) = bug {
         config.cluster.settings.preset = bug.preset;
@@ -51,9 +51,9 @@ fn run(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
 }
 
 /// Runs every bug with these seeds. At least 15 bugs must be detected, and none may cause a panic.
-fn check_bugs(seeds: Range<u64>) {
-    let outcomes = on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
-        let outcomes = seeds.clone().map(|seed| run(Some(bug), seed));
+fn assert_bugs_detected_without_panics(seeds: Range<u64>) {
+    let outcomes = map_on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
+        let outcomes = seeds.clone().map(|seed| run_simulation(Some(bug), seed));
         outcomes.collect::<Vec<Outcome>>()
     });
     let is_detected =
@@ -69,18 +69,18 @@ fn check_bugs(seeds: Range<u64>) {
 
 #[test]
 fn injected_bugs_are_detected_without_panics() {
-    check_bugs(0..2);
+    assert_bugs_detected_without_panics(0..2);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn injected_bugs_do_not_panic_on_more_seeds() {
-    check_bugs(2..6);
+    assert_bugs_detected_without_panics(2..6);
 }
 
 fn check_correct_rules(seeds: Range<u64>) {
-    on_two_threads(seeds.collect(), |seed| {
-        let outcome = run(None, seed);
+    map_on_two_threads(seeds.collect(), |seed| {
+        let outcome = run_simulation(None, seed);
         assert_eq!(
             (outcome.violated, outcome.panic),
             (None, None),

@@ -19,10 +19,10 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use simulator::group::trial::{self, Trial};
 use types::raft::Preset;
 
-use support::on_two_threads;
+use support::map_on_two_threads;
 
 /// Number of messages in a short run, enough for most faults to occur several times.
-const MESSAGES: u64 = 250;
+const SHORT_RUN_MESSAGES: u64 = 250;
 /// Number of messages in a run that should trigger a bug.
 const BUG_SEARCH_MESSAGES: u64 = 3_000;
 
@@ -34,7 +34,7 @@ fn env_u64(name: &str, default: u64) -> u64 {
 }
 
 /// Checks the files as one log and returns the report.
-fn check<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
+fn check_log_files<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
     let mut check = LogCheck::new();
     for file in files {
         assert!(check.start_file("run"));
@@ -122,27 +122,27 @@ fn interleave(left: &str, right: &str, seed: u64) -> String {
 fn check_correct_rules(first: u64, seeds: u64) {
     let (first, seeds) = (env_u64("BUG_SEED", first), env_u64("LOG_SEEDS", seeds));
     let seed_list = (first..first + seeds).collect();
-    let failures = on_two_threads(seed_list, |seed: u64| {
+    let failures = map_on_two_threads(seed_list, |seed: u64| {
         let presets = Preset::ALL;
         let preset = presets[usize::try_from(seed).unwrap_or(0) % presets.len()];
         let log = trial::state_lines(&Trial {
-            messages: MESSAGES,
+            messages: SHORT_RUN_MESSAGES,
             ..Trial::new(seed, preset)
         });
-        let whole = check([log.as_str()]);
+        let whole = check_log_files([log.as_str()]);
         let files = split_by_server(&log);
-        let split = check(files.iter().map(String::as_str));
-        let gaps = check([drop_random_parts(&log, seed).as_str()]);
+        let split = check_log_files(files.iter().map(String::as_str));
+        let gaps = check_log_files([drop_random_parts(&log, seed).as_str()]);
         let found = find_false_positive(&whole).or_else(|| find_false_positive(&split));
         // Missing fields may disable some checks, but must not cause a false positive.
         let found = found.or_else(|| gaps.proof.map(|proof| format!("with gaps: {proof:?}")));
         // Concurrent tests share server names but have different incarnations.
         let other = trial::state_lines(&Trial {
-            messages: MESSAGES,
+            messages: SHORT_RUN_MESSAGES,
             ..Trial::new(seed + 1_000_000, preset)
         });
         let other = other.replace("\"life\":", "\"life\":9");
-        let both = check([interleave(&log, &other, seed).as_str()]);
+        let both = check_log_files([interleave(&log, &other, seed).as_str()]);
         let found = found.or_else(|| both.proof.map(|proof| format!("interleaved: {proof:?}")));
         let is_checked = whole.verdict == Verdict::Clean;
         let found = found.or_else(|| (!is_checked).then(|| "nothing was checked".to_owned()));
@@ -190,7 +190,7 @@ const DETECTABLE_BUGS: [&str; 18] = [
     "entries_skipped_when_handed_over",
 ];
 /// Maximum number of seeds to try per bug.
-const SEEDS: u64 = 60;
+const MAX_SEEDS_PER_BUG: u64 = 60;
 /// A bug that few logs reveal, and a seed known to reveal it.
 const RARE_BUG_SEED: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
 
@@ -201,7 +201,7 @@ fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {
     if rules.contains(&"R6") {
         rules.extend(["R4", "R7"]);
     }
-    // A leader that voted for another peer shows in a single line, before a second leader does.
+    // A log can reveal a double vote (R9) in a single line, before the second leader (R1) appears.
     if rules.contains(&"R1") {
         rules.push("R9");
         // Two leaders of one term also write conflicting entries, which a log may show first.
@@ -222,14 +222,14 @@ fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {
 fn find_violation(bug: &InjectedBug) -> Option<String> {
     let (rare, seed) = RARE_BUG_SEED;
     let first = if bug.name == rare { seed } else { 0 };
-    (first..first + SEEDS).find_map(|seed| {
+    (first..first + MAX_SEEDS_PER_BUG).find_map(|seed| {
         let log = trial::state_lines(&Trial {
             rules: bug.rules,
             messages: BUG_SEARCH_MESSAGES,
             strict: false,
             ..Trial::new(seed, bug.preset)
         });
-        let proof = check([log.as_str()]).proof?;
+        let proof = check_log_files([log.as_str()]).proof?;
         Some(format!("R{}", proof.invariant.number()))
     })
 }
@@ -238,8 +238,8 @@ fn find_violation(bug: &InjectedBug) -> Option<String> {
 fn buggy_logs_report_expected_invariant() {
     let bugs = DETECTABLE_BUGS
         .iter()
-        .filter_map(|name| mutants::find(name));
-    let found = on_two_threads(bugs.collect(), |bug| (bug, find_violation(bug)));
+        .filter_map(|name| mutants::find_raft_bug(name));
+    let found = map_on_two_threads(bugs.collect(), |bug| (bug, find_violation(bug)));
     assert_eq!(found.len(), DETECTABLE_BUGS.len());
     for (bug, rule) in found {
         let rule = rule.unwrap_or_else(|| panic!("{}: not detected in any log", bug.name));

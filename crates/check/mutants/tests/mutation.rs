@@ -19,10 +19,10 @@ use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
 use types::raft::Preset;
 
-use support::on_two_threads;
+use support::map_on_two_threads;
 
-/// Seeds within which an injected bug must be caught.
-const SEEDS: u64 = 300;
+/// Maximum number of seeds to try before an injected bug counts as undetected.
+const MAX_SEEDS_PER_BUG: u64 = 300;
 
 /// Number of messages exchanged before faults are healed, unless a violation ends the run first.
 const BUG_SEARCH_MESSAGES: u64 = 4_000;
@@ -70,7 +70,7 @@ fn commit_seed() -> u64 {
 #[expect(clippy::print_stdout, reason = "prints the violated invariant")]
 fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
     let mut end = "every run passed".to_owned();
-    for seed in (0..SEEDS).map(|nth| first + nth) {
+    for seed in (0..MAX_SEEDS_PER_BUG).map(|nth| first + nth) {
         let trial = Trial {
             rules: bug.rules,
             messages: BUG_SEARCH_MESSAGES,
@@ -95,7 +95,7 @@ fn assert_all_bugs_caught(first: impl Fn(&InjectedBug) -> u64 + Sync) {
     let is_selected = |bug: &&InjectedBug| only.as_ref().is_none_or(|name| name == bug.name);
     let cases: Vec<&InjectedBug> = CATALOG.iter().filter(is_selected).collect();
     assert!(!cases.is_empty(), "no injected bug is named {only:?}");
-    let caught = on_two_threads(cases, |bug| {
+    let caught = map_on_two_threads(cases, |bug| {
         let first = seed_from_env().unwrap_or_else(|| first(bug));
         find_failing_seed(bug, first).map_err(|end| format!("from seed {first}: {end}"))
     });
@@ -131,13 +131,13 @@ fn every_bug_is_caught_with_commit_seeds() {
 #[test]
 fn correct_rules_pass() {
     // The simulator's own tests cover hundreds more seeds.
-    assert_correct_rules_pass(0..SEEDS / 20);
+    assert_correct_rules_pass(0..MAX_SEEDS_PER_BUG / 20);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn correct_rules_pass_on_more_seeds() {
-    assert_correct_rules_pass(SEEDS / 20..SEEDS);
+    assert_correct_rules_pass(MAX_SEEDS_PER_BUG / 20..MAX_SEEDS_PER_BUG);
 }
 
 /// Asserts that the correct rules pass on the given offsets from this commit's seed.
@@ -146,7 +146,7 @@ fn assert_correct_rules_pass(seeds: Range<u64>) {
     let cases = seeds
         .flat_map(|nth| Preset::ALL.map(|preset| (nth, preset)))
         .collect();
-    let failures = on_two_threads(cases, |(nth, preset)| {
+    let failures = map_on_two_threads(cases, |(nth, preset)| {
         trial::run(&Trial::new(first + nth, preset))
             .err()
             .map(|failure| failure.to_string())

@@ -13,7 +13,7 @@ use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
-use support::{on_two_threads, write_file};
+use support::{map_on_two_threads, write_file};
 
 /// Maximum number of runs per shrink.
 const MAX_SHRINK_RUNS: u32 = 1_500;
@@ -104,14 +104,14 @@ const REPLAY_SEEDS: u64 = 4;
 
 #[test]
 fn recorded_steps_reproduce_failure() {
-    let failures = on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
+    let failures = map_on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let mut failures = 0;
         for seed in 1..=REPLAY_SEEDS {
             let trial = Trial {
                 messages: 1_000,
                 ..trial_for(bug, seed)
             };
-            if let Some((fixed, failure)) = trial::fixed_trial_of(&trial) {
+            if let Some((fixed, failure)) = trial::record_failing_trial(&trial) {
                 let again = trial::run_again(&trial, &fixed);
                 assert_eq!(again, Err(failure), "{}: {trial:?}", bug.name);
                 failures += 1;
@@ -132,7 +132,7 @@ fn check_shrinking(is_default: impl Fn(usize, &InjectedBug) -> bool) {
     };
     let rules = CATALOG.iter().enumerate().filter(is_selected);
     let rules: Vec<&'static InjectedBug> = rules.map(|(_, bug)| bug).collect();
-    let rows: Vec<Row> = on_two_threads(rules, shrink_failure)
+    let rows: Vec<Row> = map_on_two_threads(rules, shrink_failure)
         .into_iter()
         .flatten()
         .collect();
@@ -149,8 +149,8 @@ fn check_shrinking(is_default: impl Fn(usize, &InjectedBug) -> bool) {
 
 #[test]
 fn long_failures_shrink_tenfold() {
-    const QUICK: [&str; 2] = ["vote_cleared_in_the_same_term", "next_starts_at_zero"];
-    check_shrinking(|_, bug| QUICK.contains(&bug.name));
+    const QUICK_BUGS: [&str; 2] = ["vote_cleared_in_the_same_term", "next_starts_at_zero"];
+    check_shrinking(|_, bug| QUICK_BUGS.contains(&bug.name));
 }
 
 #[test]

@@ -11,7 +11,7 @@ mod support;
 use mutants::RULE_REGISTRIES;
 use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shrink};
 
-use support::{on_two_threads, write_file};
+use support::{map_on_two_threads, write_file};
 
 /// Maximum number of runs per shrink.
 const MAX_SHRINK_RUNS: u32 = 400;
@@ -19,8 +19,8 @@ const MAX_SHRINK_RUNS: u32 = 400;
 /// Maximum number of seeds to try. Some bugs are rarely triggered.
 const SEEDS: u64 = 200;
 
-/// Each bug, its profile, and the first seed to try.
-/// These runs have thousands of events, because a short run leaves little to remove.
+/// The name of each bug, its soak profile, and the first seed to try. These runs have thousands of
+/// events, because a short run leaves little to remove.
 const RUNS: [(&str, Profile, u64); 9] = [
     ("applies_once_more", Profile::Store, 3),
     ("logs_not_compared", Profile::Store, 2),
@@ -37,7 +37,7 @@ const RUNS: [(&str, Profile, u64); 9] = [
 const DEFAULT_RUN_COUNT: usize = 4;
 
 fn injected_bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find(name).map(|bug| InjectedRaftBug {
+    let raft = mutants::find_raft_bug(name).map(|bug| InjectedRaftBug {
         preset: bug.preset,
         rules: bug.rules,
     });
@@ -93,7 +93,7 @@ fn check_shrinking(runs: &[(&'static str, Profile, u64)]) {
     let only = std::env::var("BUG").ok();
     let is_wanted = |(name, ..): &&(&str, _, _)| only.as_deref().is_none_or(|only| only == *name);
     let runs: Vec<_> = runs.iter().filter(is_wanted).copied().collect();
-    let rows = on_two_threads(runs, |run| (run, shrink_failure(run)));
+    let rows = map_on_two_threads(runs, |run| (run, shrink_failure(run)));
     write_table(&rows);
     let permille = |(_, small): &(_, ShrunkFailure)| small.events.1 * 1_000 / small.events.0;
     let mut permille: Vec<u64> = rows.iter().map(permille).collect();

@@ -21,7 +21,7 @@ use types::{
 };
 
 use harness::{R1, R2, TestEnv, b, config, peer, put};
-use support::on_two_threads;
+use support::map_on_two_threads;
 
 /// A soak must find a bug within this many seeds.
 const SEEDS: u64 = 20;
@@ -33,30 +33,30 @@ type Case = fn(&mut TestEnv) -> bool;
 /// in bytes at which a store compacts on its own, where zero means no limit.
 const CASES: [(&str, Option<u64>, Case); 6] = [
     ("leader_not_named", None, |cluster| {
-        let leader = cluster.elect();
+        let leader = cluster.wait_for_leader();
         cluster.run_ms(200);
         let answer = cluster.call(1 + leader % 3, put("a", "1")).result;
         matches!(answer, Err(ReplyError::NotLeader { leader, .. }) if leader.is_some())
     }),
     ("leaves_without_a_word", None, |cluster| {
-        let old = cluster.elect_in(R1);
+        let old = cluster.wait_for_leader_of(R1);
         cluster.isolated.insert(StoreId::new(old));
         let request = cluster.submit(old, put("a", "1"));
         cluster.run_ms(3_000);
-        cluster.step(R1, OperatorStep::RemovePeer { peer: peer(old) });
+        cluster.run_step(R1, OperatorStep::RemovePeer { peer: peer(old) });
         cluster.isolated.clear();
         cluster.run_ms(1_000);
         cluster.replies_to(request).len() == 1
     }),
     ("splits_at_the_start", None, |cluster| {
-        cluster.split("m", &[11, 12, 13]);
+        cluster.split_region("m", &[11, 12, 13]);
         let new_region = RegionId::new(3);
         let again = AdminCommand::Split {
             key: b("m"),
             new_region,
             new_peers: (21..=23).map(PeerId::new).collect(),
         };
-        cluster.admin(R2, again);
+        cluster.run_admin(R2, again);
         cluster.node(1).peer(new_region).is_none()
     }),
     ("split_without_sessions", None, |cluster| {
@@ -64,10 +64,10 @@ const CASES: [(&str, Option<u64>, Case); 6] = [
             let (key, value) = (b("x"), b("once"));
             let append = Command::Append { key, value };
             cluster
-                .call_session(region, append, Some((5, 1)))
+                .call_with_session(region, append, Some((5, 1)))
                 .expect("the append should succeed");
             if region == R1 {
-                cluster.split("m", &[11, 12, 13]);
+                cluster.split_region("m", &[11, 12, 13]);
             }
         }
         cluster.read(R2, "x").as_deref() == Some("once")
@@ -95,7 +95,7 @@ fn new_cluster(bug: Option<&'static str>, limit: Option<u64>) -> TestEnv {
         ..config(1, 1, 1).options
     };
     let mut cluster = TestEnv::with_options(3, 3, options);
-    cluster.rules = bug.map(|name| (RuleRegistry::new(mutants::rules), name));
+    cluster.rules = bug.map(|name| (RuleRegistry::new(mutants::store_rules), name));
     for store in 1..=3 {
         cluster.restart(store);
     }
@@ -119,7 +119,7 @@ fn soak_detects_remaining_store_bugs() {
     let covered: BTreeSet<&str> = library.demos().chain(cases).collect();
     let bugs = STORES.iter().map(|bug| bug.name);
     let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();
-    let missed = on_two_threads(remaining, |name| {
+    let missed = map_on_two_threads(remaining, |name| {
         let (raft, rule_registries) = (None, RULE_REGISTRIES);
         let bug = InjectedBug {
             name,

@@ -62,7 +62,7 @@ pub enum FaultKind {
     CrashAfterWrite,
     /// A process crashes immediately after sending the messages that waited for a disk write.
     CrashAfterMessages,
-    /// A raw group peer crashes while installing a snapshot.
+    /// A peer of a raw Raft group crashes while installing a snapshot.
     SnapshotCrash,
     /// A store crashes while installing a region snapshot.
     StoreSnapshotCrash,

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-pub const COUNT: u64 = 21;
+pub const SEED_COUNT: u64 = 21;
 /// Duration of a single-region run.
 pub const VIRTUAL_SECONDS: u64 = 20;
 
@@ -29,10 +29,10 @@ impl Run {
     }
 }
 
-/// Runs `COUNT` consecutive seeds, starting at `first`.
+/// Runs `SEED_COUNT` consecutive seeds, starting at `first`.
 #[must_use]
-pub fn run(first: u64) -> Vec<Run> {
-    let seeds = (0..COUNT).map(|nth| first.wrapping_add(nth));
+pub fn run_seeds(first: u64) -> Vec<Run> {
+    let seeds = (0..SEED_COUNT).map(|nth| first.wrapping_add(nth));
     seeds.map(Run::from_seed).collect()
 }
 

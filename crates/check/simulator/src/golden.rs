@@ -50,7 +50,7 @@ impl Golden {
 
     /// Computes the hashes of `seeds` with the current build.
     #[must_use]
-    pub fn run(seeds: impl Iterator<Item = u64>) -> Self {
+    pub fn compute(seeds: impl Iterator<Item = u64>) -> Self {
         let run = |seed| (seed, crate::run_hash(seed, VIRTUAL_SECONDS));
         Self {
             version: cluster::ENGINE_VERSION,

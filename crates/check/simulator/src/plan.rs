@@ -102,11 +102,11 @@ impl Planner<'_> {
         let (min, max) = self.timing.duration_ms;
         let end = at.plus(self.rng.between(min, max) * US_PER_MS);
         match kind {
-            FaultKind::Crash => self.crash(at, end),
+            FaultKind::Crash => self.crash_and_restart(at, end),
             FaultKind::Partition => {
                 let groups = self.random_partition();
-                self.act(at, Action::Partition { groups });
-                self.act(end, Action::Heal);
+                self.schedule_action(at, Action::Partition { groups });
+                self.schedule_action(end, Action::Heal);
             }
             FaultKind::Loss => self.set_temporarily("loss_permille", 300, at, end),
             FaultKind::Duplicate => self.set_temporarily("duplicate_permille", 400, at, end),
@@ -115,18 +115,18 @@ impl Planner<'_> {
             FaultKind::Disk => self.raise_max_latency("disk_ms", at, end),
             FaultKind::OneWay => {
                 let ways = self.random_links();
-                self.block(ways, at, end);
+                self.block_links(ways, at, end);
             }
             FaultKind::Pause => {
                 let store = self.random_store();
-                self.act(at, Action::Pause { store });
-                self.act(end, Action::Resume { store });
+                self.schedule_action(at, Action::Pause { store });
+                self.schedule_action(end, Action::Resume { store });
             }
-            FaultKind::Drift => self.drift(at, end),
+            FaultKind::Drift => self.add_clock_drift(at, end),
             FaultKind::DiskFull => {
                 let store = self.random_store();
                 for (at, full) in [(at, true), (end, false)] {
-                    self.act(at, Action::FillDisk { store, full });
+                    self.schedule_action(at, Action::FillDisk { store, full });
                 }
             }
             FaultKind::CorruptRow => self.lose_disk(at, true),
@@ -151,10 +151,10 @@ impl Planner<'_> {
             FaultKind::SplitCrash => self.crash_at_point(at, CrashPoint::BetweenSplitSteps),
             FaultKind::SchedulerUnreachable => {
                 let ways = self.random_scheduler_links();
-                self.block(ways, at, end);
+                self.block_links(ways, at, end);
             }
             FaultKind::SchedulerRestart => self.stop_scheduler(at, end),
-            // These are not scripted: they come from the host or target in-flight messages.
+            // These faults are not scripted: they come from the host or target in-flight messages.
             FaultKind::HoldMessage
             | FaultKind::DropMessage
             | FaultKind::DelayMessage
@@ -166,13 +166,13 @@ impl Planner<'_> {
         }
     }
 
-    fn block(&mut self, ways: Vec<(StoreId, StoreId)>, at: VirtualTime, end: VirtualTime) {
-        self.act(at, Action::Block { ways });
+    fn block_links(&mut self, ways: Vec<(StoreId, StoreId)>, at: VirtualTime, end: VirtualTime) {
+        self.schedule_action(at, Action::Block { ways });
         let ways = Vec::new();
-        self.act(end, Action::Block { ways });
+        self.schedule_action(end, Action::Block { ways });
     }
 
-    fn act(&mut self, at: VirtualTime, action: Action) {
+    fn schedule_action(&mut self, at: VirtualTime, action: Action) {
         self.script.push((at, ScriptStep::Act(action)));
     }
 
@@ -190,9 +190,9 @@ impl Planner<'_> {
         let step = self.rng.between(1, self.settings.stores - 1);
         let to = StoreId::new((from.get() - 1 + step) % self.settings.stores + 1);
         let plan = Some(plan);
-        self.act(at, Action::Link { from, to, plan });
+        self.schedule_action(at, Action::Link { from, to, plan });
         let plan = None;
-        self.act(end, Action::Link { from, to, plan });
+        self.schedule_action(end, Action::Link { from, to, plan });
     }
 
     fn random_link_plan(&mut self) -> LinkPlan {
@@ -212,16 +212,16 @@ impl Planner<'_> {
         }
     }
 
-    fn drift(&mut self, at: VirtualTime, end: VirtualTime) {
+    fn add_clock_drift(&mut self, at: VirtualTime, end: VirtualTime) {
         let (store, max) = (self.random_store(), self.timing.drift_permille);
         let ahead = self.rng.between(1_000 - max, 1_000 + max);
         let rate = ClockRate {
             numer: u32::try_from(ahead).expect("rate fits in u32"),
             denom: 1_000,
         };
-        self.act(at, Action::Drift { store, rate });
+        self.schedule_action(at, Action::Drift { store, rate });
         let rate = ClockRate::NORMAL;
-        self.act(end, Action::Drift { store, rate });
+        self.schedule_action(end, Action::Drift { store, rate });
     }
 
     /// Corrupts or wipes a disk in the last third of the run. A wiped store rejoins with a new ID,
@@ -238,27 +238,27 @@ impl Planner<'_> {
         }
         self.disks_to_lose -= 1;
         self.down_until[index] = VirtualTime::new(types::id::MAX_SAFE);
-        self.act(at, Action::Crash { store });
+        self.schedule_action(at, Action::Crash { store });
         let after = |ms: u64| at.plus(ms * US_PER_MS);
         if is_corrupted {
-            self.act(after(1), Action::CorruptRow { store, nth });
-            self.act(after(10), Action::Start { store });
+            self.schedule_action(after(1), Action::CorruptRow { store, nth });
+            self.schedule_action(after(10), Action::Start { store });
         }
         if is_wiped {
             let identity = Identity::New;
-            self.act(after(10 + wiped_ms), Action::Wipe { store, identity });
+            self.schedule_action(after(10 + wiped_ms), Action::Wipe { store, identity });
         }
     }
 
-    fn crash(&mut self, at: VirtualTime, end: VirtualTime) {
+    fn crash_and_restart(&mut self, at: VirtualTime, end: VirtualTime) {
         let nth = usize::try_from(self.rng.below(self.settings.stores)).expect("store count fits");
         if self.down_until[nth] >= at {
             return;
         }
         self.down_until[nth] = end;
         let store = StoreId::new(u64::try_from(nth).expect("store count fits") + 1);
-        self.act(at, Action::Crash { store });
-        self.act(end, Action::Start { store });
+        self.schedule_action(at, Action::Crash { store });
+        self.schedule_action(end, Action::Start { store });
     }
 
     /// Splits the stores into two, or sometimes three, random non-empty groups.
@@ -317,11 +317,11 @@ impl Planner<'_> {
     fn stop_scheduler(&mut self, at: VirtualTime, end: VirtualTime) {
         let store = StoreId::SCHEDULER;
         if self.rng.chance(600) {
-            self.act(at, Action::Crash { store });
-            self.act(end, Action::Start { store });
+            self.schedule_action(at, Action::Crash { store });
+            self.schedule_action(end, Action::Start { store });
         } else {
-            self.act(at, Action::Pause { store });
-            self.act(end, Action::Resume { store });
+            self.schedule_action(at, Action::Pause { store });
+            self.schedule_action(end, Action::Resume { store });
         }
     }
 
@@ -331,8 +331,8 @@ impl Planner<'_> {
             value,
         };
         let value = self.rng.between(1, max);
-        self.act(at, set(value));
-        self.act(end, set(0));
+        self.schedule_action(at, set(value));
+        self.schedule_action(end, set(0));
     }
 
     /// Temporarily raises the `{range}_max` latency setting.
@@ -343,7 +343,7 @@ impl Planner<'_> {
         let slow = initial + self.rng.between(1, more);
         for (at, value) in [(at, slow), (end, initial)] {
             let name = name.clone();
-            self.act(at, Action::Set { name, value });
+            self.schedule_action(at, Action::Set { name, value });
         }
     }
 }
@@ -356,7 +356,7 @@ mod tests {
 
     use super::*;
 
-    fn plans() -> impl Iterator<Item = (Settings, Vec<(VirtualTime, ScriptStep)>)> {
+    fn sample_plans() -> impl Iterator<Item = (Settings, Vec<(VirtualTime, ScriptStep)>)> {
         (0..2_000).map(|seed| {
             let stores = 3 + seed % 7;
             let settings = Settings {
@@ -406,7 +406,7 @@ mod tests {
     #[test]
     fn plan_never_permanently_loses_quorum() {
         let mut max_lost = 0;
-        for (settings, plan) in plans() {
+        for (settings, plan) in sample_plans() {
             let lost = unusable_stores(&plan).len();
             let quorum = settings.replicas / 2 + 1;
             let spare = usize::try_from(settings.replicas - quorum).expect("store count fits");
@@ -418,7 +418,7 @@ mod tests {
 
     #[test]
     fn plan_ends_with_all_links_restored() {
-        for (_, plan) in plans() {
+        for (_, plan) in sample_plans() {
             let last = |is_wanted: fn(&Action) -> bool| {
                 let mut actions =
                     plan.iter()
@@ -440,7 +440,7 @@ mod tests {
     #[test]
     fn partitions_cover_all_stores_in_2_or_3_groups() {
         let mut cuts = [0; 2];
-        for (settings, plan) in plans() {
+        for (settings, plan) in sample_plans() {
             for (_, script_step) in plan {
                 let ScriptStep::Act(Action::Partition { groups }) = script_step else {
                     continue;

@@ -30,7 +30,7 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
         disk_ms_min,
         disk_ms_max: disk_ms_min + rng.below(20),
         client_timeout_ms: rng.between(500, 3_000),
-        // As in TinyKV. Fixed here, because the golden hashes must not follow the web app's
+        // Use TinyKV's value explicitly, so that the golden hashes do not change with the web app's
         // default.
         log_gc_entries: 128_000,
         ..Settings::default()

@@ -29,11 +29,12 @@ pub struct Reproduction {
 /// A step of a run, and the pause before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// In microseconds. With zero, the events that are due at this instant are handled first. With
-    /// `None`, the step follows the previous one directly, so the effects of both share a round.
+    /// The pause before the step, in microseconds. With zero, the events that are due at this
+    /// instant are handled first. With `None`, the step follows the previous one directly, so both
+    /// take effect in the same simulation round.
     pub pause_us: Option<u64>,
-    /// `None` if time only stopped here. Such a stop can change a run, because the host delivers
-    /// late answers whenever nothing else is due.
+    /// The step to perform, or `None` for a pause without an action. Even such a pause can change a
+    /// run, because the host delivers late store outputs whenever nothing else is due.
     pub script_step: Option<ScriptStep>,
 }
 
@@ -63,7 +64,7 @@ pub struct Shrunk {
 const MIN_STORES: u64 = 3;
 /// Number of other seeds to try with the smallest run so far.
 const ALTERNATE_SEEDS: u64 = 24;
-/// The random removal of steps ends after this many failed tries in a row.
+/// Maximum number of consecutive unsuccessful attempts to remove random steps.
 const MAX_FAILED_TRIES: u32 = 60;
 
 /// Shrinks `start`. `fails` runs a candidate and returns the number of events until the run
@@ -92,12 +93,13 @@ pub fn shrink(
     loop {
         let before = search.events;
         search.remove_stores();
-        search.remove_kinds();
+        search.remove_steps_by_kind();
         search.remove_random_steps();
         search.remove_steps();
         search.shorten_pauses();
         search.try_other_seeds();
-        // The random removal differs each time, so one round without success need not be the last.
+        // Each round removes different random steps, so allow one more round after a round that
+        // made no progress.
         rounds_without_success = if search.events < before {
             0
         } else {
@@ -123,8 +125,8 @@ struct Search<F> {
 }
 
 impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
-    /// Tries a run. It becomes the best one if it fails after fewer events, or with fewer steps
-    /// after the same number of events.
+    /// Runs a candidate and returns whether it replaced the best run. A candidate is better if it
+    /// fails after fewer events, or has fewer steps and fails after the same number of events.
     fn try_candidate(&mut self, run: Reproduction) -> bool {
         if self.tries >= self.budget {
             return false;
@@ -142,9 +144,9 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         is_smaller
     }
 
-    /// Removes many random steps at once, with new seeds. Removing a single step changes all random
-    /// numbers after it, and so the rest of the run. A search that only removes step by step gets
-    /// stuck.
+    /// Removes many random steps at once and tries each result with a new seed. Removing steps one
+    /// at a time tends to get stuck, because each removal changes all later random numbers and
+    /// therefore the rest of the run.
     fn remove_random_steps(&mut self) {
         let mut failed = 0;
         while failed < MAX_FAILED_TRIES && !self.best.steps.is_empty() && self.tries < self.budget {
@@ -187,7 +189,8 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         }
     }
 
-    /// Halves all pauses together. Then it removes each pause, or halves it if that fails.
+    /// Halves all pauses for as long as that shrinks the run, then tries to remove or halve each
+    /// pause individually.
     fn shorten_pauses(&mut self) {
         loop {
             let mut run = self.best.clone();
@@ -215,8 +218,8 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         }
     }
 
-    /// Removes all steps of one kind, for each kind.
-    fn remove_kinds(&mut self) {
+    /// For each kind of step, tries to remove all steps of that kind at once.
+    fn remove_steps_by_kind(&mut self) {
         let mut nth = 0;
         while let Some(step) = self.best.steps.get(nth) {
             let kind = step_kind(step);
@@ -260,7 +263,7 @@ fn random_slice(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
     steps[from..from + size].to_vec()
 }
 
-/// Steps are of the same kind if these values are equal.
+/// Returns a key that identifies the kind of a step, ignoring its parameters.
 fn step_kind(step: &Step) -> Option<(Discriminant<ScriptStep>, Option<Discriminant<Action>>)> {
     let script_step = step.script_step.as_ref()?;
     let action = match script_step {
@@ -295,8 +298,9 @@ fn uses_only_stores(step: &Step, stores: u64) -> bool {
 mod tests {
     use super::*;
 
-    /// A run with `steps` steps. Those in `essential` are `Heal`, the others change a setting.
-    fn run(steps: usize, essential: &[usize]) -> Reproduction {
+    /// Builds a run with `steps` steps. The steps at the indexes in `essential` are `Heal` actions,
+    /// and the others change a setting.
+    fn sample_run(steps: usize, essential: &[usize]) -> Reproduction {
         let step = |nth: usize| Step {
             pause_us: Some(8 * US_PER_MS),
             script_step: Some(ScriptStep::Act(if essential.contains(&nth) {
@@ -316,7 +320,7 @@ mod tests {
         }
     }
 
-    fn cost(run: &Reproduction) -> u64 {
+    fn event_count(run: &Reproduction) -> u64 {
         let pauses = run.steps.iter().filter_map(|step| step.pause_us);
         let pauses = pauses.sum::<u64>() / US_PER_MS;
         let steps = u64::try_from(run.steps.len()).expect("value fits");
@@ -330,9 +334,9 @@ mod tests {
 
     #[test]
     fn shrink_keeps_only_essential_steps() {
-        let start = run(100, &[13, 57, 90]);
+        let start = sample_run(100, &[13, 57, 90]);
         let shrunk = shrink(start, 2_000, |run| {
-            (count_heals(run) == 3).then(|| cost(run))
+            (count_heals(run) == 3).then(|| event_count(run))
         });
         let shrunk = shrunk.expect("run should fail");
         assert_eq!(shrunk.run.steps.len(), 3);
@@ -342,11 +346,11 @@ mod tests {
 
     #[test]
     fn shrink_respects_budget_and_skips_passing_run() {
-        let start = run(100, &[13, 57, 90]);
+        let start = sample_run(100, &[13, 57, 90]);
         let mut tries = 0;
         let shrunk = shrink(start.clone(), 50, |run| {
             tries += 1;
-            (count_heals(run) == 3).then(|| cost(run))
+            (count_heals(run) == 3).then(|| event_count(run))
         });
         assert_eq!(shrunk.map(|shrunk| shrunk.tries), Some(tries));
         assert!(tries <= 50);
@@ -355,9 +359,9 @@ mod tests {
 
     #[test]
     fn shrink_finds_failure_with_nearby_seed() {
-        let start = run(10, &[3]);
+        let start = sample_run(10, &[3]);
         let fails = |run: &Reproduction| {
-            (run.seed.is_multiple_of(7) && count_heals(run) == 1).then(|| cost(run))
+            (run.seed.is_multiple_of(7) && count_heals(run) == 1).then(|| event_count(run))
         };
         let shrunk = shrink(start, 500, fails).expect("a nearby seed should fail");
         assert_eq!(shrunk.run.steps.len(), 1);

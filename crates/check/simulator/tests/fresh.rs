@@ -22,11 +22,14 @@ fn first_seed() -> u64 {
 }
 
 #[test]
-fn fresh_seeds_are_deterministic() {
+fn commit_derived_seeds_are_deterministic() {
     let first = first_seed();
     let (runs, again) = std::thread::scope(|scope| {
-        let again = scope.spawn(|| fresh::run(first));
-        (fresh::run(first), again.join().expect("thread panicked"))
+        let again = scope.spawn(|| fresh::run_seeds(first));
+        (
+            fresh::run_seeds(first),
+            again.join().expect("thread panicked"),
+        )
     });
     assert_eq!(runs, again, "from seed {first}");
     let text = fresh::format_runs(&runs);

@@ -14,8 +14,8 @@ const UPDATE_ENV_VAR: &str = "UPDATE_GOLDEN";
 fn run_hashes_match_golden_file() {
     let half = SEEDS.end() / 2;
     let actual = std::thread::scope(|scope| {
-        let first = scope.spawn(|| Golden::run(*SEEDS.start()..=half));
-        let second = Golden::run(half + 1..=*SEEDS.end());
+        let first = scope.spawn(|| Golden::compute(*SEEDS.start()..=half));
+        let second = Golden::compute(half + 1..=*SEEDS.end());
         let mut actual = first.join().expect("worker thread panicked");
         actual.runs.extend(second.runs);
         actual

@@ -40,7 +40,7 @@ fn memory_is_bounded_under_sustained_writes() {
         sim.run_ms(REPLAY_INTERVAL_SECONDS * 1_000);
         drop((sim.take_observed(), sim.conductor_mut().take_history()));
         let bytes = sim.conductor_mut().take_chunk();
-        playback = playback.continued(chunk as u32, &bytes).unwrap();
+        playback = playback.append_chunks(chunk as u32, &bytes).unwrap();
         playback.seek(Goal::End).unwrap();
         playback.discard_compared_hashes();
         let peak = match chunk * REPLAY_INTERVAL_SECONDS {

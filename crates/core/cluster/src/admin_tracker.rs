@@ -21,7 +21,7 @@ const FINISHED_RETAINED: usize = 16;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AdminTracker {
-    /// In submission order.
+    /// The tracked requests, in submission order.
     requests: Vec<TrackedRequest>,
     last_id: AdminId,
 }
@@ -128,8 +128,8 @@ impl AdminTracker {
         }
     }
 
-    /// Handles a process exit, which loses its unprocessed inputs and, for the scheduler, its
-    /// operators.
+    /// Updates the pending requests after a store or the scheduler exits. The process loses its
+    /// unprocessed inputs, and the scheduler also loses its running operators.
     pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
         for request in self
             .pending_mut()
@@ -221,7 +221,8 @@ fn is_change_done(
     };
     let command = match action {
         Action::Admin { request, .. } => &request.command,
-        // The scheduler's response may wait for a move that continues after the split.
+        // Detect the split from the region itself, because the scheduler may respond only after a
+        // peer move that continues past the split.
         Action::Operator {
             request: OperatorRequest::Split { key, .. },
         } => return is_split_at(key),

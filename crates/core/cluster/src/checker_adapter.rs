@@ -21,7 +21,7 @@ use crate::host_event::{HostEvent, Observed};
 pub fn new_checker(first: &Region) -> Checker {
     let voters = first.peers.iter().map(|peer| peer.id).collect();
     let mut checker = Checker::new();
-    checker.begin();
+    checker.assume_full_history();
     checker.bootstrap(first.id, &ConfState::from_voters(voters));
     checker
 }
@@ -42,7 +42,7 @@ pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Bo
             HostEvent::Reply(reply) => Observation::Reply(reply),
             HostEvent::RouteReply(reply) => Observation::RouteReply(reply),
             HostEvent::Down => Observation::Down,
-            // `HostEvent::Down` follows.
+            // Skip this event, because the `HostEvent::Down` that follows it reports the stop.
             HostEvent::Stopped(_) => continue,
         };
         let (at, event) = (observed.at, observed.event);
@@ -56,7 +56,7 @@ pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Bo
 /// # Panics
 ///
 /// Panics if a row cannot be decoded, which cannot happen for rows encoded by the same build.
-pub fn changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
+pub fn disk_changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
     let mut changes = Changes::default();
     for op in &write.ops {
         match op {
@@ -150,7 +150,7 @@ fn record_put(row: &Row, changes: &mut Changes) {
     match &row.key {
         RowKey::RaftLog { region, .. } => {
             // The checker needs only each entry's index, term and kind.
-            let entries = LogRun::briefs(&row.value.bytes).expect("a valid row");
+            let entries = LogRun::decode_briefs(&row.value.bytes).expect("a valid row");
             if let Some(first) = entries.first() {
                 let log = truncate_log(*region, first.index, changes);
                 log.entries.extend(entries);
@@ -224,13 +224,13 @@ mod tests {
 
     fn single_change(ops: Vec<RowOp>) -> DiskChange {
         let cycle = Cycle::new(1);
-        let mut all: Vec<DiskChange> = changes(&DiskWrite { cycle, ops }).collect();
+        let mut all: Vec<DiskChange> = disk_changes(&DiskWrite { cycle, ops }).collect();
         assert_eq!(all.len(), 1);
         all.remove(0)
     }
 
     #[test]
-    fn new_run_overwrites_log_tail() {
+    fn conflicting_entries_overwrite_log_tail() {
         let conflicting = RowOp::DeleteRange {
             from: log_key(REGION, 7),
             to: log_key(REGION.next(), 0),

@@ -40,7 +40,7 @@ use types::{
 use self::{
     rejection::Rejection,
     routes::Routes,
-    search::{LeaderSearch, may_have_moved, replied_recently},
+    search::{LeaderSearch, has_replied_recently, may_have_moved},
 };
 use crate::{
     network::draw_client_latency,
@@ -69,7 +69,8 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
-    /// Set when an open operation ends, to the store that received its last attempt, if any.
+    /// `Some` once an open operation has ended. The inner value is the store that received its last
+    /// attempt, if any.
     pub(crate) ended: Option<Option<StoreId>>,
     /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
@@ -111,7 +112,7 @@ struct Operation {
     /// The target region of the last attempt, and its cached epoch.
     region: RegionId,
     epoch: RegionEpoch,
-    /// The end key of that region.
+    /// The end key of the region that the last attempt targeted.
     region_end: Bytes,
     scan: Option<Scan>,
     search: LeaderSearch,
@@ -331,10 +332,10 @@ impl Client {
             self.wait_for_route(id, ctx);
             return;
         };
-        let store = operation.frame.via.unwrap_or_else(|| cached.store());
+        let store = operation.frame.via.unwrap_or_else(|| cached.target_store());
         (operation.region, operation.epoch) = (cached.region.id, cached.region.epoch);
         operation.region_end = cached.region.end.clone();
-        let needs_probe = !replied_recently(&self.last_reply_at, store, ctx)
+        let needs_probe = !has_replied_recently(&self.last_reply_at, store, ctx)
             || operation.rejections >= operation.rejections_at_search + REJECTIONS_PER_SEARCH;
         if operation.frame.via.is_none() && needs_probe {
             self.search_leader(id, ctx);
@@ -614,7 +615,7 @@ impl Client {
             return;
         };
         let (region, start) = (route.region.id, route.region.start.clone());
-        // If the region is stale, so is its leader.
+        // Ignore the reported leader if the reported region is older than the cached one.
         let is_newer = self.routes.update(route.region);
         let leader = route.leader.map(|leader| leader.store);
         let leader = leader.filter(|_| is_newer);

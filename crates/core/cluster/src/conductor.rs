@@ -84,7 +84,7 @@ pub struct Conductor {
     slots: SortedMap<StoreId, Slot>,
     /// The ID for the next store to be added.
     next_store: StoreId,
-    /// Unused if the cluster has a scheduler.
+    /// Allocates region and peer IDs. Unused if the cluster has a scheduler.
     ids: IdAllocator,
     clients: SortedMap<ClientId, Client>,
     /// Simulated loss of client requests and replies. Set only when a test drives the clients.
@@ -171,7 +171,7 @@ impl Conductor {
             ids: if segment == 1 {
                 saved.ids
             } else {
-                saved.ids.resumed()
+                saved.ids.after_reload()
             },
             clients: SortedMap::new(),
             client_loss: None,
@@ -257,12 +257,12 @@ impl Conductor {
 
     /// Returns the initial effects, which load the stores. The clock does not start until they are
     /// loaded.
-    pub fn begin(&mut self) -> Vec<HostEffect> {
+    pub fn take_initial_effects(&mut self) -> Vec<HostEffect> {
         self.take_effects()
     }
 
-    /// Takes the effects that the host must execute immediately. Call this after every other
-    /// method.
+    /// Takes the effects that the host must execute immediately. Call this after any other call to
+    /// the conductor.
     pub fn take_effects(&mut self) -> Vec<HostEffect> {
         std::mem::take(&mut self.effects)
     }
@@ -293,8 +293,8 @@ impl Conductor {
             workload: self.workload,
             now: self.now,
             run_hash: self.run_hash,
-            cut: self.network.groups().to_vec(),
-            blocked: self.network.blocked(),
+            cut: self.network.partition_groups().to_vec(),
+            blocked: self.network.blocked_links(),
             links: self.network.link_overrides(),
             stores: self.slots.values().map(store).collect(),
             next_store: self.next_store,
@@ -307,7 +307,7 @@ impl Conductor {
 
     /// Returns an empty output buffer, reusing a pooled allocation if possible.
     pub fn take_buffer(&mut self) -> Box<Output> {
-        self.buffers.output()
+        self.buffers.take_output()
     }
 
     /// Returns a closed round's buffers to the pool.
@@ -358,7 +358,8 @@ impl Conductor {
         &self.region
     }
 
-    /// The running stores, excluding late ones. A replay reaches the same state in each of them.
+    /// The running stores, excluding those whose output is overdue. A replay reaches the same state
+    /// in each of the returned stores.
     #[must_use]
     pub fn running_stores(&self) -> Vec<(StoreId, Incarnation)> {
         let running = |slot: &&Slot| slot.state == ProcessState::Up && slot.late.is_none();
@@ -406,15 +407,15 @@ impl Conductor {
         std::mem::take(&mut self.history)
     }
 
-    /// Sets the event to watch for. This does not affect the run. The driver should call
-    /// [`Conductor::take_reached`] after each round.
-    pub fn run_until(&mut self, until: Option<Until>) {
-        self.projection.run_until(until);
+    /// Sets the event at which the driver should pause. This does not affect the run. The driver
+    /// should call [`Conductor::take_stop_event_reached`] after each round.
+    pub fn set_stop_event(&mut self, until: Option<Until>) {
+        self.projection.set_stop_event(until);
     }
 
-    /// Whether the event set by [`Conductor::run_until`] has occurred since the last call.
-    pub fn take_reached(&mut self) -> bool {
-        self.projection.take_reached()
+    /// Whether the event set by [`Conductor::set_stop_event`] has occurred since the last call.
+    pub fn take_stop_event_reached(&mut self) -> bool {
+        self.projection.take_stop_event_reached()
     }
 
     /// How often each fault had an effect in this segment.
@@ -533,8 +534,8 @@ impl Conductor {
         self.slots.get(&store).is_some_and(|slot| slot.is_full)
     }
 
-    /// Lists every store. The value is `Some` if its disk has yet to be loaded, and indicates
-    /// whether the full image is needed.
+    /// Returns each store with its pending disk load: `None` if no load is pending, `Some(true)` if
+    /// the load must include the full disk image, and `Some(false)` otherwise.
     pub(crate) fn pending_loads(&self) -> Vec<(StoreId, Option<bool>)> {
         let pending = |slot: &Slot| {
             let is_pending = matches!(
@@ -548,7 +549,7 @@ impl Conductor {
 
     /// The time on a store's own clock.
     fn store_time(&self, store: StoreId) -> StoreTime {
-        self.slots[&store].clock.at(self.now)
+        self.slots[&store].clock.reading_at(self.now)
     }
 
     /// Calls a client with its context. Returns `None` if there is no such client.

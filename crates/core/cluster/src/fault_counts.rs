@@ -58,7 +58,7 @@ pub(crate) struct FaultCounter {
 }
 
 impl FaultCounter {
-    /// Creates a counter. `baseline` holds the fault-free settings used as the baseline.
+    /// Creates a counter. Delays count as faults if they exceed what `baseline` allows.
     pub(crate) fn new(baseline: Settings) -> Self {
         Self {
             baseline,
@@ -122,7 +122,7 @@ impl FaultCounter {
 
     /// Counts a write of Raft state as slow if its duration, `us` microseconds, is unusually long.
     pub(crate) fn on_write(&mut self, write: &DiskWrite, us: u64) {
-        if us > self.baseline.disk_ms_max * US_PER_MS && holds_raft_state(write) {
+        if us > self.baseline.disk_ms_max * US_PER_MS && has_raft_state(write) {
             self.fault_counts.slow_writes += 1;
         }
     }
@@ -130,7 +130,7 @@ impl FaultCounter {
 
 /// Whether a write contains entries, a vote or a snapshot, which other peers may rely on.
 #[must_use]
-pub(crate) fn holds_raft_state(write: &DiskWrite) -> bool {
+pub(crate) fn has_raft_state(write: &DiskWrite) -> bool {
     let is_raft_state = |op: &RowOp| match op {
         RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
         RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
@@ -192,7 +192,7 @@ mod tests {
         DiskWrite { cycle, ops }
     }
 
-    fn log_from(region: RegionId) -> RowKey {
+    fn log_start_key(region: RegionId) -> RowKey {
         let first = LogIndex::ZERO;
         RowKey::RaftLog { region, first }
     }
@@ -201,21 +201,21 @@ mod tests {
     fn only_entries_votes_and_snapshots_are_raft_state() {
         let put_for = |make: fn(RegionId) -> RowKey| put(make(REGION));
         let applied = || put_for(|region| RowKey::ApplyState { region });
-        let entries = write(vec![put(log_from(REGION))]);
+        let entries = write(vec![put(log_start_key(REGION))]);
         let vote = write(vec![put_for(|region| RowKey::RaftState { region })]);
-        assert!(holds_raft_state(&entries) && holds_raft_state(&vote));
-        // Both rows can be rebuilt from the log.
-        assert!(!holds_raft_state(&write(vec![
+        assert!(has_raft_state(&entries) && has_raft_state(&vote));
+        // These two rows are not Raft state, because they can be rebuilt from the log.
+        assert!(!has_raft_state(&write(vec![
             applied(),
             put(RowKey::LastCycle)
         ])));
         let delete_log = || RowOp::DeleteRange {
-            from: log_from(REGION),
-            to: log_from(REGION.next()),
+            from: log_start_key(REGION),
+            to: log_start_key(REGION.next()),
         };
         let snapshot = write(vec![delete_log(), applied()]);
-        assert!(holds_raft_state(&snapshot) && installs_snapshot(&snapshot));
+        assert!(has_raft_state(&snapshot) && installs_snapshot(&snapshot));
         // A removed peer deletes its log and has no snapshot.
-        assert!(!holds_raft_state(&write(vec![delete_log()])));
+        assert!(!has_raft_state(&write(vec![delete_log()])));
     }
 }

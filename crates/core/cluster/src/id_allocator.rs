@@ -29,7 +29,7 @@ impl IdAllocator {
     }
 
     /// Returns the allocator to use after a reload.
-    pub(crate) const fn resumed(self) -> Self {
+    pub(crate) const fn after_reload(self) -> Self {
         Self {
             region: self.region.plus(SKIPPED_ON_RESUME),
             peer: self.peer.plus(SKIPPED_ON_RESUME),
@@ -44,7 +44,7 @@ impl IdAllocator {
     pub(crate) fn respond(&mut self, message: ToScheduler) -> Option<FromScheduler> {
         match message {
             ToScheduler::AskPeerIds(change) => {
-                let first = self.take_peers(change.added.len());
+                let first = self.allocate_peer_ids(change.added.len());
                 Some(FromScheduler::PeerIds { change, first })
             }
             ToScheduler::AskSplit { region, key } => {
@@ -55,7 +55,11 @@ impl IdAllocator {
                     epoch: region.epoch,
                     key,
                     new_region,
-                    new_peers: region.peers.iter().map(|_| self.take_peers(1)).collect(),
+                    new_peers: region
+                        .peers
+                        .iter()
+                        .map(|_| self.allocate_peer_ids(1))
+                        .collect(),
                 })
             }
             ToScheduler::Region(_) | ToScheduler::Store(_) | ToScheduler::ValidatePeer { .. } => {
@@ -64,7 +68,7 @@ impl IdAllocator {
         }
     }
 
-    fn take_peers(&mut self, count: usize) -> PeerId {
+    fn allocate_peer_ids(&mut self, count: usize) -> PeerId {
         let first = self.peer;
         self.peer = first.plus(count as u64);
         first

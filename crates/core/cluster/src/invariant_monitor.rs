@@ -20,14 +20,14 @@ use types::{
     store::{Region, Request},
 };
 
-use crate::checker_adapter::{changes, new_checker};
+use crate::checker_adapter::{disk_changes, new_checker};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InvariantMonitor {
     checker: Checker,
     disks: SortedMap<StoreId, Disk>,
-    /// The first violation. Nothing is checked after it, because later violations may only be its
-    /// consequences.
+    /// The first invariant violation. Nothing is checked after it, because later violations may
+    /// only be its consequences.
     violation: Option<Box<Violation>>,
 }
 
@@ -95,7 +95,7 @@ impl InvariantMonitor {
         let disk = self.disks.entry(store).or_default();
         disk.last = write.cycle;
         disk.pending
-            .push_back((write.cycle, changes(write).collect()));
+            .push_back((write.cycle, disk_changes(write).collect()));
     }
 
     /// Observes that a store's writes up to `cycle` are durable, before the store is notified.
@@ -120,7 +120,7 @@ impl InvariantMonitor {
         self.on_durable(moment, store, cycle);
         let disk = self.disks.entry(store).or_default();
         disk.pending.clear();
-        // The flag stays set if the store crashes again before its first output.
+        // `has_unknown_write` stays set if the store crashes again before its first output.
         disk.has_unknown_write |= cycle > disk.last;
         disk.last = cycle;
     }

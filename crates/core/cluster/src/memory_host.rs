@@ -1,7 +1,7 @@
 //! The in-memory host: stores respond immediately, and a write is durable as soon as its output is
 //! delivered. A run on this host therefore depends only on the actions and their positions.
 //!
-//! Simulated clusters in the page and submission checking both use this host, so an honest
+//! Simulated clusters in the page and submission checking both use this host, so an unmodified
 //! submission always replays to the same hash. [`crate::sim`] injects delays and lost writes
 //! instead, and [`crate::replay`] takes them from a recording.
 
@@ -71,7 +71,8 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Takes over the machines and late outputs at the end of a replay.
+    /// Creates a host from the machines and undelivered late outputs that a finished replay left
+    /// behind.
     pub(crate) fn take_over(
         setup: N::Setup,
         conductor: &mut Conductor,
@@ -88,9 +89,9 @@ impl<N: Node> MemoryHost<N> {
                 machine.unqueue_write(write.cycle);
             }
             match load {
-                Some(wants_image) => host.load(store, wants_image),
+                Some(wants_image) => host.load_disk(store, wants_image),
                 None if machine.node().is_none() => host.crash(store),
-                None => host.flush(conductor, store),
+                None => host.flush_writes(conductor, store),
             }
             let late = late.map(|late| (store, Report::Output(late)));
             host.reports.extend(late);
@@ -116,9 +117,9 @@ impl<N: Node> MemoryHost<N> {
     pub fn execute_effect(&mut self, conductor: &mut Conductor, effect: HostEffect) {
         match effect {
             HostEffect::Crash { store } => self.crash(store),
-            HostEffect::Load { store, image, .. } => self.load(store, image),
+            HostEffect::Load { store, image, .. } => self.load_disk(store, image),
             HostEffect::Fill { full: true, .. } => {}
-            HostEffect::Fill { store, full: false } => self.flush(conductor, store),
+            HostEffect::Fill { store, full: false } => self.flush_writes(conductor, store),
             HostEffect::Corrupt { store, nth } => {
                 if let Some(machine) = self.machines.get_mut(&store) {
                     machine.corrupt_row(nth);
@@ -164,11 +165,11 @@ impl<N: Node> MemoryHost<N> {
     ) -> Option<Stop> {
         let stop = match report {
             Report::Loaded { cycle, image } => {
-                conductor.loaded(store, cycle, image);
+                conductor.on_disk_loaded(store, cycle, image);
                 None
             }
             Report::LoadFailed(stop) => {
-                conductor.load_failed(store, stop.clone());
+                conductor.on_load_failed(store, stop.clone());
                 Some(stop)
             }
             Report::Output(output) => {
@@ -178,7 +179,7 @@ impl<N: Node> MemoryHost<N> {
                 conductor.submit_output(store, output);
                 if let (Some(machine), Some(write)) = (self.machines.get_mut(&store), write) {
                     machine.queue_write(write);
-                    self.flush(conductor, store);
+                    self.flush_writes(conductor, store);
                 }
                 stop
             }
@@ -186,18 +187,18 @@ impl<N: Node> MemoryHost<N> {
         stop.inspect(|_| self.crash(store))
     }
 
-    fn load(&mut self, store: StoreId, wants_image: bool) {
+    fn load_disk(&mut self, store: StoreId, wants_image: bool) {
         self.crash(store);
         let report = Report::from_load(&self.open_disk(store).image(), wants_image);
         self.reports.push_back((store, report));
     }
 
     /// Persists the store's pending writes, unless its disk is full.
-    fn flush(&mut self, conductor: &mut Conductor, store: StoreId) {
+    fn flush_writes(&mut self, conductor: &mut Conductor, store: StoreId) {
         if let Some(machine) = self.machines.get_mut(&store)
             && !conductor.is_disk_full(store)
         {
-            machine.flush_all(|write| conductor.disk_done(store, write.cycle));
+            machine.flush_all(|write| conductor.on_write_done(store, write.cycle));
         }
     }
 
@@ -208,7 +209,8 @@ impl<N: Node> MemoryHost<N> {
 
 /// A blocking driver, for callers without an event loop.
 impl<N: Node> MemoryHost<N> {
-    /// Opens the round that `next` returns. Returns `false` if there is none.
+    /// Polls the conductor with `next` and dispatches the resulting round. Returns `false` if the
+    /// conductor is idle.
     pub fn open_round(
         &mut self,
         conductor: &mut Conductor,
@@ -224,7 +226,8 @@ impl<N: Node> MemoryHost<N> {
                     self.settle(conductor);
                     return true;
                 }
-                // All reports are delivered, so waiting would not help.
+                // All reports have been delivered, so the pending I/O cannot complete. Report it as
+                // late instead of waiting.
                 Next::Held(pending) => pending
                     .into_iter()
                     .for_each(|item| report_late(conductor, item)),
@@ -269,8 +272,8 @@ impl<N: Node> MemoryHost<N> {
 /// Makes the conductor stop waiting for a store output, a write or a disk load.
 pub fn report_late(conductor: &mut Conductor, pending: PendingIo) {
     match pending {
-        PendingIo::Output { store } => conductor.store_late(store),
-        PendingIo::Disk { store, cycle } => conductor.disk_late(store, cycle),
-        PendingIo::Load { store } => conductor.load_late(store),
+        PendingIo::Output { store } => conductor.on_store_late(store),
+        PendingIo::Disk { store, cycle } => conductor.on_write_late(store, cycle),
+        PendingIo::Load { store } => conductor.on_load_late(store),
     }
 }

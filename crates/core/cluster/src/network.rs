@@ -43,7 +43,7 @@ pub(crate) struct Network {
     links: SortedMap<LinkId, Link>,
     /// Messages held by the user.
     held: SortedMap<MessageKey, Flight>,
-    /// Statistics, which never affect the run.
+    /// Message statistics. They never affect the run.
     #[serde(skip)]
     pub(crate) counts: NetworkCounts,
 }
@@ -77,13 +77,13 @@ struct LinkOutcome {
     first_ms: u64,
     /// The latency of the duplicate, if there is one.
     second_ms: Option<u64>,
-    /// Whether later messages can overtake it.
+    /// Whether later messages can overtake this message.
     is_reordered: bool,
 }
 
 impl LinkOutcome {
-    /// Always consumes the same number of random values, so changing a setting does not shift the
-    /// values drawn for later messages.
+    /// Draws the outcome for one message. Always consumes the same number of random values, so
+    /// changing a setting does not shift the values drawn for later messages.
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.chance(plan.loss_permille);
         let is_duplicated = rng.chance(plan.duplicate_permille);
@@ -123,20 +123,20 @@ impl Network {
         }
     }
 
-    /// The groups of the partition; empty without one.
-    pub(crate) fn groups(&self) -> &[Vec<StoreId>] {
+    /// The groups of the network partition, or an empty slice if there is no partition.
+    pub(crate) fn partition_groups(&self) -> &[Vec<StoreId>] {
         &self.cut
     }
 
-    pub(crate) fn partition(&mut self, groups: Vec<Vec<StoreId>>) {
+    pub(crate) fn set_partition(&mut self, groups: Vec<Vec<StoreId>>) {
         self.cut = groups;
     }
 
-    pub(crate) fn blocked(&self) -> Vec<LinkId> {
+    pub(crate) fn blocked_links(&self) -> Vec<LinkId> {
         self.blocked.iter().copied().collect()
     }
 
-    pub(crate) fn block(&mut self, link_ids: Vec<LinkId>) {
+    pub(crate) fn set_blocked_links(&mut self, link_ids: Vec<LinkId>) {
         self.blocked = link_ids.into_iter().collect();
     }
 
@@ -179,7 +179,7 @@ impl Network {
 
     /// Transfers the links and partition group of `old` to `new`. Call
     /// [`Network::release_unclogged`] afterward to release the messages held on the old links.
-    pub(crate) fn rename(&mut self, old: StoreId, new: StoreId) {
+    pub(crate) fn rename_store(&mut self, old: StoreId, new: StoreId) {
         let renamed = |store| if store == old { new } else { store };
         for store in self.cut.iter_mut().flatten() {
             *store = renamed(*store);
@@ -195,7 +195,7 @@ impl Network {
     }
 
     /// Adds a new store to the first group of the partition, if there is one.
-    pub(crate) fn join(&mut self, store: StoreId) {
+    pub(crate) fn add_store(&mut self, store: StoreId) {
         if let Some(group) = self.cut.first_mut() {
             group.push(store);
         }
@@ -268,7 +268,7 @@ impl Network {
         }
         let link = self.links.entry(link_id).or_default();
         let lane = link.select_lane(frame.kind, now);
-        let sent_at = link.send_at(&message, (&plan, settings), now);
+        let sent_at = link.reserve_bandwidth(&message, (&plan, settings), now);
         let sent_at = sent_at.filter(|_| !plan.clogged || link.waiting.len() < MAX_WAITING);
         let Some(sent_at) = sent_at else {
             return Sent::Lost(Box::new(frame), LossReason::Full);
@@ -369,14 +369,14 @@ impl Network {
     }
 
     /// Finds a message held by the user or by a clogged link.
-    pub(crate) fn find(&self, key: MessageKey) -> Option<&Flight> {
+    pub(crate) fn find_held(&self, key: MessageKey) -> Option<&Flight> {
         let mut waiting = self.links.values().flat_map(|link| &link.waiting);
         let find_waiting = || waiting.find(|flight| flight.message_key() == key);
         self.held.get(&key).or_else(find_waiting)
     }
 
     /// Removes and returns a message held by the user or by a clogged link.
-    pub(crate) fn take(&mut self, key: MessageKey) -> Option<Flight> {
+    pub(crate) fn take_held(&mut self, key: MessageKey) -> Option<Flight> {
         if let Some(flight) = self.held.remove(&key) {
             return Some(flight);
         }
@@ -388,7 +388,7 @@ impl Network {
     }
 
     /// Holds a message until the user releases it.
-    pub(crate) fn hold(&mut self, mut flight: Flight, now: VirtualTime) {
+    pub(crate) fn hold_message(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
         let by = HoldReason::User;
         flight.frame.held = Some(Held { since, by });

@@ -44,7 +44,8 @@ pub trait Node: Clone + Serialize {
     /// A hash of the node's entire in-memory state.
     fn state_hash(&self) -> u64;
 
-    /// Lets clones of this node share more memory. The node's state stays the same.
+    /// Reorganizes the node's data so that its clones share more memory. The node's logical state
+    /// is unchanged.
     fn shrink_copies(&mut self) {}
 
     /// Calls `check` for each leader on this node, with its followers' progress (invariant R15).
@@ -134,7 +135,7 @@ impl Node for Server {
 
     fn shrink_copies(&mut self) {
         if let Self::Store(store) = self {
-            store.shrink_copies();
+            store.optimize_for_cloning();
         }
     }
 
@@ -230,7 +231,7 @@ impl<N: Node> Machine<N> {
         &self.disk
     }
 
-    /// See [`Node::shrink_copies`].
+    /// Lets clones of the node share more memory. See [`Node::shrink_copies`].
     pub(crate) fn shrink_copies(&mut self) {
         self.node.iter_mut().for_each(Node::shrink_copies);
     }
@@ -244,7 +245,7 @@ impl<N: Node> Machine<N> {
     }
 
     /// The number of writes that are not on disk yet.
-    pub(crate) const fn pending_writes(&self) -> usize {
+    pub(crate) const fn pending_write_count(&self) -> usize {
         self.writing.len()
     }
 
@@ -258,7 +259,8 @@ impl<N: Node> Machine<N> {
         self.disk.corrupt_row(nth)
     }
 
-    /// See [`call_node`]. The caller decides what happens to the write in `output`.
+    /// Passes `request` to the node with [`call_node`]. The caller decides what happens to the
+    /// write in `output`.
     pub(crate) fn run(&mut self, request: &StoreRequest, setup: &N::Setup, output: &mut Output) {
         call_node(&mut self.node, request, setup, || self.disk.image(), output);
     }
@@ -276,7 +278,7 @@ impl<N: Node> Machine<N> {
     }
 
     /// Like [`Machine::call`], but catches a panic and stops only this node.
-    pub(crate) fn call_guarded(
+    pub(crate) fn call_catching_panic(
         &mut self,
         request: &StoreRequest,
         setup: &N::Setup,
@@ -287,7 +289,7 @@ impl<N: Node> Machine<N> {
             self.node = None;
             let text = payload.downcast_ref::<String>().map(String::as_str);
             let text = text.or_else(|| payload.downcast_ref::<&str>().copied());
-            let message = text.unwrap_or("a panic without a message").to_owned();
+            let message = text.unwrap_or("unknown panic").to_owned();
             Box::new(Output {
                 stop: Some(Stop::Panic { message }),
                 ..Output::default()

@@ -40,18 +40,19 @@ pub(crate) struct Projection {
     shown: RegionId,
     regions: SortedMap<RegionId, RegionView>,
     store_of: SortedMap<PeerId, StoreId>,
-    /// When the writes of the last second became durable.
+    /// For each store, the times at which its writes became durable during the last second.
     durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
     /// The injected bug that each store reported, if any.
     rules: SortedMap<StoreId, Option<String>>,
     lost: VecDeque<LostMessage>,
     arrived: VecDeque<MessageFrame>,
     facts: VecDeque<FactFrame>,
-    /// Older rare facts that were retained when `facts` overflowed.
+    /// Older facts, such as role changes, that were retained when `facts` overflowed. See
+    /// [`is_rare`].
     rare_facts: VecDeque<FactFrame>,
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
-    /// The event that the run stops at, and whether it has happened.
+    /// The event at which the run stops. `is_reached` records whether it has occurred.
     until: Option<Until>,
     is_reached: bool,
 }
@@ -158,7 +159,7 @@ impl Projection {
     }
 
     /// Selects the region to show.
-    pub(crate) fn show(&mut self, region: RegionId) {
+    pub(crate) fn select_region(&mut self, region: RegionId) {
         self.shown = region;
     }
 
@@ -168,13 +169,13 @@ impl Projection {
         chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
     }
 
-    /// The shown region.
-    pub(crate) fn region(&self) -> Option<&Region> {
+    /// The region that the UI shows.
+    pub(crate) fn shown_region(&self) -> Option<&Region> {
         self.shown_view().map(|view| &view.region)
     }
 
     /// The newest version of a region that any store has reported.
-    pub(crate) fn newest(&self, region: RegionId) -> Option<&Region> {
+    pub(crate) fn newest_region(&self, region: RegionId) -> Option<&Region> {
         self.regions.get(&region).map(|view| &view.region)
     }
 
@@ -214,7 +215,7 @@ impl Projection {
             let peers = region.peers.iter();
             self.store_of
                 .extend(peers.map(|peer| (peer.id, peer.store)));
-            self.view(region).update_region(region)
+            self.region_view_mut(region).update_region(region)
         });
         if let FactBody::RulesChanged { name } = &fact.body {
             self.rules.insert(store, name.clone());
@@ -285,7 +286,8 @@ impl Projection {
         })
     }
 
-    /// Checks an event that no fact reports against the stop condition.
+    /// Checks whether `event` meets the stop condition. Used for events that stores do not report
+    /// as facts, such as sending a message.
     pub(crate) fn check_stop_event(&mut self, event: Until) {
         let occurrence = Occurrence::Other(event);
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
@@ -301,7 +303,7 @@ impl Projection {
         }
     }
 
-    fn view(&mut self, region: &Region) -> &mut RegionView {
+    fn region_view_mut(&mut self, region: &Region) -> &mut RegionView {
         let view = self.regions.entry(region.id);
         view.or_insert_with(|| RegionView::new(region.clone(), SortedMap::new()))
     }
@@ -363,7 +365,7 @@ impl Projection {
     }
 
     /// The messages lost shortly before `now`.
-    pub(crate) fn recently_lost(&mut self, now: VirtualTime) -> Vec<LostMessage> {
+    pub(crate) fn recently_lost_messages(&mut self, now: VirtualTime) -> Vec<LostMessage> {
         let old = |lost: &LostMessage| now.since(lost.at) > LOST_RETENTION_US;
         while self.lost.front().is_some_and(old) {
             self.lost.pop_front();
@@ -383,12 +385,12 @@ impl Projection {
     }
 
     /// Sets the event at which the run stops.
-    pub(crate) fn run_until(&mut self, until: Option<Until>) {
+    pub(crate) fn set_stop_event(&mut self, until: Option<Until>) {
         (self.until, self.is_reached) = (until, false);
     }
 
     /// Whether the stop event has occurred since the last call.
-    pub(crate) fn take_reached(&mut self) -> bool {
+    pub(crate) fn take_stop_event_reached(&mut self) -> bool {
         std::mem::take(&mut self.is_reached)
     }
 
@@ -401,7 +403,7 @@ impl Projection {
 
     /// Builds the frame for a store and its peer of the shown region. The caller fills in the
     /// process state, incarnation and in-flight write.
-    pub(crate) fn store(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
+    pub(crate) fn store_frame(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
         let entry = self.shown_view().and_then(|view| view.peers.get(&store));
         let mut frame = entry.map_or_else(
             || empty_store_frame(store),
@@ -484,7 +486,8 @@ fn drop_expired(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
     }
 }
 
-/// Whether a fact changes a role, a term, or the members or keys of a region.
+/// Whether a fact is rare enough to keep when the buffer overflows: it changes a role, a term, or
+/// the members or keys of a region.
 const fn is_rare(body: &FactBody) -> bool {
     matches!(
         body,
@@ -592,7 +595,7 @@ impl PeerProjection {
                 frame.last = *truncated;
                 frame.applied = *applied;
                 frame.flushed = *applied;
-                append(frame, entries);
+                append_entries(frame, entries);
                 frame.durable = frame.last.index;
             }
             FactBody::Raft(fact) => self.apply_raft_fact(fact, store_of),
@@ -650,7 +653,7 @@ impl PeerProjection {
                     sort::ascending(&mut frame.votes);
                 }
             }
-            RaftFact::Appended { entries, .. } => append(frame, entries),
+            RaftFact::Appended { entries, .. } => append_entries(frame, entries),
             RaftFact::ConflictsDeleted { from } => truncate_log(frame, *from),
             RaftFact::Durable { to } => frame.durable = *to,
             RaftFact::Committed { to, .. } => frame.commit = *to,
@@ -689,7 +692,7 @@ fn compact_log(frame: &mut StoreFrame, to: LogPosition) {
     frame.entries.retain(|entry| entry.index > to.index);
 }
 
-fn append(frame: &mut StoreFrame, entries: &[EntryBrief]) {
+fn append_entries(frame: &mut StoreFrame, entries: &[EntryBrief]) {
     frame.entries.extend_from_slice(entries);
     if frame.entries.len() > 2 * ENTRIES_RETAINED {
         let surplus = frame.entries.len() - ENTRIES_RETAINED;

@@ -117,8 +117,8 @@ pub(crate) enum Event {
     Options { store: StoreId },
 }
 
-/// The part of an event that goes into the run hash. Its content was already hashed as part of the
-/// output that created it.
+/// The part of an event that goes into the run hash. The event's payload was already hashed as part
+/// of the output that created it.
 #[derive(Debug, Serialize)]
 pub(crate) enum EventName {
     Boot(StoreId),
@@ -228,8 +228,8 @@ impl Queue {
         events.take_while(|key| key.due <= due).last()
     }
 
-    /// A message in flight and its position.
-    pub(crate) fn find(&self, message_key: MessageKey) -> Option<(Key, &Flight)> {
+    /// Finds a message in flight and returns it with its queue key.
+    pub(crate) fn find_message(&self, message_key: MessageKey) -> Option<(Key, &Flight)> {
         self.events.iter().find_map(|(key, event)| match event {
             Event::Message(flight) if flight.message_key() == message_key => {
                 Some((*key, &**flight))
@@ -239,7 +239,7 @@ impl Queue {
     }
 
     /// Removes the messages in flight from `from` to `to`, in order.
-    pub(crate) fn take_link(&mut self, from: StoreId, to: StoreId) -> Vec<Flight> {
+    pub(crate) fn take_link_messages(&mut self, from: StoreId, to: StoreId) -> Vec<Flight> {
         let on_link = |event: &Event| match event {
             Event::Message(flight) => flight.frame.from == from && flight.frame.to == to,
             _ => false,

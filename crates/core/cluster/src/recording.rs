@@ -84,9 +84,9 @@ pub enum ExternalInput {
 /// A point in the run between two calls to the conductor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
-    /// The last event.
+    /// The sequence number of the last processed event.
     pub seq: u64,
-    /// Whether the round of that event was closed.
+    /// Whether the round that contains event `seq` was closed.
     pub closed: bool,
     /// The conductor's virtual time.
     pub now: VirtualTime,
@@ -102,7 +102,7 @@ pub struct RecordedInput {
 /// The hash of one store output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutputHash {
-    /// The event under which the output was merged.
+    /// The sequence number of the event at which the conductor applied the output.
     pub seq: u64,
     pub store: StoreId,
     /// The [fingerprint](types::fingerprint) of the output.
@@ -112,7 +112,7 @@ pub struct OutputHash {
 /// A position between two rounds, with the hash of the run so far.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// The last event. Its round is closed.
+    /// The sequence number of the last processed event, whose round is closed.
     pub seq: u64,
     pub now: VirtualTime,
     pub run_hash: u64,
@@ -145,7 +145,7 @@ pub struct Segment {
     pub discarded_outputs: usize,
     /// The output hashes, in merge order.
     pub outputs: Vec<OutputHash>,
-    /// The segment can be replayed up to here.
+    /// The last checkpoint, up to which the segment can be replayed.
     pub end: Checkpoint,
 }
 
@@ -173,9 +173,9 @@ pub struct Recording {
 pub enum RecordingError {
     #[error("not a recording: no chunk starts at byte {at}")]
     NotARecording { at: usize },
-    #[error("{}", version_mismatch_message("made it", "layout", (*found).into(), (*known).into()))]
+    #[error("{}", version_mismatch_message("recorded", "format", (*found).into(), (*known).into()))]
     UnsupportedFormat { found: u16, known: u16 },
-    #[error("a chunk of {bytes} bytes; the limit is {limit}")]
+    #[error("chunk too large: {bytes} bytes, limit {limit}")]
     TooLong { bytes: usize, limit: usize },
     #[error("chunk {chunk} of segment {segment} is corrupt: {reason}")]
     Corrupt {
@@ -282,15 +282,15 @@ impl Recording {
         Self::read(Vec::new(), None, bytes)
     }
 
-    /// Appends later chunks to this recording. `next` is the number of the first one if it
-    /// continues the last segment.
-    pub fn continued(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
+    /// Appends the chunks in `bytes` to this recording. If they continue its last segment, `next`
+    /// must be the number of the first of these chunks.
+    pub fn append_chunks(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
         let last = self.segments.pop();
         Self::read(self.segments, last.map(|last| (last.into(), next)), bytes)
     }
 
-    /// Reads the chunks that follow `segments`. They may continue the `open` segment, whose next
-    /// chunk has the given number.
+    /// Decodes the chunks in `bytes` and appends them to `segments`. `open` is an unfinished
+    /// segment that the chunks may continue, with the number of its next chunk.
     fn read(
         mut segments: Vec<Segment>,
         mut open: Option<(Builder, u32)>,
@@ -390,7 +390,7 @@ impl Builder {
                     .check()
                     .map_err(|error| RecordingError::Saved { segment, error })?;
                 if saved.segment.checked_add(1) != Some(segment) {
-                    return inconsistent("it starts from another segment's cluster");
+                    return inconsistent("its initial state is from another segment");
                 }
                 self.start = Some((engine_version, *saved));
             }
@@ -422,9 +422,9 @@ impl Builder {
     }
 
     fn finish(self) -> Result<Segment, RecordingError> {
-        let missing = || RecordingError::inconsistent(self.segment, "it has no start");
+        let missing = || RecordingError::inconsistent(self.segment, "no start record");
         let (engine_version, saved) = self.start.ok_or_else(missing)?;
-        let missing_end = || RecordingError::inconsistent(self.segment, "it has no end");
+        let missing_end = || RecordingError::inconsistent(self.segment, "no checkpoint");
         let end = self.end.ok_or_else(missing_end)?;
         let last = Position {
             seq: end.seq,

@@ -39,7 +39,7 @@ pub struct Replayed {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SegmentEnd {
-    /// The last event.
+    /// The last event that was processed in the segment.
     pub event: EventId,
     pub now: VirtualTime,
     pub run: u64,
@@ -87,7 +87,7 @@ pub struct StoreEnd {
 /// A mismatch between a replay and its recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
-    #[error("{}", version_mismatch_message("made it", "engine", *found, *known))]
+    #[error("{}", version_mismatch_message("recorded", "engine", *found, *known))]
     EngineMismatch {
         segment: u32,
         found: u32,
@@ -104,17 +104,17 @@ pub enum Divergence {
     },
     #[error("{missing} recorded outputs remain after event {event}")]
     OutputsMissing { event: EventId, missing: usize },
-    /// The replay missed the position of an external input, or of the end.
+    /// The replay did not reach the recorded position of an external input or of the segment's end.
     #[error("at event {event}, the replay missed event {wanted} (open round: {open})")]
     Position {
         /// The last event of the replay.
         event: EventId,
         wanted: u64,
-        /// Whether a round should be open there.
+        /// Whether a round was open at the recorded position.
         open: bool,
     },
     /// The clock is waiting for an input that the recording does not contain.
-    #[error("at event {event}, the clock is stuck waiting for {pending:?}")]
+    #[error("at event {event}, the clock is blocked on {pending:?}")]
     Held { event: EventId, pending: PendingIo },
     /// An external input is invalid at its recorded position.
     #[error("at event {event}: {reason}")]
@@ -176,13 +176,14 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
     })
 }
 
-/// Creates the conductor at the start of a segment. It records only in order to compare outputs.
+/// Creates the conductor at the start of a segment. Its recorder is used only to collect output
+/// hashes for comparison.
 fn initial_conductor(segment: &Segment) -> Conductor {
     let mut conductor = Conductor::resume(segment.saved.clone());
     if segment.output_hash_count() == 0 {
         conductor.stop_recording();
     }
-    conductor.begin();
+    conductor.take_initial_effects();
     conductor
 }
 
@@ -191,11 +192,12 @@ struct Replayer<'a, N: Node> {
     conductor: Conductor,
     setup: &'a N::Setup,
     machines: SortedMap<StoreId, Machine<N>>,
-    /// Outputs not yet passed to the conductor, for the open round and for late stores
-    /// respectively.
+    /// The open round's outputs that have not been passed to the conductor yet. `late` holds those
+    /// of late stores.
     outputs: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
-    /// The outputs to skip before comparing with `recorded` ([`Segment::discarded_outputs`]).
+    /// The number of outputs to skip before comparing with `recorded`
+    /// ([`Segment::discarded_outputs`]).
     to_skip: usize,
     recorded: std::slice::Iter<'a, OutputHash>,
     /// Whether the recording has output hashes. A recording from a URL has none.
@@ -220,15 +222,14 @@ impl<'a, N: Node> Replayer<'a, N> {
         self.conductor.event()
     }
 
-    fn invalid_input(&self, reason: &str) -> Divergence {
+    fn invalid_input_error(&self, reason: &str) -> Divergence {
         Divergence::ExternalInput {
             event: self.event(),
             reason: reason.to_owned(),
         }
     }
 
-    /// Runs up to the position after event `seq`: within its round if `open`, and after it
-    /// otherwise.
+    /// Replays up to and including event `seq`. If `open` is set, that event's round is left open.
     fn run_to(&mut self, seq: u64, open: bool, now: VirtualTime) -> Result<(), Divergence> {
         loop {
             let current_seq = self.event().seq;
@@ -241,18 +242,18 @@ impl<'a, N: Node> Replayer<'a, N> {
                 self.conductor.advance_to(now);
                 return Ok(());
             } else if current_seq >= seq {
-                return Err(self.position_missed(seq, open));
+                return Err(self.missed_position_error(seq, open));
             } else {
                 match self.conductor.next(now) {
                     Next::Round(round) => self.dispatch(&round)?,
                     Next::Held(pending) => self.finish_writes(&pending)?,
-                    Next::Idle { .. } => return Err(self.position_missed(seq, open)),
+                    Next::Idle { .. } => return Err(self.missed_position_error(seq, open)),
                 }
             }
         }
     }
 
-    fn position_missed(&self, wanted: u64, open: bool) -> Divergence {
+    fn missed_position_error(&self, wanted: u64, open: bool) -> Divergence {
         Divergence::Position {
             event: self.event(),
             wanted,
@@ -326,7 +327,8 @@ impl<'a, N: Node> Replayer<'a, N> {
                 HostEffect::Wipe { store, .. } => {
                     self.machines.insert(store, Machine::new());
                 }
-                // The next load shows which writes a full disk refused.
+                // Nothing to do: the next recorded disk load shows which writes a full disk
+                // rejected.
                 HostEffect::Load { .. } | HostEffect::Fill { .. } => {}
             }
         }
@@ -350,9 +352,9 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
         if self.machine(store).flush(cycle, |_| {}).is_err() {
-            return Err(self.invalid_input("a write completed but was never issued"));
+            return Err(self.invalid_input_error("a write completed but was never issued"));
         }
-        self.conductor.disk_done(store, cycle);
+        self.conductor.on_write_done(store, cycle);
         Ok(())
     }
 
@@ -360,45 +362,46 @@ impl<'a, N: Node> Replayer<'a, N> {
         match &recorded.input {
             ExternalInput::Act(action) => {
                 check_rules::<N>(self.setup, action)
-                    .map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
+                    .map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
                 let acted = self.conductor.act(action.clone());
-                acted.map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
+                acted.map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
             }
             ExternalInput::Step => self.step()?,
             ExternalInput::OutputReceived(store) => {
                 let output = self.outputs.remove(store);
-                let output = output.ok_or_else(|| self.invalid_input("unexpected output"))?;
+                let output = output.ok_or_else(|| self.invalid_input_error("unexpected output"))?;
                 self.conductor.submit_output(*store, output);
             }
             ExternalInput::StoreLate(store) => {
                 let output = self.outputs.remove(store);
                 let output =
-                    output.ok_or_else(|| self.invalid_input("a late store has no output"))?;
+                    output.ok_or_else(|| self.invalid_input_error("a late store has no output"))?;
                 self.late.insert(*store, output);
-                self.conductor.store_late(*store);
+                self.conductor.on_store_late(*store);
             }
             ExternalInput::LateOutput(store) => {
                 let output = self.late.remove(store);
-                let output = output.ok_or_else(|| self.invalid_input("unexpected late output"))?;
-                self.conductor.late_output(*store, output);
+                let output =
+                    output.ok_or_else(|| self.invalid_input_error("unexpected late output"))?;
+                self.conductor.submit_late_output(*store, output);
             }
-            ExternalInput::DiskLate(store, cycle) => self.conductor.disk_late(*store, *cycle),
+            ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
             ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
             ExternalInput::Loaded {
                 store,
                 cycle,
                 image,
             } => self.load_disk(*store, *cycle, image.as_ref())?,
-            ExternalInput::LoadLate(store) => self.conductor.load_late(*store),
+            ExternalInput::LoadLate(store) => self.conductor.on_load_late(*store),
             ExternalInput::LoadFailed(store, stop) => {
-                self.conductor.load_failed(*store, stop.clone());
+                self.conductor.on_load_failed(*store, stop.clone());
             }
             ExternalInput::Exited(store, stop) => {
                 self.conductor.on_process_exit(*store, stop.clone());
             }
             ExternalInput::Client(input) => {
                 let repeated = self.conductor.replay_client_input(input.clone());
-                repeated.map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
+                repeated.map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
             }
         }
         self.verify_and_apply_effects()
@@ -409,7 +412,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             match self.conductor.step_one() {
                 Next::Round(round) => return self.dispatch(&round),
                 Next::Held(pending) => self.finish_writes(&pending)?,
-                Next::Idle { .. } => return Err(self.invalid_input("a step with no input")),
+                Next::Idle { .. } => return Err(self.invalid_input_error("a step with no input")),
             }
         }
     }
@@ -427,7 +430,9 @@ impl<'a, N: Node> Replayer<'a, N> {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
             if rows::last_cycle(image).map_err(unusable)? != cycle {
-                return Err(self.invalid_input("a disk's last write differs from the recording"));
+                return Err(
+                    self.invalid_input_error("a disk's last write differs from the recording")
+                );
             }
             self.machines.insert(store, Machine::with_disk(disk));
         } else {
@@ -438,13 +443,13 @@ impl<'a, N: Node> Replayer<'a, N> {
                 flushed
             });
             if flushed != Some(Ok(())) {
-                return Err(self.invalid_input("a store starts from an unknown disk"));
+                return Err(self.invalid_input_error("a store starts from an unknown disk"));
             }
         }
         if !self.conductor.is_awaiting_load(store, image.is_some()) {
-            return Err(self.invalid_input("a disk was loaded without a request"));
+            return Err(self.invalid_input_error("a disk was loaded without a request"));
         }
-        self.conductor.loaded(store, cycle, image.cloned());
+        self.conductor.on_disk_loaded(store, cycle, image.cloned());
         Ok(())
     }
 

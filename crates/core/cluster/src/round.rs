@@ -66,8 +66,8 @@ pub enum HostEffect {
     /// completions that still arrive from it.
     Crash { store: StoreId },
     /// Start the store's process and load its disk, then report
-    /// [`Conductor::loaded`](crate::Conductor::loaded) or
-    /// [`Conductor::load_failed`](crate::Conductor::load_failed).
+    /// [`Conductor::on_disk_loaded`](crate::Conductor::on_disk_loaded) or
+    /// [`Conductor::on_load_failed`](crate::Conductor::on_load_failed).
     Load {
         store: StoreId,
         incarnation: Incarnation,

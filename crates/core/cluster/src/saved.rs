@@ -28,7 +28,7 @@ pub struct SavedCluster {
     /// The virtual time at which the state was saved.
     pub now: VirtualTime,
     pub run_hash: u64,
-    /// The groups of a partition; empty without one.
+    /// The groups of the network partition. Empty if there is no partition.
     pub cut: Vec<Vec<StoreId>>,
     /// The blocked links, from sender to receiver, in ascending order.
     pub blocked: Vec<(StoreId, StoreId)>,
@@ -52,9 +52,9 @@ pub struct SavedCluster {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedStore {
     pub id: StoreId,
-    /// The incarnation of its last process.
+    /// The incarnation of the store's most recent process.
     pub incarnation: Incarnation,
-    /// The name of its injected bug; `None` for the correct rules.
+    /// The name of the store's injected bug, or `None` if it has none.
     pub rules: Option<String>,
     pub state: SavedProcessState,
     pub is_full: bool,
@@ -76,7 +76,7 @@ pub enum SavedProcessState {
 pub enum SavedError {
     #[error("this is not a saved cluster")]
     NotACluster,
-    #[error("{}", version_mismatch_message("saved it", "layout", *found, *known))]
+    #[error("{}", version_mismatch_message("saved", "format", *found, *known))]
     OtherVersion { found: u32, known: u32 },
     #[error("the saved cluster cannot be read: {reason}")]
     Malformed { reason: String },
@@ -86,13 +86,13 @@ pub enum SavedError {
     Inconsistent { reason: String },
 }
 
-/// The error text for data from another version. `kind` is "layout" or "engine".
+/// The error text for data from another version. `kind` is "format" or "engine".
 pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, known: u32) -> String {
     let (age, advice) = match found > known {
-        true => ("a newer", "; reload the page to update it"),
+        true => ("a newer", "; reload the page to update"),
         false => ("an older", ""),
     };
-    format!("{age} version of the playground {action} ({kind} {found}, here {known}){advice}")
+    format!("{action} by {age} playground version ({kind} {found}, expected {known}){advice}")
 }
 
 /// The version of the saved format.
@@ -236,7 +236,7 @@ impl SavedCluster {
             ),
             (
                 self.workload.is_none_or(|plan| plan.is_valid()),
-                "the workload is out of range",
+                "invalid workload parameters",
             ),
             (
                 self.operations.len() <= MAX_FRAME_OPERATIONS
@@ -297,7 +297,7 @@ fn operation_bytes(operation: &OperationFrame) -> usize {
         Command::CompareAndSet { key, expected, new } => {
             key.len() + expected.as_ref().map_or(0, Bytes::len) + new.len()
         }
-        Command::Batch { changes } => changes.iter().map(Change::bytes).sum(),
+        Command::Batch { changes } => changes.iter().map(Change::size_bytes).sum(),
     };
     let result = match &operation.state {
         OperationState::Done { result, .. } => match result {
@@ -333,12 +333,12 @@ mod tests {
     #[test]
     fn decode_rejects_foreign_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
-        let text = |found| version_mismatch_message("saved it", "layout", found, 7);
+        let text = |found| version_mismatch_message("saved", "format", found, 7);
         assert_eq!(
             text(6),
-            "an older version of the playground saved it (layout 6, here 7)"
+            "saved by an older playground version (format 6, expected 7)"
         );
-        assert!(text(8).ends_with("(layout 8, here 7); reload the page to update it"));
+        assert!(text(8).ends_with("(format 8, expected 7); reload the page to update"));
         let mut bytes = SavedCluster::fresh(Settings::default(), None).encode();
         bytes[4] = 1;
         let other = SavedError::OtherVersion {

@@ -210,7 +210,7 @@ impl<N: Node> Simulation<N> {
         true
     }
 
-    /// Runs one event.
+    /// Processes exactly one event.
     pub fn step(&mut self) {
         self.host.step(&mut self.conductor);
     }
@@ -295,9 +295,9 @@ impl<N: Node> Simulation<N> {
         codec::hash_of(&(&self.conductor, &self.host, &self.script))
     }
 
-    /// The current hashes, which a replay that ends here must reproduce.
+    /// Returns the current position and state hashes, which a replay that ends here must reproduce.
     #[must_use]
-    pub fn end(&self) -> SegmentEnd {
+    pub fn segment_end(&self) -> SegmentEnd {
         SegmentEnd::new(&self.conductor, |store| self.node(store))
     }
 }

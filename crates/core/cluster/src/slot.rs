@@ -23,23 +23,24 @@ pub(crate) struct Slot {
     pub(crate) write: Option<OpenWrite>,
     /// Set from the time a round stops waiting for this store until its output is merged.
     pub(crate) late: Option<Late>,
-    /// Whether its disk image was recorded in this segment.
+    /// Whether the store's disk image was recorded in this segment.
     pub(crate) is_image_recorded: bool,
     pub(crate) pause: Option<Pause>,
-    /// Whether its disk is full.
+    /// Whether the store's disk is full.
     pub(crate) is_full: bool,
     /// No write becomes durable before this instant. `None` if the disk never stalled, in which
     /// case the field is excluded from the state hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stalled_until: Option<VirtualTime>,
-    /// `None` if no crash is planned, in which case the field is excluded from the state hash.
+    /// The crash that the user has scheduled. `None` if there is none, in which case the field is
+    /// excluded from the state hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) planned_crash: Option<PlannedCrash>,
-    /// Whether a crash before the vote was planned when the store got its last request.
+    /// Whether a `BeforeVote` crash was scheduled when the store received its last request.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) crashes_at_vote: bool,
     pub(crate) clock: StoreClock,
-    /// The name of the injected bug, or `None` for the correct rules.
+    /// The name of the injected bug, or `None` if the store has none.
     pub(crate) rules: Option<String>,
 }
 
@@ -72,7 +73,7 @@ pub(crate) struct Timer {
     pub(crate) key: Key,
     /// The time on the store's own clock.
     pub(crate) at: StoreTime,
-    /// The event whose output first contained this time.
+    /// The event at which the store first requested this wake-up time.
     pub(crate) set_by: EventId,
 }
 
@@ -130,7 +131,7 @@ impl Slot {
     }
 
     /// Starts a disk transaction that completes at `due`, or fails it if the disk is full.
-    pub(crate) fn open_write(&mut self, cycle: Cycle, due: VirtualTime, queue: &mut Queue) {
+    pub(crate) fn start_write(&mut self, cycle: Cycle, due: VirtualTime, queue: &mut Queue) {
         let (store, fails) = (self.id, self.is_full);
         assert!(
             self.write.is_none(),
@@ -153,12 +154,12 @@ impl Slot {
         {
             queue.remove(key);
             self.write = None;
-            self.open_write(cycle, key.due, queue);
+            self.start_write(cycle, key.due, queue);
         }
     }
 
     /// Ends the store's process and removes its events from the queue.
-    pub(crate) fn end(&mut self, state: ProcessState, queue: &mut Queue) {
+    pub(crate) fn end_process(&mut self, state: ProcessState, queue: &mut Queue) {
         let boot = match self.state {
             ProcessState::Starting(Load::Due { boot, .. }) => Some(boot),
             _ => None,

@@ -133,7 +133,8 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Leaves an `auto_leave` joint configuration once the change that entered it is applied. This
     /// is deferred while the leader rejects proposals: during a leadership transfer, a new entry
-    /// would keep the transferee from catching up. (etcd drops the proposal and retries.)
+    /// would keep the transferee from catching up. In the same situation, etcd drops the proposal
+    /// and retries later.
     pub(crate) fn maybe_leave_joint(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change

@@ -12,7 +12,8 @@ use crate::membership::Membership;
 use crate::peer::Peer;
 
 impl<O: Instrumentation> Peer<O> {
-    // Checks that do not need the log: addresses, numeric ranges and entry order.
+    // These checks do not need the log. They cover sender and recipient IDs, numeric ranges and
+    // entry order.
 
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
@@ -61,19 +62,19 @@ impl<O: Instrumentation> Peer<O> {
         let last = self.log.last_index();
         match &message.body {
             MessageBody::Append { prev, entries, .. } => {
-                self.check_committed(from, *prev)?;
+                self.check_against_committed(from, *prev)?;
                 let commit = self.hard_state.commit;
                 let committed = entries.iter().take_while(|entry| entry.index <= commit);
                 let mut positions = committed.map(Entry::position);
-                positions.try_for_each(|position| self.check_committed(from, position))
+                positions.try_for_each(|position| self.check_against_committed(from, position))
             }
             MessageBody::PreVote { commit, .. }
             | MessageBody::PreVoteResponse { commit, .. }
             | MessageBody::RequestVote { commit, .. }
             | MessageBody::RequestVoteResponse { commit, .. } => {
-                self.check_committed(from, *commit)
+                self.check_against_committed(from, *commit)
             }
-            MessageBody::Snapshot { snapshot } => self.check_committed(from, snapshot.last),
+            MessageBody::Snapshot { snapshot } => self.check_against_committed(from, snapshot.last),
             MessageBody::Heartbeat { commit, .. } if *commit > last => {
                 Err(StepError::CommitBeyondLog {
                     from,
@@ -94,7 +95,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Rejects a position that conflicts with a committed entry (paper, figure 3: State Machine
     /// Safety).
-    fn check_committed(&self, from: PeerId, theirs: LogPosition) -> Result<(), StepError> {
+    fn check_against_committed(&self, from: PeerId, theirs: LogPosition) -> Result<(), StepError> {
         let (index, commit) = (theirs.index, self.hard_state.commit);
         match self.log.term(index) {
             Some(ours) if index <= commit && ours != theirs.term => {

@@ -5,12 +5,12 @@ use types::id::PeerId;
 use types::raft::{ConfState, Dialect, Entry, HardState, LogIndex, LogPosition, Preset};
 
 use crate::error::ConfigError;
-use crate::log::chain_entry;
+use crate::log::extend_prefix_hash;
 use crate::membership::Membership;
 use crate::node::Ready;
 
-/// The largest term or index accepted from a message or from disk: 2^52. The types hold values
-/// about twice as large, so adding to an accepted value never overflows.
+/// The largest term or index accepted from a message or from disk: 2^52. `Term` and `LogIndex` can
+/// hold values about twice as large, so adding to an accepted value never overflows.
 pub const MAX_TERM_OR_INDEX: u64 = 1 << 52;
 
 /// Limits on memory use and message size.
@@ -69,10 +69,10 @@ pub struct Lease {
     pub refusal_us: u64,
 }
 
-/// The configuration of one peer. Start from [`Config::new`] or [`Config::preset`].
+/// The configuration of one peer. Start from [`Config::new`] or [`Config::from_preset`].
 #[derive(Debug, Clone, Serialize)]
 pub struct Config {
-    /// Must not be zero.
+    /// The ID of this peer. Must not be zero.
     pub id: PeerId,
     /// The initial voters of the group, in any order. Ignored if a membership is restored from disk
     /// ([`Restored::conf_state`]).
@@ -138,15 +138,15 @@ impl Config {
 
     /// Like [`Config::new`], but with the options of `preset`.
     #[must_use]
-    pub fn preset(preset: Preset, id: PeerId, voters: Vec<PeerId>) -> Self {
-        Self::dialect(&preset.dialect(), id, voters)
+    pub fn from_preset(preset: Preset, id: PeerId, voters: Vec<PeerId>) -> Self {
+        Self::from_dialect(&preset.dialect(), id, voters)
     }
 
     /// Like [`Config::new`], but with the options of `dialect`, which captures the differences
     /// between TinyKV, MIT 6.824 and etcd. Ignores `fixed_membership`, `own_compaction` and
     /// `empty_log_at_start`, which are implemented by the host.
     #[must_use]
-    pub fn dialect(dialect: &Dialect, id: PeerId, voters: Vec<PeerId>) -> Self {
+    pub fn from_dialect(dialect: &Dialect, id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {
             no_op_on_election: dialect.no_op_on_election,
             heartbeat_as_append: dialect.heartbeat_as_append,
@@ -157,7 +157,7 @@ impl Config {
         }
     }
 
-    pub(crate) const fn timing(&self) -> (u32, u32) {
+    pub(crate) const fn timeout_ticks(&self) -> (u32, u32) {
         (self.election_ticks, self.heartbeat_ticks)
     }
 
@@ -207,7 +207,8 @@ pub struct Restored {
     /// The last compacted entry: (0, 0) if nothing has been compacted, and (5, 5) for a new TinyKV
     /// region.
     pub truncated: LogPosition,
-    /// The prefix hash ([`chain_entry`]) up to `truncated`; zero at (0, 0).
+    /// The prefix hash ([`extend_prefix_hash`]) up to `truncated`; zero if nothing has been
+    /// compacted.
     pub truncated_hash: u64,
     /// The entries after `truncated`, without gaps.
     pub entries: Vec<Entry>,
@@ -302,7 +303,7 @@ impl Restored {
         let compacted = self.entries.partition_point(|entry| entry.index <= to);
         for entry in self.entries.drain(..compacted) {
             self.truncated = entry.position();
-            self.truncated_hash = chain_entry(self.truncated_hash, &entry);
+            self.truncated_hash = extend_prefix_hash(self.truncated_hash, &entry);
         }
     }
 }

@@ -36,9 +36,9 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Handles `TimeoutNow`, the leader's request to take over. It is sent only once, so if
-    /// committed membership changes are still unapplied, the election is deferred instead of
-    /// dropped.
+    /// Handles `TimeoutNow`, with which the leader asks this peer to campaign. The message is sent
+    /// only once, so if committed membership changes are still unapplied, the election is deferred
+    /// instead of dropped.
     pub(crate) fn handle_timeout_now(&mut self) {
         self.campaigns_once_applied = self.has_unapplied_membership();
         if !self.campaigns_once_applied {
@@ -59,7 +59,7 @@ impl<O: Instrumentation> Peer<O> {
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
         let check = VoteLeaseCheck {
             check_quorum: false,
-            ..self.vote_lease_check(transfer)
+            ..self.vote_lease_input(transfer)
         };
         rule!(self.instrumentation, in_lease(&check))
     }
@@ -134,7 +134,7 @@ impl<O: Instrumentation> Peer<O> {
             decide_pre_vote(&PreVoteRequest {
                 term,
                 own_term: self.term(),
-                vote: self.vote_request(candidate, last),
+                vote: self.vote_rule_input(candidate, last),
             })
         );
         let granted = verdict == VoteVerdict::Granted;
@@ -160,7 +160,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn handle_vote_request(&mut self, candidate: PeerId, last: LogPosition) {
         let verdict = rule!(
             self.instrumentation,
-            decide_vote(&self.vote_request(candidate, last))
+            decide_vote(&self.vote_rule_input(candidate, last))
         );
         let granted = verdict == VoteVerdict::Granted;
         if granted {
@@ -193,7 +193,7 @@ impl<O: Instrumentation> Peer<O> {
         });
     }
 
-    fn vote_request(&self, candidate: PeerId, last: LogPosition) -> VoteRequest {
+    fn vote_rule_input(&self, candidate: PeerId, last: LogPosition) -> VoteRequest {
         VoteRequest {
             candidate,
             candidate_last: last,
@@ -203,7 +203,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn handle_vote(&mut self, voter: PeerId, granted: bool) {
+    pub(crate) fn handle_vote_response(&mut self, voter: PeerId, granted: bool) {
         if self.role == Role::Candidate {
             self.count_vote(voter, granted);
         }
@@ -289,11 +289,11 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Steps down if no quorum has responded since the last check.
-    pub(crate) fn step_down_without_quorum(&mut self) {
+    pub(crate) fn check_quorum_or_step_down(&mut self) {
         let active: Vec<PeerId> = self
             .followers
             .iter_mut()
-            .filter_map(|follower| follower.take_active().then_some(follower.id()))
+            .filter_map(|follower| follower.take_recently_active().then_some(follower.id()))
             .collect();
         let is_active = |peer: &Self, voter| voter == peer.id || active.contains(&voter);
         let vote_result = self.vote_result(|peer, voter| Some(is_active(peer, voter)));
@@ -341,8 +341,9 @@ impl<O: Instrumentation> Peer<O> {
         LogPosition { index, term }
     }
 
-    /// Takes the commit index from a vote response only if the vote was rejected. Discovering a
-    /// committed membership change ends the candidacy, which would waste a granted vote.
+    /// Advances the commit index from a vote response, but only if the vote was rejected. A new
+    /// commit index can reveal a committed membership change, which makes the candidate step down
+    /// and would waste a granted vote.
     pub(crate) fn commit_by_vote_rejection(
         &mut self,
         from: PeerId,

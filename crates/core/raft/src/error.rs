@@ -9,49 +9,49 @@ use crate::config::Lease;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// ID 0 is reserved to mean "no peer".
-    #[error("0 is not a valid peer id; give every peer an id of at least 1")]
+    #[error("0 is not a valid peer ID; IDs start at 1")]
     ZeroPeer,
-    #[error("{voter} is listed twice among the voters; list it once")]
+    #[error("{voter} is listed twice as a voter")]
     RepeatedVoter { voter: PeerId },
     /// A peer is both a learner and a voter, or is in `learners_next` without being an outgoing
     /// voter.
-    #[error("{peer} is a learner and a voter at once; list it as one of them")]
+    #[error("{peer} cannot be both a learner and a voter")]
     VotingLearner { peer: PeerId },
     /// `auto_leave` is set, but the membership is not joint.
-    #[error("the membership has auto_leave, but no outgoing voters")]
+    #[error("auto_leave requires a joint configuration")]
     AutoLeaveWithoutJoint,
     /// An append limit is zero, so the leader could never send entries.
-    #[error("the limits allow no append or no entry in flight; allow at least one of each")]
+    #[error("the limits must allow at least one append and one entry in flight")]
     ZeroAppendLimit,
     /// The lease would outlast the period in which followers withhold their votes.
     #[error(
-        "a lease of {} us outlasts the {} us for which votes are refused; make it shorter by the \
+        "a lease of {} us outlasts the {} us during which votes are rejected; shorten it by the \
          drift bound",
         lease.duration_us,
         lease.refusal_us
     )]
     LeaseTooLong { lease: Lease },
     /// The timeouts cannot change while leases are enabled, because other peers rely on them.
-    #[error("leases depend on the timeouts; change them only if there are no leases")]
+    #[error("the timeouts cannot change while leases are enabled")]
     LeaseHeld,
     #[error(
-        "an election after {election_ticks} ticks with a heartbeat every {heartbeat_ticks}; \
-         choose 1 <= heartbeat ticks < election ticks <= 2^31 - 1"
+        "invalid ticks (election {election_ticks}, heartbeat {heartbeat_ticks}); \
+         expected 1 <= heartbeat < election <= 2^31 - 1"
     )]
     Ticks {
         election_ticks: u32,
         heartbeat_ticks: u32,
     },
     /// The log has a gap, or its terms decrease.
-    #[error("the restored log has {after} right after {before}; restore it without gaps")]
+    #[error("invalid restored log: {after} cannot follow {before}")]
     BrokenLog {
         before: LogPosition,
         after: LogPosition,
     },
     /// The invariant `truncated <= applied <= commit <= last` is violated.
     #[error(
-        "{}; the disk lost or mixed writes",
-        describe_disorder([
+        "{}; the disk lost or reordered writes",
+        describe_misordered_indexes([
             ("truncated", truncated),
             ("applied", applied),
             ("commit", commit),
@@ -66,21 +66,21 @@ pub enum ConfigError {
     },
     /// The last entry's term is greater than the persisted current term. A term must be persisted
     /// before any of its entries.
-    #[error("the restored term {term} is below that of the last entry, {last}; the disk lost it")]
+    #[error("the restored term {term} is older than the last entry, {last}; a write was lost")]
     TermBehindLog { term: Term, last: LogPosition },
     /// The term or index exceeds 2^52, which no real group reaches.
-    #[error("term {term} or index {index} is above 2^52; the disk is damaged")]
+    #[error("term {term} or index {index} exceeds 2^52; the disk is corrupt")]
     TooLarge { term: Term, index: LogIndex },
 }
 
 /// Describes the first pair of indexes that is out of order.
-fn describe_disorder(indexes: [(&str, &LogIndex); 4]) -> String {
+fn describe_misordered_indexes(indexes: [(&str, &LogIndex); 4]) -> String {
     let later = |nth| indexes.iter().skip(nth + 1);
     let pairs = indexes.iter().enumerate();
     let mut pairs = pairs.flat_map(|(nth, one)| later(nth).map(move |other| (one, other)));
     let found = pairs.find(|(one, other)| one.1 > other.1);
     found.map_or_else(String::new, |((name, index), (other, before))| {
-        format!("{other} {before} is before {name} {index}")
+        format!("{other} {before} is below {name} {index}")
     })
 }
 
@@ -116,7 +116,7 @@ pub enum StepError {
     )]
     CommittedOverwritten {
         from: PeerId,
-        /// The index of the entry.
+        /// The index of the conflicting entry.
         index: LogIndex,
         /// The entry's term according to the message.
         theirs: Term,
@@ -127,7 +127,7 @@ pub enum StepError {
     /// The heartbeat's commit index is past the end of the local log. A leader never sends a commit
     /// index beyond what the follower has acknowledged, so the local disk has lost entries.
     #[error(
-        "{from} knows that this peer had entries up to {commit}, but its log ends at {last}; \
+        "{from} sent commit index {commit}, but this peer's log ends at {last}; \
          this disk lost acknowledged entries"
     )]
     CommitBeyondLog {
@@ -138,7 +138,7 @@ pub enum StepError {
     },
     /// Another peer claims to be leader in this leader's term, which means that a voter voted
     /// twice.
-    #[error("{from} and this peer are both leader in {term}; a voter voted twice")]
+    #[error("{from} and this peer are both leaders in {term}; a voter voted twice")]
     RivalLeader { from: PeerId, term: Term },
     /// The snapshot's membership does not contain this peer.
     #[error("snapshot {last} from {from} does not include this peer")]
@@ -166,17 +166,17 @@ pub enum StepError {
 /// A membership change that is invalid for the current membership.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ConfChangeError {
-    /// A joint configuration must be left before the next change.
-    #[error("the configuration is joint; leave it first")]
+    /// The group must leave its joint configuration before it accepts another change.
+    #[error("leave the joint configuration first")]
     StillJoint,
-    /// The change leaves a joint configuration, but the configuration is not joint.
+    /// The change requests leaving a joint configuration, but the group is not in one.
     #[error("cannot leave a configuration that is not joint")]
     NotJoint,
-    /// A snapshot that already includes the change arrived after the entry was returned to the
-    /// host.
+    /// The change is obsolete: after its entry was returned to the host for applying, the peer
+    /// received a snapshot that already includes it.
     #[error("the change is superseded by a newer snapshot")]
     BehindSnapshot,
-    #[error("the change removes every voter; keep at least one")]
+    #[error("cannot remove all voters")]
     NoVoters,
 }
 
@@ -210,7 +210,7 @@ pub enum CompactError {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SnapshotError {
     /// The follower no longer needs a snapshot, or this peer is no longer the leader.
-    #[error("{to} no longer needs a snapshot; drop it")]
+    #[error("{to} no longer needs a snapshot")]
     NotWanted { to: PeerId },
     /// Entries between the snapshot's end and the log's first entry are missing, so the follower
     /// could not continue with appends.
@@ -233,19 +233,19 @@ pub enum ProposeError {
     })]
     NotLeader { leader: Option<PeerId> },
     /// The leader rejects proposals during a leadership transfer (thesis, section 3.10).
-    #[error("leadership is being transferred to {to}; propose to it, or try again later")]
+    #[error("leadership is being transferred to {to}; retry later")]
     Transferring { to: PeerId },
     /// The leader is no longer a member of the group.
-    #[error("this leader was removed from the group; propose to the next one")]
+    #[error("this leader was removed from the group; retry on the new leader")]
     Removed,
-    /// See [`crate::Limits::uncommitted_bytes`].
+    /// The proposal would exceed [`crate::Limits::uncommitted_bytes`].
     #[error("{bytes} uncommitted bytes would exceed the limit of {limit}; retry later")]
     TooMuchUncommitted {
         /// The total uncommitted bytes, including this proposal.
         bytes: usize,
         limit: usize,
     },
-    #[error("the membership change at {index} is not applied yet; propose the next one after it")]
+    #[error("the membership change at {index} is not applied yet; retry later")]
     ChangePending {
         /// The log index of the pending change.
         index: LogIndex,
@@ -259,11 +259,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn disorder_error_names_the_conflicting_indexes() {
+    fn index_order_error_names_the_misordered_indexes() {
         for ([truncated, applied, commit, last], expected) in [
-            ([3, 4, 4, 3], "last 3 is before applied 4"),
-            ([3, 4, 5, 4], "last 4 is before commit 5"),
-            ([5, 4, 5, 6], "applied 4 is before truncated 5"),
+            ([3, 4, 4, 3], "last 3 is below applied 4"),
+            ([3, 4, 5, 4], "last 4 is below commit 5"),
+            ([5, 4, 5, 6], "applied 4 is below truncated 5"),
         ] {
             let [truncated, applied, commit, last] =
                 [truncated, applied, commit, last].map(LogIndex::new);

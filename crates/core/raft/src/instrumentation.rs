@@ -33,15 +33,17 @@ use std::fmt::Debug;
 
 use crate::rules::{CORRECT, Rules};
 
-/// Selects a peer's rules and whether it emits facts. Facts never affect a decision.
+/// Selects a peer's rules and whether it emits facts (trace events). Tracing never changes the
+/// peer's behavior.
 pub trait Instrumentation: Copy + Debug {
     /// The rules to use instead of [`CORRECT`]. Returning `None` lets the compiler inline the
     /// correct rules.
-    fn replaced(self) -> Option<&'static Rules>;
+    fn custom_rules(self) -> Option<&'static Rules>;
 
     /// Whether the peer emits facts ([`crate::Ready::facts`]) and computes prefix hashes. Must not
-    /// change during the peer's lifetime. A Ready that contains only facts still consumes a number.
-    fn traces(self) -> bool;
+    /// change during the peer's lifetime. A Ready that contains only facts still gets its own
+    /// sequence number.
+    fn is_tracing(self) -> bool;
 }
 
 /// Uses the correct rules and emits no facts. Has no runtime overhead.
@@ -50,12 +52,12 @@ pub struct Uninstrumented;
 
 impl Instrumentation for Uninstrumented {
     #[inline]
-    fn replaced(self) -> Option<&'static Rules> {
+    fn custom_rules(self) -> Option<&'static Rules> {
         None
     }
 
     #[inline]
-    fn traces(self) -> bool {
+    fn is_tracing(self) -> bool {
         false
     }
 }
@@ -64,7 +66,7 @@ impl Instrumentation for Uninstrumented {
 #[derive(Debug, Clone, Copy)]
 pub struct Instrumented {
     pub rules: &'static Rules,
-    /// Whether the peer emits facts and computes prefix hashes.
+    /// Whether the peer emits facts (trace events) and computes prefix hashes.
     pub trace: bool,
 }
 
@@ -88,12 +90,12 @@ impl Default for Instrumented {
 
 impl Instrumentation for Instrumented {
     #[inline]
-    fn replaced(self) -> Option<&'static Rules> {
+    fn custom_rules(self) -> Option<&'static Rules> {
         (!std::ptr::eq(self.rules, &CORRECT)).then_some(self.rules)
     }
 
     #[inline]
-    fn traces(self) -> bool {
+    fn is_tracing(self) -> bool {
         self.trace
     }
 }

@@ -20,7 +20,7 @@ use crate::instrumentation::{Instrumentation, Uninstrumented};
 /// all fields of `entry`. Two logs with the same prefix hash at an index are identical up to that
 /// index.
 #[must_use]
-pub fn chain_entry(before: u64, entry: &Entry) -> u64 {
+pub fn extend_prefix_hash(before: u64, entry: &Entry) -> u64 {
     let mut head = [0; 17];
     head[..8].copy_from_slice(&entry.term.get().to_le_bytes());
     head[8..16].copy_from_slice(&entry.index.get().to_le_bytes());
@@ -59,7 +59,7 @@ impl Batch {
     }
 
     /// The first index of each original batch, or just `first` if this batch was not merged.
-    fn starts(&self) -> impl Iterator<Item = LogIndex> {
+    fn original_first_indexes(&self) -> impl Iterator<Item = LogIndex> {
         let inside = self.first.next()..=self.last();
         let merged = self.merged.iter().flat_map(|starts| starts.iter().copied());
         std::iter::once(self.first).chain(merged.filter(move |start| inside.contains(start)))
@@ -84,7 +84,8 @@ pub struct Log<O: Instrumentation = Uninstrumented> {
     /// The leader's newest entries, which are not in a batch yet.
     tail: Vec<Entry>,
     last: LogPosition,
-    /// The position of the first entry of each term. The first of them may already be compacted.
+    /// The position of the first entry of each term. The oldest position may refer to an entry that
+    /// is already compacted.
     terms: VecDeque<LogPosition>,
     /// The index of the last persisted entry.
     persisted: LogIndex,
@@ -187,7 +188,7 @@ impl<O: Instrumentation> Log<O> {
     pub fn entries(&self, from: LogIndex, to: LogIndex) -> impl Iterator<Item = &Entry> {
         let from = from.max(self.first_index());
         self.batches
-            .range(self.batch_at(from)..)
+            .range(self.batch_position(from)..)
             .flat_map(|batch| &*batch.entries)
             .chain(&self.tail)
             .skip_while(move |entry| entry.index < from)
@@ -223,14 +224,14 @@ impl<O: Instrumentation> Log<O> {
         let batch = if newest.first <= from {
             newest
         } else {
-            self.batches.get(self.batch_at(from))?
+            self.batches.get(self.batch_position(from))?
         };
         let range = batch.offset(from)..batch.offset(to) + 1;
         (range.end <= batch.entries.len()).then_some((batch, range))
     }
 
-    /// The position of the batch that contains `index` or comes after it.
-    fn batch_at(&self, index: LogIndex) -> usize {
+    /// The position in `batches` of the first batch that ends at or after `index`.
+    fn batch_position(&self, index: LogIndex) -> usize {
         self.batches.partition_point(|batch| batch.last() < index)
     }
 
@@ -238,7 +239,7 @@ impl<O: Instrumentation> Log<O> {
     /// disabled.
     #[must_use]
     pub fn prefix_hash(&self, index: LogIndex) -> Option<u64> {
-        if !self.instrumentation.traces() || index < self.truncated.index {
+        if !self.instrumentation.is_tracing() || index < self.truncated.index {
             None
         } else if index == self.truncated.index {
             Some(self.truncated_hash)
@@ -287,7 +288,7 @@ impl<O: Instrumentation> Log<O> {
         let Some(first) = entries.first().map(|entry| entry.index) else {
             return;
         };
-        self.seal();
+        self.seal_tail();
         for entry in &entries {
             self.record_appended(entry);
         }
@@ -295,7 +296,12 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Appends an entry created by this peer as leader.
-    pub(crate) fn push_new(&mut self, term: Term, kind: EntryKind, data: Bytes) -> LogPosition {
+    pub(crate) fn push_leader_entry(
+        &mut self,
+        term: Term,
+        kind: EntryKind,
+        data: Bytes,
+    ) -> LogPosition {
         let entry = Entry {
             term,
             index: self.last_index().next(),
@@ -308,7 +314,7 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Moves the entries in `tail` into a new batch.
-    pub(crate) fn seal(&mut self) {
+    pub(crate) fn seal_tail(&mut self) {
         if let Some(first) = self.tail.first().map(|entry| entry.index) {
             let entries = self.tail.drain(..).collect();
             self.batches.push_back(Batch::new(first, entries));
@@ -332,7 +338,7 @@ impl<O: Instrumentation> Log<O> {
                 .flat_map(|batch| &*batch.entries)
                 .cloned()
                 .collect(),
-            merged: Some(small.flat_map(Batch::starts).collect()),
+            merged: Some(small.flat_map(Batch::original_first_indexes).collect()),
         };
         self.batches.truncate(from);
         self.batches.push_back(batch);
@@ -348,10 +354,10 @@ impl<O: Instrumentation> Log<O> {
             self.last
         );
         let position = entry.position();
-        if self.instrumentation.traces() {
+        if self.instrumentation.is_tracing() {
             let before = self.hashes.back().copied();
             let before = before.unwrap_or(self.truncated_hash);
-            self.hashes.push_back(chain_entry(before, entry));
+            self.hashes.push_back(extend_prefix_hash(before, entry));
         }
         if self.terms.is_empty() || entry.term != self.last.term {
             self.terms.push_back(position);
@@ -395,10 +401,10 @@ impl<O: Instrumentation> Log<O> {
             return;
         };
         self.truncated_hash = self.prefix_hash(to).unwrap_or_default();
-        if self.instrumentation.traces() {
+        if self.instrumentation.is_tracing() {
             self.hashes.drain(..=offset(self.first_index(), to));
         }
-        self.seal();
+        self.seal_tail();
         while self
             .batches
             .pop_front_if(|batch| batch.last() <= to)
@@ -437,7 +443,7 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Marks entries up to `to` as persisted. Returns `true` if the persisted index advanced.
-    pub(crate) fn persist(&mut self, to: LogIndex) -> bool {
+    pub(crate) fn mark_persisted(&mut self, to: LogIndex) -> bool {
         let to = to.min(self.last_index());
         let advanced = to > self.persisted;
         self.persisted = self.persisted.max(to);
@@ -454,7 +460,7 @@ impl<O: Instrumentation> Log<O> {
         if !self.has_unwritten() {
             return Entries::default();
         }
-        self.seal();
+        self.seal_tail();
         let from = self.writing.next();
         self.writing = self.last_index();
         match self.batch_containing(from, self.writing) {
@@ -470,10 +476,13 @@ fn serialize_unmerged<S: Serializer>(
     batches: &VecDeque<Batch>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let count = batches.iter().map(|batch| batch.starts().count()).sum();
+    let count = batches
+        .iter()
+        .map(|batch| batch.original_first_indexes().count())
+        .sum();
     let mut sequence = serializer.serialize_seq(Some(count))?;
     for batch in batches {
-        let mut starts = batch.starts().peekable();
+        let mut starts = batch.original_first_indexes().peekable();
         while let Some(first) = starts.next() {
             let end = starts
                 .peek()
@@ -522,7 +531,7 @@ impl SizeLimit {
     }
 }
 
-/// The distance from `first` to `index`.
+/// The offset of `index` in a slice of entries that starts at index `first`.
 fn offset(first: LogIndex, index: LogIndex) -> usize {
     usize::try_from(index.since(first)).unwrap_or(usize::MAX)
 }

@@ -72,7 +72,8 @@ impl Membership {
     }
 
     pub(crate) fn contains(&self, peer: PeerId) -> bool {
-        // A linear search: groups are small, and the peer is nearly always a voter.
+        // A linear search is fast enough, because groups are small and the peer is nearly always a
+        // voter.
         let state = &self.state;
         state.voters.contains(&peer)
             || state.outgoing.contains(&peer)
@@ -135,7 +136,7 @@ impl Membership {
         next.state.outgoing.clear();
         next.state.auto_leave = false;
         for peer in std::mem::take(&mut next.state.learners_next) {
-            insert(&mut next.state.learners, peer);
+            insert_sorted(&mut next.state.learners, peer);
         }
         Ok(next)
     }
@@ -148,22 +149,22 @@ impl Membership {
         match change {
             _ if change.peer() == PeerId::ZERO => {}
             SingleChange::AddVoter(peer) => {
-                remove(&mut state.learners, peer);
-                remove(&mut state.learners_next, peer);
-                insert(&mut state.voters, peer);
+                remove_from_list(&mut state.learners, peer);
+                remove_from_list(&mut state.learners_next, peer);
+                insert_sorted(&mut state.voters, peer);
             }
             SingleChange::AddLearner(peer) => {
-                remove(&mut state.voters, peer);
+                remove_from_list(&mut state.voters, peer);
                 if state.outgoing.contains(&peer) {
-                    insert(&mut state.learners_next, peer);
+                    insert_sorted(&mut state.learners_next, peer);
                 } else {
-                    insert(&mut state.learners, peer);
+                    insert_sorted(&mut state.learners, peer);
                 }
             }
             SingleChange::Remove(peer) => {
-                remove(&mut state.voters, peer);
-                remove(&mut state.learners, peer);
-                remove(&mut state.learners_next, peer);
+                remove_from_list(&mut state.voters, peer);
+                remove_from_list(&mut state.learners, peer);
+                remove_from_list(&mut state.learners_next, peer);
             }
         }
     }
@@ -178,13 +179,13 @@ fn peer_lists(state: &mut ConfState) -> [&mut Vec<PeerId>; 4] {
     ]
 }
 
-fn insert(list: &mut Vec<PeerId>, peer: PeerId) {
+fn insert_sorted(list: &mut Vec<PeerId>, peer: PeerId) {
     if let Err(at) = list.binary_search(&peer) {
         list.insert(at, peer);
     }
 }
 
-fn remove(list: &mut Vec<PeerId>, peer: PeerId) {
+fn remove_from_list(list: &mut Vec<PeerId>, peer: PeerId) {
     list.retain(|&other| other != peer);
 }
 

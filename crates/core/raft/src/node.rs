@@ -58,7 +58,8 @@ pub struct Ready {
     /// Committed entries to apply, in order. Each entry is returned once and is already persisted
     /// locally. The total size is limited by [`crate::Limits::committed_bytes`].
     pub committed: Entries,
-    /// What changed since the last Ready, and why. Empty unless [`Instrumentation::traces`].
+    /// Trace events for the state changes since the last Ready. Empty unless
+    /// [`Instrumentation::is_tracing`] returns `true`.
     pub facts: Vec<RaftFact>,
     must_persist: bool,
 }
@@ -81,9 +82,9 @@ impl Ready {
 #[serde(bound = "")]
 pub struct RawNode<O: Instrumentation = Uninstrumented> {
     peer: Peer<O>,
-    /// The hard state in the last Ready.
+    /// The hard state most recently returned in a Ready.
     last_hard_state: HardState,
-    /// The number of the last Ready.
+    /// The sequence number of the last Ready.
     number: u64,
 }
 
@@ -131,7 +132,7 @@ impl<O: Instrumentation> RawNode<O> {
     /// even if several periods have elapsed, so a paused peer does not catch up on missed
     /// heartbeats.
     pub fn advance_ticks(&mut self, ticks: u32) {
-        self.peer.advance(ticks);
+        self.peer.advance_ticks(ticks);
     }
 
     /// Changes the timeouts of a running peer. If the minimum election timeout changes, the timeout
@@ -240,7 +241,7 @@ impl<O: Instrumentation> RawNode<O> {
     /// Returns [`TransferError`] if no leader is known, or if this peer is the leader and `to` is
     /// not a voter.
     pub fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
-        self.peer.transfer_to(to)
+        self.peer.transfer_leader(to)
     }
 
     /// Requests a read index (thesis, section 6.4): a linearizable read can be served once that
@@ -265,8 +266,8 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.send_snapshot(to, snapshot)
     }
 
-    /// Forces a snapshot to a follower that does not need one. Does nothing if this peer is not the
-    /// leader or the follower is already waiting for a snapshot.
+    /// Makes the leader send a snapshot to a follower even if it could catch up from the log. Does
+    /// nothing if this peer is not the leader or the follower is already waiting for a snapshot.
     ///
     /// A follower ignores a snapshot of entries it already has, so the leader appends a no-op entry
     /// and withholds it from this follower. Once that entry is committed and applied,
@@ -305,8 +306,8 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.campaign(RoleReason::Requested);
     }
 
-    /// Takes the facts emitted since the last Ready, so that the host can interleave its own facts
-    /// in the right order.
+    /// Takes the facts (trace events) emitted since the last Ready, so that the host can interleave
+    /// its own facts in the right order.
     pub fn take_facts(&mut self) -> Vec<RaftFact> {
         std::mem::take(&mut self.peer.facts)
     }
@@ -328,7 +329,7 @@ impl<O: Instrumentation> RawNode<O> {
             || peer
                 .followers
                 .iter()
-                .any(|follower| follower.is_due(&peer.config.limits))
+                .any(|follower| follower.is_append_due(&peer.config.limits))
     }
 
     /// Returns all pending work. The host may take the next Ready before this one is persisted.
@@ -412,7 +413,7 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn persisted(&mut self, number: u64) {
         assert!(
             number <= self.number,
-            "Ready {number} cannot be durable, the last one returned is {}",
+            "Ready {number} cannot be durable; the last one returned is {}",
             self.number
         );
         self.peer.persisted(number);
@@ -426,7 +427,7 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn applied(&mut self, to: LogIndex) {
         assert!(
             to <= self.peer.applying,
-            "{to} cannot be applied, the last entry returned is {}",
+            "{to} cannot be applied; the last entry returned is {}",
             self.peer.applying
         );
         self.peer.applied = self.peer.applied.max(to);
@@ -467,7 +468,7 @@ impl<O: Instrumentation> RawNode<O> {
     /// The number of reads waiting for a quorum to confirm leadership.
     #[must_use]
     pub fn waiting_reads(&self) -> usize {
-        self.peer.reads.count()
+        self.peer.reads.pending_count()
     }
 
     /// Returns which voters are known to have the entry at `index`, to explain why it is or is not
@@ -524,7 +525,7 @@ impl<O: Instrumentation> RawNode<O> {
     }
 
     /// Merges log batches so that clones of this peer use less memory. Does not affect behavior.
-    pub fn shrink_copies(&mut self) {
+    pub fn merge_log_batches(&mut self) {
         self.peer.log.merge_batches();
     }
 
@@ -549,7 +550,7 @@ impl<O: Instrumentation> RawNode<O> {
 /// Replaces the contents of `to` with those of `from`. Swaps the buffers to avoid allocating.
 pub(crate) fn move_into<T>(from: &mut Vec<T>, to: &mut Vec<T>) {
     to.clear();
-    // If `from` is empty, let it keep its buffer.
+    // Skip the swap if `from` is empty, so that it keeps its allocation.
     if !from.is_empty() {
         std::mem::swap(from, to);
     }

@@ -44,8 +44,8 @@ pub(crate) struct Peer<O: Instrumentation> {
     /// `pendingConfIndex`).
     pub(crate) pending_change: LogIndex,
     pub(crate) transfer: Option<Transfer>,
-    /// The leader sent `TimeoutNow` before this peer had applied all committed membership changes.
-    /// The peer starts its election once they are applied.
+    /// Whether `TimeoutNow` arrived before this peer had applied all committed membership changes.
+    /// If so, the peer starts its election once they are applied.
     pub(crate) campaigns_once_applied: bool,
     pub(crate) reads: Reads,
     /// Total bytes of uncommitted proposals. May be an overestimate, and is recomputed when it
@@ -147,9 +147,9 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Records a fact if tracing is enabled. Otherwise `fact` is not called.
+    /// Records a fact (trace event) if tracing is enabled. Otherwise `fact` is not called.
     pub(crate) fn report(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
-        if self.instrumentation.traces() {
+        if self.instrumentation.is_tracing() {
             let fact = fact(self);
             self.facts.push(fact);
         }
@@ -189,7 +189,7 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn set_timing(&mut self, election: u32, heartbeat: u32) -> Result<(), ConfigError> {
         check_timing(election, heartbeat)?;
-        let is_changed = (election, heartbeat) != self.config.timing();
+        let is_changed = (election, heartbeat) != self.config.timeout_ticks();
         if is_changed && self.config.lease.is_some() {
             return Err(ConfigError::LeaseHeld);
         }
@@ -228,7 +228,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Advances the timers and handles any that expire.
-    pub(crate) fn advance(&mut self, ticks: u32) {
+    pub(crate) fn advance_ticks(&mut self, ticks: u32) {
         let fired = self.timer.advance(ticks, self.timer_mode());
         if !self.is_leader() {
             if fired.election {
@@ -238,7 +238,7 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         if fired.election && self.needs_quorum_check() {
-            self.step_down_without_quorum();
+            self.check_quorum_or_step_down();
         }
         if fired.election && rule!(self.instrumentation, should_abort_transfer(fired.election)) {
             self.end_transfer(TransferEnd::TimedOut);
@@ -298,7 +298,7 @@ impl<O: Instrumentation> Peer<O> {
         self.validate_message(&message)?;
         if message.term < self.term() {
             self.count_stale_vote(&message);
-            self.respond_to_stale(&message);
+            self.respond_to_stale_message(&message);
             return Ok(());
         }
         self.validate_against_log(&message)?;
@@ -331,7 +331,7 @@ impl<O: Instrumentation> Peer<O> {
                 self.handle_vote_request(from, last);
             }
             MessageBody::RequestVoteResponse { granted, commit } => {
-                self.handle_vote(from, granted);
+                self.handle_vote_response(from, granted);
                 self.commit_by_vote_rejection(from, granted, commit);
             }
             MessageBody::Append {
@@ -350,10 +350,10 @@ impl<O: Instrumentation> Peer<O> {
             MessageBody::TimeoutNow => self.handle_timeout_now(),
             MessageBody::TransferLeader { transferee } if self.is_leader() => {
                 // As in TinyKV, ignore an invalid transfer request.
-                let _ = self.transfer_to(transferee);
+                let _ = self.transfer_leader(transferee);
             }
             MessageBody::ReadIndex { id } if self.is_leader() => {
-                // Drop the read if too many are pending. The follower will retry.
+                // Drop the read request if too many reads are pending. The follower will retry.
                 let _ = self.start_leader_read(from, id);
             }
             MessageBody::ReadIndexResponse { id, index } => self.reads.confirm(id, index),
@@ -376,7 +376,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         let in_lease = rule!(
             self.instrumentation,
-            in_lease(&self.vote_lease_check(transfer))
+            in_lease(&self.vote_lease_input(transfer))
         );
         if in_lease {
             let leader = self.leader;
@@ -387,7 +387,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Collects the conditions that can make this peer ignore a vote request.
-    pub(crate) fn vote_lease_check(&self, transfer: bool) -> VoteLeaseCheck {
+    pub(crate) fn vote_lease_input(&self, transfer: bool) -> VoteLeaseCheck {
         VoteLeaseCheck {
             transfer,
             check_quorum: self.config.check_quorum,
@@ -424,7 +424,7 @@ impl<O: Instrumentation> Peer<O> {
         self.send(message.from, response, false);
     }
 
-    fn respond_to_stale(&mut self, message: &Message) {
+    fn respond_to_stale_message(&mut self, message: &Message) {
         if !rule!(self.instrumentation, responds_to_stale(message.body.kind())) {
             return;
         }
@@ -513,7 +513,7 @@ impl<O: Instrumentation> Peer<O> {
                 durable_index(write.written, write.intact)
             ));
         }
-        let advanced = self.log.persist(to);
+        let advanced = self.log.mark_persisted(to);
         if advanced {
             self.disk_stalled_ticks = 0;
             let to = self.log.persisted();

@@ -59,7 +59,7 @@ impl Default for RetransmitTimer {
 
 impl RetransmitTimer {
     /// Counts a heartbeat response. Returns `true` if a retransmission is due.
-    fn is_due(&mut self) -> bool {
+    fn tick(&mut self) -> bool {
         self.waited += 1;
         let is_due = self.waited >= self.interval;
         if is_due {
@@ -70,7 +70,7 @@ impl RetransmitTimer {
         is_due
     }
 
-    /// Stops the timer because the follower made progress or is up to date.
+    /// Stops the timer. Called when the follower makes progress or is up to date.
     fn stop(&mut self) {
         if !self.is_retransmitted {
             self.interval = MAX_RETRANSMIT_INTERVAL.min(2 * self.waited + 1);
@@ -79,8 +79,8 @@ impl RetransmitTimer {
     }
 }
 
-/// How many heartbeats the leader waits for a forced snapshot to become possible. The snapshot
-/// needs a newly committed entry, and the group may be unable to commit without this follower.
+/// The timeout for a forced snapshot, in heartbeats. The snapshot cannot be generated until a new
+/// entry commits, which may never happen while replication to this follower is paused.
 const FORCED_SNAPSHOT_HEARTBEATS: u8 = 30;
 
 /// A leader's view of one follower. `matched` and `next` are matchIndex and nextIndex of the
@@ -94,7 +94,7 @@ pub struct Progress {
     /// The last index and byte size of each in-flight append, oldest first. Empty while probing.
     in_flight: VecDeque<(LogIndex, usize)>,
     in_flight_bytes: usize,
-    /// Whether the current probe was sent before.
+    /// Whether the current probe is a retransmission.
     is_retransmitted: bool,
     /// Whether there are new entries or a new commit index to send.
     append_requested: bool,
@@ -105,8 +105,8 @@ pub struct Progress {
     retransmit: RetransmitTimer,
     /// Whether the follower has responded since the last quorum check.
     recently_active: bool,
-    /// Heartbeats left to wait for a forced snapshot to become possible. Zero if the snapshot is
-    /// not forced.
+    /// The number of heartbeats until a forced snapshot times out. Zero if the snapshot is not
+    /// forced.
     forced_heartbeats_left: u8,
     /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
     sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
@@ -195,7 +195,7 @@ impl Progress {
     }
 
     /// Returns and clears the `recently_active` flag.
-    pub(crate) fn take_active(&mut self) -> bool {
+    pub(crate) fn take_recently_active(&mut self) -> bool {
         std::mem::take(&mut self.recently_active)
     }
 
@@ -204,21 +204,21 @@ impl Progress {
         self.append_requested = true;
     }
 
-    /// Whether an append is requested and allowed now.
-    pub(crate) fn is_due(&self, limits: &Limits) -> bool {
+    /// Whether an append has been requested and flow control allows sending it now.
+    pub(crate) fn is_append_due(&self, limits: &Limits) -> bool {
         self.append_requested && (self.may_send_empty || self.may_send(limits))
     }
 
-    /// Whether an append with entries is allowed now.
+    /// Whether flow control allows sending a non-empty append now.
     pub(crate) fn may_send(&self, limits: &Limits) -> bool {
         match self.state {
             ProgressState::Probe { waiting } => !waiting,
-            ProgressState::Replicate => !self.is_full(limits),
+            ProgressState::Replicate => !self.is_window_full(limits),
             ProgressState::Snapshot { .. } => false,
         }
     }
 
-    fn is_full(&self, limits: &Limits) -> bool {
+    fn is_window_full(&self, limits: &Limits) -> bool {
         self.in_flight.len() >= limits.in_flight_appends
             || (!self.in_flight.is_empty() && self.in_flight_bytes >= limits.in_flight_bytes)
     }
@@ -330,9 +330,9 @@ impl Progress {
         self.forced_heartbeats_left = FORCED_SNAPSHOT_HEARTBEATS;
     }
 
-    /// Whether the host has not yet provided the snapshot.
+    /// Whether this follower needs a snapshot that the host has not provided yet.
     #[must_use]
-    pub fn lacks_snapshot(&self) -> bool {
+    pub fn is_awaiting_snapshot(&self) -> bool {
         self.state == ProgressState::Snapshot { last: None }
     }
 
@@ -343,8 +343,8 @@ impl Progress {
         self.forced_heartbeats_left > 0
     }
 
-    /// Records that a snapshot up to `last` was sent. Nothing else is sent until it has arrived or
-    /// is lost (pitfall X12).
+    /// Records that a snapshot up to `last` was sent. No further appends or snapshots are sent
+    /// until it is delivered or reported lost (X12 in `docs/reference/pitfalls.md`).
     pub(crate) fn on_snapshot_sent(&mut self, last: LogIndex) {
         self.state = ProgressState::Snapshot { last: Some(last) };
         self.next = last.max(self.matched).next();
@@ -353,7 +353,7 @@ impl Progress {
     /// Leaves the snapshot state after the snapshot was delivered, was lost, or could not be
     /// generated. Probing waits for the next heartbeat response, which gives the follower time to
     /// acknowledge the snapshot and avoids resending a lost one immediately.
-    pub(crate) fn end_snapshot(&mut self, arrived: bool) {
+    pub(crate) fn leave_snapshot_state(&mut self, arrived: bool) {
         if let ProgressState::Snapshot { last } = self.state {
             let after = last
                 .filter(|_| arrived)
@@ -386,7 +386,7 @@ impl Progress {
     /// follower is behind.
     pub(crate) fn may_retransmit(&mut self, is_needed: bool) -> bool {
         if is_needed {
-            self.retransmit.is_due()
+            self.retransmit.tick()
         } else {
             self.retransmit.stop();
             true
@@ -398,7 +398,7 @@ impl Progress {
     pub(crate) fn on_heartbeat_response(&mut self, limits: &Limits) {
         match &mut self.state {
             ProgressState::Probe { waiting } => *waiting = false,
-            ProgressState::Replicate => self.may_send_empty = self.is_full(limits),
+            ProgressState::Replicate => self.may_send_empty = self.is_window_full(limits),
             ProgressState::Snapshot { .. } => {}
         }
     }
@@ -422,7 +422,7 @@ impl Progress {
 mod tests {
     use super::*;
 
-    fn progress(next: u64) -> Progress {
+    fn new_progress(next: u64) -> Progress {
         let voter_sets = VoterSets {
             incoming: true,
             outgoing: false,
@@ -430,142 +430,149 @@ mod tests {
         Progress::new(PeerId::new(2), LogIndex::new(next), voter_sets)
     }
 
-    fn limits() -> Limits {
+    fn test_limits() -> Limits {
         Limits {
             in_flight_bytes: 1_000,
             ..Limits::default()
         }
     }
 
-    fn at(index: u64) -> LogIndex {
+    fn log_index(index: u64) -> LogIndex {
         LogIndex::new(index)
     }
 
     #[test]
     fn probe_sends_one_append_at_a_time() {
-        let mut progress = progress(5);
-        assert!(progress.is_due(&limits()));
-        progress.on_append_sent(Some(at(7)), 1);
+        let mut progress = new_progress(5);
+        assert!(progress.is_append_due(&test_limits()));
+        progress.on_append_sent(Some(log_index(7)), 1);
         progress.request_append();
-        assert!(!progress.is_due(&limits()));
-        assert_eq!(progress.next(), at(5), "a probe must not advance next");
-        progress.on_heartbeat_response(&limits());
-        assert!(progress.is_due(&limits()));
+        assert!(!progress.is_append_due(&test_limits()));
+        assert_eq!(
+            progress.next(),
+            log_index(5),
+            "a probe must not advance next"
+        );
+        progress.on_heartbeat_response(&test_limits());
+        assert!(progress.is_append_due(&test_limits()));
     }
 
     #[test]
     fn replicate_pipelines_until_window_is_full() {
-        let mut progress = progress(1);
-        assert!(progress.acknowledge(at(1), at(0)));
-        for index in 2..2 + limits().in_flight_appends as u64 {
-            assert!(progress.may_send(&limits()));
-            progress.on_append_sent(Some(at(index)), 1);
-            assert_eq!(progress.next(), at(index + 1));
+        let mut progress = new_progress(1);
+        assert!(progress.acknowledge(log_index(1), log_index(0)));
+        for index in 2..2 + test_limits().in_flight_appends as u64 {
+            assert!(progress.may_send(&test_limits()));
+            progress.on_append_sent(Some(log_index(index)), 1);
+            assert_eq!(progress.next(), log_index(index + 1));
         }
-        assert!(!progress.may_send(&limits()));
-        progress.acknowledge(at(2), at(0));
-        assert!(progress.may_send(&limits()));
+        assert!(!progress.may_send(&test_limits()));
+        progress.acknowledge(log_index(2), log_index(0));
+        assert!(progress.may_send(&test_limits()));
     }
 
     #[test]
     fn heartbeat_response_allows_one_empty_append() {
-        let mut progress = progress(1);
-        progress.acknowledge(at(1), at(0));
-        for index in 2..2 + limits().in_flight_appends as u64 {
-            progress.on_append_sent(Some(at(index)), 1);
+        let mut progress = new_progress(1);
+        progress.acknowledge(log_index(1), log_index(0));
+        for index in 2..2 + test_limits().in_flight_appends as u64 {
+            progress.on_append_sent(Some(log_index(index)), 1);
         }
         progress.request_append();
-        assert!(!progress.is_due(&limits()));
-        progress.on_heartbeat_response(&limits());
-        assert!(progress.is_due(&limits()) && progress.must_send_empty(&limits()));
+        assert!(!progress.is_append_due(&test_limits()));
+        progress.on_heartbeat_response(&test_limits());
+        assert!(progress.is_append_due(&test_limits()) && progress.must_send_empty(&test_limits()));
         progress.on_append_sent(None, 0);
         progress.request_append();
         assert!(
-            !progress.is_due(&limits()),
+            !progress.is_append_due(&test_limits()),
             "only one empty append per response"
         );
-        assert_eq!(progress.in_flight(), limits().in_flight_appends);
+        assert_eq!(progress.in_flight(), test_limits().in_flight_appends);
     }
 
     #[test]
     fn window_is_limited_by_bytes() {
-        let mut progress = progress(1);
-        progress.acknowledge(at(1), at(0));
-        progress.on_append_sent(Some(at(2)), 999);
-        assert!(progress.may_send(&limits()));
-        progress.on_append_sent(Some(at(3)), 1);
-        assert!(!progress.may_send(&limits()));
-        progress.acknowledge(at(2), at(0));
+        let mut progress = new_progress(1);
+        progress.acknowledge(log_index(1), log_index(0));
+        progress.on_append_sent(Some(log_index(2)), 999);
+        assert!(progress.may_send(&test_limits()));
+        progress.on_append_sent(Some(log_index(3)), 1);
+        assert!(!progress.may_send(&test_limits()));
+        progress.acknowledge(log_index(2), log_index(0));
         assert_eq!(progress.in_flight_bytes(), 1);
-        assert!(progress.may_send(&limits()));
+        assert!(progress.may_send(&test_limits()));
     }
 
     #[test]
     fn replication_pauses_while_snapshot_is_in_flight() {
-        let mut progress = progress(3);
+        let mut progress = new_progress(3);
         progress.become_snapshot();
-        progress.on_snapshot_sent(at(9));
+        progress.on_snapshot_sent(log_index(9));
         progress.request_append();
-        progress.on_heartbeat_response(&limits());
-        assert!(!progress.is_due(&limits()));
-        progress.acknowledge(at(8), at(9));
+        progress.on_heartbeat_response(&test_limits());
+        assert!(!progress.is_append_due(&test_limits()));
+        progress.acknowledge(log_index(8), log_index(9));
         assert_eq!(
             progress.kind(),
             ProgressKind::Snapshot,
             "the snapshot is still in flight"
         );
-        progress.acknowledge(at(9), at(9));
+        progress.acknowledge(log_index(9), log_index(9));
         assert_eq!(progress.kind(), ProgressKind::Replicate);
-        assert_eq!(progress.next(), at(10));
+        assert_eq!(progress.next(), log_index(10));
     }
 
     #[test]
     fn failed_snapshot_probes_after_heartbeat_response() {
-        let mut progress = progress(3);
+        let mut progress = new_progress(3);
         progress.become_snapshot();
-        progress.end_snapshot(false);
-        assert!(!progress.is_due(&limits()));
-        progress.on_heartbeat_response(&limits());
-        assert!(progress.is_due(&limits()));
-        assert_eq!(progress.next(), at(1));
+        progress.leave_snapshot_state(false);
+        assert!(!progress.is_append_due(&test_limits()));
+        progress.on_heartbeat_response(&test_limits());
+        assert!(progress.is_append_due(&test_limits()));
+        assert_eq!(progress.next(), log_index(1));
     }
 
     #[test]
     fn stale_ack_does_not_lower_match_index() {
-        let mut progress = progress(1);
-        assert!(progress.acknowledge(at(9), at(0)));
-        assert!(!progress.acknowledge(at(4), at(0)));
-        assert_eq!((progress.matched(), progress.next()), (at(9), at(10)));
+        let mut progress = new_progress(1);
+        assert!(progress.acknowledge(log_index(9), log_index(0)));
+        assert!(!progress.acknowledge(log_index(4), log_index(0)));
+        assert_eq!(
+            (progress.matched(), progress.next()),
+            (log_index(9), log_index(10))
+        );
     }
 
     #[test]
     fn stale_rejection_is_detected() {
-        let mut progress = progress(10);
-        assert!(progress.is_rejection_current(at(9)));
-        assert!(!progress.is_rejection_current(at(8)));
-        progress.acknowledge(at(9), at(0));
-        assert!(!progress.is_rejection_current(at(9)));
-        assert!(progress.is_rejection_current(at(10)));
+        let mut progress = new_progress(10);
+        assert!(progress.is_rejection_current(log_index(9)));
+        assert!(!progress.is_rejection_current(log_index(8)));
+        progress.acknowledge(log_index(9), log_index(0));
+        assert!(!progress.is_rejection_current(log_index(9)));
+        assert!(progress.is_rejection_current(log_index(10)));
     }
 
     #[test]
     fn rejection_clears_window() {
-        let mut progress = progress(1);
-        progress.acknowledge(at(1), at(0));
-        progress.on_append_sent(Some(at(2)), 1);
-        progress.on_append_sent(Some(at(3)), 1);
-        assert!(progress.probe_after_rejection(at(2), at(2)));
-        assert_eq!((progress.in_flight(), progress.next()), (0, at(2)));
-        assert!(progress.is_due(&limits()));
+        let mut progress = new_progress(1);
+        progress.acknowledge(log_index(1), log_index(0));
+        progress.on_append_sent(Some(log_index(2)), 1);
+        progress.on_append_sent(Some(log_index(3)), 1);
+        assert!(progress.probe_after_rejection(log_index(2), log_index(2)));
+        assert_eq!((progress.in_flight(), progress.next()), (0, log_index(2)));
+        assert!(progress.is_append_due(&test_limits()));
     }
 
     #[test]
     fn probe_pauses_when_next_index_cannot_decrease() {
-        let mut progress = progress(6);
+        let mut progress = new_progress(6);
         progress.on_append_sent(None, 0);
-        assert!(!progress.probe_after_rejection(at(5), at(6)));
-        assert!(!progress.is_due(&limits()));
-        progress.on_heartbeat_response(&limits());
-        assert!(progress.is_due(&limits()));
+        assert!(!progress.probe_after_rejection(log_index(5), log_index(6)));
+        assert!(!progress.is_append_due(&test_limits()));
+        progress.on_heartbeat_response(&test_limits());
+        assert!(progress.is_append_due(&test_limits()));
     }
 }

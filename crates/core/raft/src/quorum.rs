@@ -74,7 +74,7 @@ pub const fn joint_vote_result(incoming: VoteResult, outgoing: VoteResult) -> Vo
 /// The replication status of an entry within one voter set.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Half {
-    /// Voters whose log matches the leader's up to the index.
+    /// Voters that are known to have the entry.
     pub have: Vec<PeerId>,
     /// Voters that are not known to have the entry.
     pub lack: Vec<PeerId>,

@@ -93,12 +93,12 @@ impl Reads {
             .is_some_and(|read| read.round > self.round)
     }
 
-    /// Whether heartbeats need round numbers, which only reads and leases use.
+    /// Whether heartbeats must carry round numbers. Only pending reads and leases need them.
     pub(crate) fn needs_round_numbers(&self, lease: Option<Lease>) -> bool {
         lease.is_some() || !self.waiting.is_empty()
     }
 
-    pub(crate) fn count(&self) -> usize {
+    pub(crate) fn pending_count(&self) -> usize {
         self.waiting.len() + self.deferred.len()
     }
 }
@@ -122,7 +122,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts a read on the leader, on behalf of the host or a follower.
     pub(crate) fn start_leader_read(&mut self, from: PeerId, id: ReadId) -> Result<(), ReadError> {
         let limit = self.config.limits.waiting_reads;
-        if self.reads.count() >= limit {
+        if self.reads.pending_count() >= limit {
             return Err(ReadError::TooMany { limit });
         }
         self.report(|peer| RaftFact::ReadAsked {
@@ -205,7 +205,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Starts a heartbeat round and returns its number, or zero if no read or lease needs one.
-    pub(crate) fn next_round(&mut self) -> u64 {
+    pub(crate) fn start_round(&mut self) -> u64 {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return 0;
         }

@@ -15,7 +15,7 @@ use crate::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, Splice, SpliceCheck,
 };
 
-// Leader side.
+// Replication on the leader.
 
 /// Maximum bytes of entries in a probe. The follower may reject it, and on a slow link a large
 /// probe would delay other messages.
@@ -49,7 +49,7 @@ impl<O: Instrumentation> Peer<O> {
         let limit = self.config.limits.uncommitted_bytes;
         let mut bytes = self.uncommitted_bytes.saturating_add(data.len());
         if bytes > limit {
-            let waiting = self.count_uncommitted();
+            let waiting = self.count_uncommitted_bytes();
             bytes = waiting.saturating_add(data.len());
             if bytes > limit && waiting > 0 {
                 self.uncommitted_bytes = waiting;
@@ -69,7 +69,7 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    fn count_uncommitted(&self) -> usize {
+    fn count_uncommitted_bytes(&self) -> usize {
         let (from, to) = (self.hard_state.commit.next(), self.log.last_index());
         let sizes = self.log.entries(from, to).map(|entry| entry.data.len());
         sizes.fold(0, usize::saturating_add)
@@ -77,7 +77,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Appends an entry in the current term and schedules its replication.
     pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
-        let position = self.log.push_new(self.hard_state.term, kind, data);
+        let position = self.log.push_leader_entry(self.hard_state.term, kind, data);
         self.report_appended(position.index);
         self.request_appends();
         position
@@ -89,18 +89,19 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends all appends that are requested and allowed.
+    /// Sends all requested appends that flow control allows.
     pub(crate) fn send_appends(&mut self) {
-        self.log.seal();
+        self.log.seal_tail();
         for at in 0..self.followers.len() {
-            while self.followers[at].is_due(&self.config.limits) {
+            while self.followers[at].is_append_due(&self.config.limits) {
                 let only_empty = self.followers[at].must_send_empty(&self.config.limits);
                 self.send_append(at, !only_empty);
             }
         }
     }
 
-    /// Does nothing unless a bug is injected: a leader that has stepped down must not send entries.
+    /// A hook for bug injection that makes a deposed leader keep sending entries. With the correct
+    /// rules, it does nothing.
     pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
         if rule!(
             self.instrumentation,
@@ -115,8 +116,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends an append to follower `at`, or requests a snapshot if the preceding entry has been
-    /// compacted.
+    /// Sends an append to `self.followers[at]`, or requests a snapshot if the preceding entry has
+    /// been compacted.
     fn send_append(&mut self, at: usize, with_entries: bool) {
         let follower = &self.followers[at];
         let (to, next) = (follower.id(), follower.next());
@@ -206,7 +207,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Sends a heartbeat round. The responses confirm leadership for pending reads.
     pub(crate) fn send_heartbeat_round(&mut self) {
-        let round = self.next_round();
+        let round = self.start_round();
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
             follower.on_heartbeat_sent(self.hard_state.commit);
@@ -222,12 +223,12 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Handles the response to an append or a snapshot.
     pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
-        let Some(at) = self.follower_index(from) else {
+        let Some(at) = self.follower_position(from) else {
             return;
         };
         self.followers[at].mark_active();
         match result {
-            AppendResult::Matched { index } => self.handle_match(at, from, index),
+            AppendResult::Matched { index } => self.handle_append_ack(at, from, index),
             AppendResult::Rejected { refused, hint } => {
                 self.handle_rejection(at, refused, hint);
             }
@@ -236,7 +237,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Handles an acknowledgment that the follower has persisted the log up to `index`.
-    fn handle_match(&mut self, at: usize, from: PeerId, index: LogIndex) {
+    fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
         let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
         let follower = &mut self.followers[at];
         let advanced = follower.acknowledge(index, truncated);
@@ -283,7 +284,7 @@ impl<O: Instrumentation> Peer<O> {
         follower_commit: LogIndex,
         round: u64,
     ) {
-        let Some(at) = self.follower_index(from) else {
+        let Some(at) = self.follower_position(from) else {
             return;
         };
         let follower = &mut self.followers[at];
@@ -312,7 +313,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn follower_index(&self, id: PeerId) -> Option<usize> {
+    pub(crate) fn follower_position(&self, id: PeerId) -> Option<usize> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
@@ -390,7 +391,7 @@ impl<O: Instrumentation> Peer<O> {
         rule!(self.instrumentation, quorum_index(&mut self.scratch))
     }
 
-    /// Returns each voter's value, sorted by ID, for inclusion in facts.
+    /// Returns each voter's value, sorted by ID, for use in trace events.
     pub(crate) fn values_by_voter<T>(
         &self,
         own: T,
@@ -403,7 +404,7 @@ impl<O: Instrumentation> Peer<O> {
             if voter == self.id {
                 own
             } else {
-                self.follower_index(voter)
+                self.follower_position(voter)
                     .map(|at| value(&self.followers[at]))
                     .unwrap_or_default()
             }
@@ -416,7 +417,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 }
 
-// Follower side.
+// Replication on a follower.
 
 impl<O: Instrumentation> Peer<O> {
     /// Handles an append from the leader, and responds with the match index or a rejection.

@@ -32,7 +32,7 @@ pub(crate) use crate::quorum::{joint_quorum_index, joint_vote_result, quorum_ind
 /// Calls a rule: the correct one, or its replacement from the peer's [`crate::Instrumentation`].
 macro_rules! rule {
     ($instrumentation:expr, $name:ident($($argument:expr),* $(,)?)) => {
-        match $crate::Instrumentation::replaced($instrumentation) {
+        match $crate::Instrumentation::custom_rules($instrumentation) {
             None => $crate::rules::$name($($argument),*),
             Some(rules) => {
                 std::hint::cold_path();
@@ -42,8 +42,8 @@ macro_rules! rule {
     };
 }
 
-/// A table with one function per rule. [`CORRECT`] holds the correct implementations. Each field is
-/// documented by the function of the same name.
+/// A table with one function per rule. [`CORRECT`] holds the correct implementations. For the
+/// meaning of a field, see the function of the same name.
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
     pub responds_to_stale: fn(MessageKind) -> bool,

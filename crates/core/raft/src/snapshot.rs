@@ -13,10 +13,11 @@ use crate::peer::Peer;
 use crate::progress::ProgressState;
 use crate::rules::{SnapshotCheck, SnapshotVerdict};
 
-// Leader side.
+// Sending snapshots, on the leader.
 
 impl<O: Instrumentation> Peer<O> {
-    /// Requests a snapshot from the host for follower `at`, whose next entry has been compacted.
+    /// Requests a snapshot from the host for `self.followers[at]`, whose next entry has been
+    /// compacted.
     pub(crate) fn request_snapshot(&mut self, at: usize) {
         self.followers[at].become_snapshot();
         let to = self.followers[at].id();
@@ -27,12 +28,13 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Forces a snapshot for a follower; see [`crate::RawNode::force_snapshot`]. Pauses replication
-    /// to the follower and appends a no-op entry for the snapshot to end at.
+    /// to the follower and appends a no-op entry, so that the snapshot includes an entry that the
+    /// follower does not have.
     pub(crate) fn force_snapshot(&mut self, to: PeerId) {
         if self.check_accepts_proposals().is_err() {
             return;
         }
-        let at = self.follower_index(to);
+        let at = self.follower_position(to);
         let is_waiting = |at: &usize| {
             let state = self.followers[*at].state();
             matches!(state, ProgressState::Snapshot { .. })
@@ -49,7 +51,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn retry_snapshot_request(&mut self, at: usize) {
         let follower = &self.followers[at];
         let (to, can_generate) = (follower.id(), follower.next() <= self.applied);
-        if follower.lacks_snapshot() && can_generate && !self.snapshots_wanted.contains(&to) {
+        if follower.is_awaiting_snapshot() && can_generate && !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
     }
@@ -59,7 +61,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn abort_stalled_snapshots(&mut self) {
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
-            let is_waiting = follower.lacks_snapshot() && follower.next() > self.applied;
+            let is_waiting = follower.is_awaiting_snapshot() && follower.next() > self.applied;
             if is_waiting && !follower.tick_forced_snapshot() {
                 let to = follower.id();
                 self.report_snapshot(to, false);
@@ -72,8 +74,8 @@ impl<O: Instrumentation> Peer<O> {
         to: PeerId,
         snapshot: Snapshot,
     ) -> Result<(), SnapshotError> {
-        let at = self.follower_index(to);
-        let Some(at) = at.filter(|&at| self.followers[at].lacks_snapshot()) else {
+        let at = self.follower_position(to);
+        let Some(at) = at.filter(|&at| self.followers[at].is_awaiting_snapshot()) else {
             return Err(SnapshotError::NotWanted { to });
         };
         let (last, truncated) = (snapshot.last, self.log.truncated());
@@ -95,8 +97,8 @@ impl<O: Instrumentation> Peer<O> {
     /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
     /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
-        if let Some(at) = self.follower_index(to) {
-            self.followers[at].end_snapshot(arrived);
+        if let Some(at) = self.follower_position(to) {
+            self.followers[at].leave_snapshot_state(arrived);
             self.snapshots_wanted.retain(|&other| other != to);
             self.report_progress(at);
         }
@@ -116,7 +118,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 }
 
-// Follower side.
+// Receiving snapshots, on a follower.
 
 impl<O: Instrumentation> Peer<O> {
     /// Whether the message is a snapshot that would replace the log and the state machine.
@@ -149,7 +151,7 @@ impl<O: Instrumentation> Peer<O> {
         let last = snapshot.last;
         match self.snapshot_verdict(last) {
             SnapshotVerdict::Stale => {}
-            SnapshotVerdict::FastForward => self.commit_to(last),
+            SnapshotVerdict::FastForward => self.commit_snapshot_index(last),
             SnapshotVerdict::Restore => self.restore(snapshot),
         }
         let result = AppendResult::Matched {
@@ -158,7 +160,7 @@ impl<O: Instrumentation> Peer<O> {
         self.send(from, MessageBody::AppendResponse { result }, true);
     }
 
-    fn commit_to(&mut self, last: LogPosition) {
+    fn commit_snapshot_index(&mut self, last: LogPosition) {
         self.hard_state.commit = self.hard_state.commit.max(last.index);
         self.report_commit(|_| CommitEvidence::Leader {
             leader_commit: last.index,
@@ -184,6 +186,6 @@ impl<O: Instrumentation> Peer<O> {
             self.set_membership(membership);
         }
         self.snapshot = Some(snapshot);
-        self.commit_to(last);
+        self.commit_snapshot_index(last);
     }
 }

@@ -191,7 +191,7 @@ mod tests {
     const TIMEOUTS_FOR_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
 
     #[test]
-    fn overrun_timer_fires_once() {
+    fn timer_fires_once_after_multiple_periods() {
         let mut timer = Timer::new(1, 10, 3);
         assert!(timer.advance(1_000, TimerMode::Heartbeat).heartbeat);
         assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 3);

@@ -22,7 +22,7 @@ pub(crate) struct Transfer {
 impl<O: Instrumentation> Peer<O> {
     /// Starts a leadership transfer. A follower forwards the request to its leader. If `to` is the
     /// leader itself, any transfer in progress is canceled.
-    pub(crate) fn transfer_to(&mut self, to: PeerId) -> Result<(), TransferError> {
+    pub(crate) fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
         if !self.is_leader() {
             let leader = self.leader.ok_or(TransferError::NoLeader)?;
             self.send(
@@ -49,7 +49,7 @@ impl<O: Instrumentation> Peer<O> {
         });
         self.timer.reset();
         self.report(|_| RaftFact::TransferStarted { to });
-        if let Some(at) = self.follower_index(to) {
+        if let Some(at) = self.follower_position(to) {
             self.followers[at].request_append();
         }
         self.maybe_send_timeout_now();
@@ -75,7 +75,7 @@ impl<O: Instrumentation> Peer<O> {
         let best = eligible.max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
         if let Some(to) = best.map(Progress::id) {
             // This cannot fail, because the follower is a voter.
-            let _ = self.transfer_to(to);
+            let _ = self.transfer_leader(to);
         }
     }
 
@@ -89,7 +89,7 @@ impl<O: Instrumentation> Peer<O> {
         else {
             return;
         };
-        let Some(at) = self.follower_index(to) else {
+        let Some(at) = self.follower_position(to) else {
             return;
         };
         let matched = self.followers[at].matched();
@@ -98,8 +98,8 @@ impl<O: Instrumentation> Peer<O> {
             may_send_timeout_now(matched, self.log.last_index())
         ) {
             self.reads.release_lease();
-            // Send the commit index first. If the transferee discovered a committed membership
-            // change during its election, it would have to abort.
+            // Send the commit index before `TimeoutNow`. Otherwise the transferee could discover a
+            // committed membership change during its election and have to step down.
             self.send_appends();
             self.send(to, MessageBody::TimeoutNow, false);
             self.transfer = Some(Transfer {

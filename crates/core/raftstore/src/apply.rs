@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn mismatched_request_has_no_effect() {
+    fn request_failing_region_check_has_no_effect() {
         let mut data = Data::default();
         let mut newer = put("k", "v");
         newer.epoch.version = 2;

@@ -96,12 +96,12 @@ impl Store {
         } else {
             store.load(image)?;
         }
-        store.report_start(output);
+        store.report_started_peers(output);
         if store.rules_name.is_some() {
-            store.report_rules(output);
+            store.report_active_rules(output);
         }
         let result = store.start_peers(output);
-        store.finish(result, output);
+        store.finish_output(result, output);
         match output.stop.take() {
             Some(stop) => Err(stop),
             None => {
@@ -146,7 +146,7 @@ impl Store {
         let contents = Contents::read(image)?;
         let ident = contents.ident.ok_or_else(|| Stop::CorruptRow {
             table: Table::Meta,
-            reason: "the row of the store's identity is missing".to_owned(),
+            reason: "the store ident row is missing".to_owned(),
         })?;
         if ident.store != self.id {
             return Err(Stop::ForeignDisk {
@@ -244,7 +244,8 @@ impl Store {
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
             StoredSnapshot::Inconsistent => peer.storage.add_rows(vec![snapshot::delete_op(id)]),
             StoredSnapshot::Installing(installing) => {
-                // Restart the installation from the beginning. Some pairs are written twice.
+                // Restart the installation from the beginning. Key-value pairs that were written
+                // before the crash are written again.
                 peer.data = Data::default();
                 peer.restart_install(*installing, &self.ctx(&mut Output::default()));
             }
@@ -253,7 +254,7 @@ impl Store {
         Ok(())
     }
 
-    fn report_start(&self, output: &mut Output) {
+    fn report_started_peers(&self, output: &mut Output) {
         for region in self.peers.keys() {
             self.report_new_peer(*region, output);
         }
@@ -289,14 +290,14 @@ impl Store {
                 if peer.region.peers.len() == 1 {
                     peer.raft.campaign();
                 }
-                peer.drain(ctx)
+                peer.process_readys(ctx)
             })?;
         }
         Ok(())
     }
 }
 
-/// The snapshot rows of a region.
+/// The state of a region's snapshot transfer or installation, as recovered from disk.
 enum StoredSnapshot {
     None,
     Receiving(Box<Receiving>),
@@ -309,7 +310,7 @@ impl StoredSnapshot {
     fn from_rows(region: RegionId, rows: &RegionRows) -> Result<Self, Stop> {
         let state = rows.region.as_ref().map(|state| state.state);
         if state == Some(PeerState::Applying) {
-            let reason = "its snapshot is applying, and cannot be read".to_owned();
+            let reason = "the snapshot being applied is unreadable".to_owned();
             let installing = Installing::from_rows(rows);
             return installing
                 .map(|installing| Self::Installing(Box::new(installing)))
@@ -347,7 +348,7 @@ fn inconsistency_error(region: RegionId, reason: String) -> Stop {
 
 /// The error for an on-disk region that has no peer on this store.
 pub(crate) fn missing_peer_error(region: RegionId, store: StoreId) -> Stop {
-    inconsistency_error(region, format!("it has no peer on this store, {store}"))
+    inconsistency_error(region, format!("it has no peer on {store}"))
 }
 
 /// Creates a peer, either recovered from disk or for a new region. If `conf_state` is `None`, all
@@ -376,7 +377,7 @@ pub(crate) fn make_peer(
         lease,
         limits: LIMITS,
         clock_us: store.now.get(),
-        ..Config::dialect(&options.dialect, meta.id, voters)
+        ..Config::from_dialect(&options.dialect, meta.id, voters)
     };
     let apply = state.storage.apply_state();
     let rules = store.rules;

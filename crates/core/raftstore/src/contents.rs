@@ -111,16 +111,16 @@ pub(crate) enum Inconsistency {
     #[error("entries {from} to {to} are missing")]
     Gap { from: LogIndex, to: LogIndex },
     /// The log does not end at the position recorded in the Raft state.
-    #[error("the log ends at {found}, raft state says {expected}")]
+    #[error("the log ends at {found}, but the raft state has {expected}")]
     End {
         found: LogPosition,
         expected: LogPosition,
     },
     /// An entry has a lower term than its predecessor.
-    #[error("the term of entry {0} is below that of the entry before it")]
+    #[error("the term decreases at entry {0}")]
     TermDecreases(LogIndex),
     /// The last entry has a higher term than the hard state.
-    #[error("the log ends in {last}, the hard state is of {term}")]
+    #[error("the log ends in {last}, but the hard state has {term}")]
     TermAhead {
         last: types::raft::Term,
         term: types::raft::Term,
@@ -139,9 +139,9 @@ pub(crate) enum Inconsistency {
     },
 }
 
-/// Concatenates the runs (one per log row) into the log after `truncated`. A run that overlaps the
-/// next one had its tail overwritten by a new leader. For example, runs 6–10 and 8–9 yield the log
-/// 6, 7, 8, 9.
+/// Concatenates the runs of consecutive entries (one per log row) into the log after `truncated`. A
+/// run that overlaps the next one had its tail overwritten by a new leader. For example, runs 6–10
+/// and 8–9 yield the log 6, 7, 8, 9.
 ///
 /// # Errors
 ///

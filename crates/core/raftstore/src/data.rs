@@ -216,7 +216,7 @@ impl Data {
             .collect()
     }
 
-    /// The number of pairs.
+    /// The number of key-value pairs.
     pub(crate) fn len(&self) -> u64 {
         let families = self.families.values();
         families.map(|family| family.sums().len).sum()
@@ -285,22 +285,22 @@ mod tests {
 
     const CF: ColumnFamily = ColumnFamily::Default;
 
-    fn b(text: &'static str) -> Bytes {
+    fn static_bytes(text: &'static str) -> Bytes {
         Bytes::from_static(text.as_bytes())
     }
 
     #[test]
     fn hash_is_independent_of_write_history() {
         let mut one = Data::default();
-        one.put(CF, &b("a"), b("1"));
-        one.put(CF, &b("b"), b("2"));
+        one.put(CF, &static_bytes("a"), static_bytes("1"));
+        one.put(CF, &static_bytes("b"), static_bytes("2"));
         let mut other = Data::default();
-        other.put(CF, &b("b"), b("x"));
-        other.put(CF, &b("c"), b("3"));
-        other.put(CF, &b("a"), b("1"));
-        other.put(CF, &b("b"), b("2"));
+        other.put(CF, &static_bytes("b"), static_bytes("x"));
+        other.put(CF, &static_bytes("c"), static_bytes("3"));
+        other.put(CF, &static_bytes("a"), static_bytes("1"));
+        other.put(CF, &static_bytes("b"), static_bytes("2"));
         assert_ne!(one.hash(), other.hash());
-        other.delete(CF, &b("c"));
+        other.delete(CF, &static_bytes("c"));
         assert_eq!(one.hash(), other.hash());
         assert_ne!(one.hash(), Data::default().hash());
     }
@@ -308,14 +308,14 @@ mod tests {
     #[test]
     fn flush_emits_each_dirty_key_once() {
         let mut data = Data::default();
-        data.put(CF, &b("a"), b("1"));
-        data.put(CF, &b("a"), b("2"));
-        data.put(CF, &b("b"), b(""));
-        data.delete(CF, &b("b"));
-        data.delete(CF, &b("never"));
+        data.put(CF, &static_bytes("a"), static_bytes("1"));
+        data.put(CF, &static_bytes("a"), static_bytes("2"));
+        data.put(CF, &static_bytes("b"), static_bytes(""));
+        data.delete(CF, &static_bytes("b"));
+        data.delete(CF, &static_bytes("never"));
         assert_eq!(data.dirty_stats().0, 2);
         let ops = data.flush();
-        assert!(matches!(&ops[0], RowOp::Put(row) if row.value.bytes == b("2")));
+        assert!(matches!(&ops[0], RowOp::Put(row) if row.value.bytes == static_bytes("2")));
         assert!(matches!(&ops[1], RowOp::Delete(_)) && ops.len() == 2);
         assert!(data.flush().is_empty() && data.dirty_stats() == (0, 0));
     }
@@ -324,9 +324,13 @@ mod tests {
     fn batches_cover_all_pairs_within_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
-            data.put(CF, &b(key), b("123"));
+            data.put(CF, &static_bytes(key), static_bytes("123"));
         }
-        data.put(ColumnFamily::Write, &b("a"), b("a long value of its own"));
+        data.put(
+            ColumnFamily::Write,
+            &static_bytes("a"),
+            static_bytes("a long value of its own"),
+        );
         let (mut keys, mut sizes, mut after) = (Vec::new(), Vec::new(), None);
         loop {
             let batch = data.next_batch(after.as_ref(), 9);
@@ -353,13 +357,19 @@ mod tests {
     fn split_key_uses_largest_column_family() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
-            data.put(CF, &b(key), b("1"));
+            data.put(CF, &static_bytes(key), static_bytes("1"));
         }
-        assert_eq!(data.find_split_key(data.bytes() / 2), Some(b("c")));
+        assert_eq!(
+            data.find_split_key(data.bytes() / 2),
+            Some(static_bytes("c"))
+        );
         for key in ["m", "n", "o", "p"] {
-            data.put(ColumnFamily::Lock, &b(key), b("123"));
+            data.put(ColumnFamily::Lock, &static_bytes(key), static_bytes("123"));
         }
-        assert_eq!(data.find_split_key(data.bytes() / 2), Some(b("o")));
+        assert_eq!(
+            data.find_split_key(data.bytes() / 2),
+            Some(static_bytes("o"))
+        );
         assert_eq!(Data::default().find_split_key(0), None);
     }
 
@@ -367,15 +377,15 @@ mod tests {
     fn scan_respects_bounds_and_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c"] {
-            data.put(CF, &b(key), b("v"));
+            data.put(CF, &static_bytes(key), static_bytes("v"));
         }
         let keys = |start, end, limit| {
-            let pairs = data.scan(CF, &b(start), &b(end), limit);
+            let pairs = data.scan(CF, &static_bytes(start), &static_bytes(end), limit);
             pairs.into_iter().map(|(key, _)| key).collect::<Vec<_>>()
         };
-        assert_eq!(keys("a", "c", 9), [b("a"), b("b")]);
-        assert_eq!(keys("b", "", 9), [b("b"), b("c")]);
-        assert_eq!(keys("", "", 1), [b("a")]);
+        assert_eq!(keys("a", "c", 9), [static_bytes("a"), static_bytes("b")]);
+        assert_eq!(keys("b", "", 9), [static_bytes("b"), static_bytes("c")]);
+        assert_eq!(keys("", "", 1), [static_bytes("a")]);
         assert!(keys("c", "a", 9).is_empty() && keys("b", "b", 9).is_empty());
         assert!(keys("a", "", 0).is_empty());
     }

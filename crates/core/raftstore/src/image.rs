@@ -41,7 +41,8 @@ impl MemoryDisk {
     ///
     /// # Panics
     ///
-    /// Panics if `write` is not the next cycle or does not end with its last-cycle row.
+    /// Panics if `write` does not have the next sequence number (cycle) or does not end with the
+    /// [`RowKey::LastCycle`] row.
     pub fn apply(&mut self, write: &DiskWrite) {
         self.apply_owned(write.clone());
     }
@@ -50,7 +51,8 @@ impl MemoryDisk {
     ///
     /// # Panics
     ///
-    /// Panics if `write` is not the next cycle or does not end with its last-cycle row.
+    /// Panics if `write` does not have the next sequence number (cycle) or does not end with the
+    /// [`RowKey::LastCycle`] row.
     pub fn apply_owned(&mut self, write: DiskWrite) {
         assert_eq!(
             write.cycle,

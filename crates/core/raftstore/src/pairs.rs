@@ -262,7 +262,7 @@ mod tests {
         codec::chain(codec::hash(key), value)
     }
 
-    fn assert_same(pairs: &Pairs, model: &Model) {
+    fn assert_matches_model(pairs: &Pairs, model: &Model) {
         assert!(pairs.iter().eq(model.iter()));
         assert_eq!(codec::encode(pairs), codec::encode(model));
         let mut sums = Sums::default();
@@ -304,14 +304,14 @@ mod tests {
     fn contents_and_sums_match_btree_map() {
         let (mut pairs, model) = random_maps();
         assert!(pairs.blocks.len() > 5 && model.len() > 1_000);
-        assert_same(&pairs, &model);
+        assert_matches_model(&pairs, &model);
         for n in 0..2_000 {
             assert_eq!(pairs.get(&key(n)), model.get(&key(n)));
         }
         for n in 0..2_000 {
             pairs.remove(&key(n));
         }
-        assert_same(&pairs, &Model::new());
+        assert_matches_model(&pairs, &Model::new());
     }
 
     #[test]
@@ -322,16 +322,16 @@ mod tests {
             let (mut left, mut left_model) = (pairs.clone(), model.clone());
             let mut right = left.split_off(&at);
             let mut right_model = left_model.split_off(&at);
-            assert_same(&left, &left_model);
-            assert_same(&right, &right_model);
+            assert_matches_model(&left, &left_model);
+            assert_matches_model(&right, &right_model);
             for (pairs, model) in [(&mut left, &mut left_model), (&mut right, &mut right_model)] {
                 let (first, value) = (at.clone(), Bytes::new());
                 pairs.insert(first.clone(), value.clone(), hash(&first, &value));
                 model.insert(first, value);
-                assert_same(pairs, model);
+                assert_matches_model(pairs, model);
             }
         }
-        assert_same(&pairs, &model);
+        assert_matches_model(&pairs, &model);
     }
 
     #[test]
@@ -378,6 +378,6 @@ mod tests {
         for n in 0..2_000 {
             pairs.insert(key(n), Bytes::new(), n);
         }
-        assert_same(&copy, &model);
+        assert_matches_model(&copy, &model);
     }
 }

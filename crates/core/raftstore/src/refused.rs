@@ -24,7 +24,7 @@ pub enum Refused {
     #[error("an append with a malformed entry")]
     MalformedEntry,
     /// The message contains terms, indexes or entries that a correct peer would never send.
-    #[error("a message that no correct peer sends")]
+    #[error("a message that violates the protocol")]
     ImpossibleMessage,
     /// The host reported completion of a write that is not in flight.
     #[error("a completion for an unknown write")]
@@ -39,12 +39,13 @@ pub enum Refused {
     #[error("a message for a removed peer")]
     Tombstone,
     /// The range of a new peer or snapshot overlaps another region on this store.
-    #[error("a region that overlaps another local one")]
+    #[error("a region that overlaps a local region")]
     Overlap,
     /// The snapshot is corrupt or belongs to a different region.
     #[error("a snapshot that is corrupt or for another region")]
     BadSnapshot,
-    /// The snapshot is for a region that is blocked on a barrier. The leader will resend it.
+    /// The snapshot is for a region that is waiting for a split, membership change or snapshot to
+    /// become durable. The leader will resend the snapshot.
     #[error("a snapshot for a region that is blocked on disk I/O")]
     Blocked,
     /// The membership change would leave too few voters to elect a leader or commit.

@@ -74,7 +74,7 @@ impl Sessions {
     }
 
     /// Returns the rows of all sessions and clears the dirty set.
-    pub(crate) fn rows(&mut self, region: RegionId) -> Vec<RowOp> {
+    pub(crate) fn flush_all(&mut self, region: RegionId) -> Vec<RowOp> {
         self.dirty = self.last.keys().copied().collect();
         self.flush(region)
     }

@@ -66,7 +66,8 @@ impl Header {
         let is_valid = header.bytes > 0
             && header.chunk_bytes > 0
             && u32::try_from(header.chunk_count_u64()).is_ok_and(|chunks| chunks < u32::MAX)
-            && inline.is_none_or(|inline| header.is_valid_chunk(0, inline) && header.chunks() == 1);
+            && inline
+                .is_none_or(|inline| header.is_valid_chunk(0, inline) && header.chunk_count() == 1);
         is_valid.then_some(header)
     }
 
@@ -86,7 +87,7 @@ impl Header {
         self.bytes.div_ceil(self.chunk_bytes as u64)
     }
 
-    pub(crate) fn chunks(&self) -> u32 {
+    pub(crate) fn chunk_count(&self) -> u32 {
         u32::try_from(self.chunk_count_u64()).unwrap_or(u32::MAX)
     }
 
@@ -138,7 +139,7 @@ mod tests {
             (3, 4, vec![3]),
         ] {
             let header = header(bytes, chunk_bytes);
-            assert_eq!(header.chunks() as usize, lengths.len());
+            assert_eq!(header.chunk_count() as usize, lengths.len());
             for nth in 0..5 {
                 let is_chunk = |len: &usize| header.is_valid_chunk(nth, &vec![7; *len]);
                 let found: Vec<usize> = (1..6).filter(is_chunk).collect();

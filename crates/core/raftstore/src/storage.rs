@@ -50,7 +50,7 @@ pub(crate) struct PendingWrite {
     rows: Vec<RowOp>,
 }
 
-/// The peer's share of the in-flight write, which has been issued but is not yet durable.
+/// The peer's part of the store's in-flight write, which has been issued but is not yet durable.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct InFlight {
     /// Whether this is the peer's first write. The peer sends nothing until it is durable.
@@ -76,7 +76,8 @@ pub(crate) struct PeerStorage {
     hard_state: HardState,
     /// The last log entry after the last Ready.
     last: LogPosition,
-    /// The applied index of the last flush, and the last compaction, which may not be on disk yet.
+    /// The applied index as of the last flush and the truncated position as of the last compaction.
+    /// The truncated position may not be on disk yet.
     apply: ApplyState,
     /// The commit index in the most recently written Raft state.
     written_commit: LogIndex,
@@ -88,7 +89,7 @@ pub(crate) struct PeerStorage {
 }
 
 impl PeerStorage {
-    /// The storage of a new cluster's first region.
+    /// Creates the storage for a new cluster's first region.
     pub(crate) fn bootstrap(region: RegionId, dialect: &Dialect) -> Self {
         let vote_state = HardState::default();
         if dialect.empty_log_at_start {
@@ -223,8 +224,8 @@ impl PeerStorage {
         self.is_compacted = true;
     }
 
-    /// Starts a barrier: the region continues only after these rows are durable. They contain the
-    /// applied index `applied`.
+    /// Adds `ops` to the next write as a barrier, which blocks the peer until they are durable.
+    /// `applied` is the applied index that they persist.
     pub(crate) fn stage_barrier(&mut self, applied: LogIndex, ops: Vec<RowOp>, event: EventId) {
         assert!(
             self.pending.barrier.is_none(),
@@ -252,7 +253,7 @@ impl PeerStorage {
         }
         if std::mem::take(&mut self.is_compacted) {
             let after = self.apply.truncated.index.next();
-            // A run can only be deleted if all its entries are compacted.
+            // A log row can only be deleted if all its entries are compacted.
             let keep = self.runs.iter().rfind(|first| **first <= after).copied();
             let first_kept = keep.unwrap_or(after);
             if self.runs.first().is_some_and(|first| *first < first_kept) {
@@ -317,7 +318,8 @@ impl PeerStorage {
         self.last.index
     }
 
-    /// The applied index of the last flush, and the last compaction.
+    /// Returns the applied index as of the last flush and the truncated position as of the last
+    /// compaction.
     pub(crate) const fn apply_state(&self) -> ApplyState {
         self.apply
     }
@@ -380,7 +382,7 @@ impl PeerStorage {
     }
 
     /// Whether a Ready or a barrier is waiting for the next write.
-    pub(crate) const fn is_urgent(&self) -> bool {
+    pub(crate) const fn needs_urgent_write(&self) -> bool {
         self.pending.number > 0 || self.has_barrier()
     }
 
@@ -420,7 +422,7 @@ impl PeerStorage {
     /// Returns the row operations for all batched changes, or `None` if there is nothing to write.
     /// `flush` adds the applied index and its data. They share a write with the Raft state, so the
     /// applied index on disk never exceeds the commit index.
-    pub(crate) fn write(
+    pub(crate) fn build_write(
         &mut self,
         flush: Option<(LogIndex, Vec<RowOp>)>,
         event: EventId,

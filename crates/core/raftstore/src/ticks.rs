@@ -31,7 +31,7 @@ impl TickCounter {
 
     /// The time of a tick. Ticks before the last length change are extrapolated with the current
     /// length.
-    pub(crate) const fn instant(&self, tick: u64) -> StoreTime {
+    pub(crate) const fn time_of_tick(&self, tick: u64) -> StoreTime {
         let since = self.since.get();
         StoreTime::new(if tick < self.counted {
             since.saturating_sub((self.counted - tick) * self.length_us)
@@ -60,10 +60,13 @@ mod tests {
     fn count_is_continuous_across_length_change() {
         let time = StoreTime::new;
         let mut ticks = TickCounter::new(10);
-        assert_eq!((ticks.at(time(99)), ticks.instant(9)), (9, time(90)));
+        assert_eq!((ticks.at(time(99)), ticks.time_of_tick(9)), (9, time(90)));
         ticks.set_length(50, time(99));
         assert_eq!((ticks.at(time(148)), ticks.at(time(149))), (9, 10));
-        assert_eq!((ticks.instant(10), ticks.instant(8)), (time(149), time(49)));
+        assert_eq!(
+            (ticks.time_of_tick(10), ticks.time_of_tick(8)),
+            (time(149), time(49))
+        );
         ticks.set_length(1, time(149));
         assert_eq!((ticks.at(time(149)), ticks.at(time(159))), (10, 20));
     }

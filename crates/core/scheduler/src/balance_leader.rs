@@ -21,17 +21,17 @@ pub struct Transfer {
     pub to: PeerMeta,
 }
 
-/// Plans the next transfer, or returns `None` if no transfer improves the balance. It first tries
-/// to move a leader away from the store with the most leaders, then to the store with the fewest.
-/// It continues with the second most, the second fewest, and so on.
+/// Plans the next leader transfer, or returns `None` if no transfer improves the balance. First
+/// tries to move a leader away from the store with the most leaders, then to the store with the
+/// fewest, and repeats this with the next store from each end of the ranking.
 #[must_use]
-pub fn plan(
+pub fn plan_transfer(
     ctx: &PlanContext<'_>,
     rules: &Rules,
     operators: &Operators,
     rng: &mut Rng,
 ) -> Option<Transfer> {
-    if operators.count(&[OperatorReason::BalanceLeader]) >= MAX_LEADER_TRANSFERS {
+    if operators.running_count(&[OperatorReason::BalanceLeader]) >= MAX_LEADER_TRANSFERS {
         return None;
     }
     let stores = ctx.cluster.stores().iter();

@@ -32,13 +32,13 @@ pub struct Move {
 /// fullest to emptiest, and the target is the emptiest store without a replica of the region.
 /// Stores that are down or offline are excluded.
 #[must_use]
-pub fn plan(
+pub fn plan_move(
     ctx: &PlanContext<'_>,
     rules: &Rules,
     operators: &Operators,
     rng: &mut Rng,
 ) -> Option<Move> {
-    if operators.count(&[OperatorReason::BalanceRegion]) >= MAX_REPLICA_MOVES {
+    if operators.running_count(&[OperatorReason::BalanceRegion]) >= MAX_REPLICA_MOVES {
         return None;
     }
     let stores = ctx.cluster.stores().iter();
@@ -59,7 +59,7 @@ pub fn plan(
         let check = MoveCheck {
             source: *source,
             target: *target,
-            region: info.weight(),
+            region: info.balance_size(),
         };
         let should_move = (rules.is_worth_moving)(&check) == MoveVerdict::Worth;
         should_move.then_some(Move {
@@ -89,7 +89,7 @@ fn pick_region<'a>(
         })
     };
     let kinds: [fn(&StoreRegions) -> Vec<RegionId>; 3] = [
-        |it| it.pending().collect(),
+        |it| it.pending_regions().collect(),
         |it| it.followers().collect(),
         |it| it.leaders().collect(),
     ];

@@ -24,9 +24,9 @@ use crate::{
 };
 
 impl Scheduler {
-    /// Starts the scheduler and fills `output`. With an empty image, it bootstraps
-    /// `config.first_region`, and its first write has cycle 1. `event` is unused: stores record it
-    /// as the cause of their facts, but the scheduler emits none.
+    /// Starts the scheduler and fills `output`. If `image` is empty, the scheduler bootstraps
+    /// `config.first_region`, and its first disk write has cycle 1. `event` is unused: stores
+    /// record it as the cause of their facts, but the scheduler emits no facts.
     ///
     /// # Errors
     ///
@@ -107,15 +107,15 @@ impl Scheduler {
         if image.rows.is_empty() {
             first.push(scheduler.bootstrap(&config.first_region));
         } else {
-            scheduler.load(config, image)?;
+            scheduler.load_image(config, image)?;
         }
-        scheduler.finish(first, output);
+        scheduler.finish_output(first, output);
         Ok(scheduler)
     }
 
     fn bootstrap(&mut self, region: &Region) -> RowOp {
         self.observe_ids(region);
-        self.ids = Ids::starting_at(self.ids.next());
+        self.ids = Ids::starting_at(self.ids.next_id());
         self.cluster
             .put(RegionInfo::without_heartbeat(region.clone()), self.now);
         self.changed_regions.insert(region.id);
@@ -126,16 +126,16 @@ impl Scheduler {
         rows::put_meta(RowKey::StoreIdent, &Content::StoreIdent(ident))
     }
 
-    fn load(&mut self, config: &BootConfig, image: &DiskImage) -> Result<(), Stop> {
+    fn load_image(&mut self, config: &BootConfig, image: &DiskImage) -> Result<(), Stop> {
         let LoadedRows {
             ident,
             ids,
             stores,
             regions,
-        } = rows::read(image)?;
+        } = rows::decode_image(image)?;
         let ident = ident.ok_or_else(|| Stop::CorruptRow {
             table: Table::Meta,
-            reason: "the row of the owner's identity is missing".to_owned(),
+            reason: "the store ident row is missing".to_owned(),
         })?;
         if ident.store != config.store {
             return Err(Stop::ForeignDisk {
@@ -143,8 +143,8 @@ impl Scheduler {
                 expected: config.store,
             });
         }
-        let reason = "the row of the reserved ids is missing";
-        let ids = ids.ok_or_else(|| rows::corrupt(reason.to_owned()))?;
+        let reason = "the reserved IDs row is missing";
+        let ids = ids.ok_or_else(|| rows::corrupt_row_error(reason.to_owned()))?;
         // Skip the rest of the reserved block, because there is no record of which of its IDs were
         // allocated.
         self.ids = Ids::starting_at(ids.reserved_to);

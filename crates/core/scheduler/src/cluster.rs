@@ -116,7 +116,7 @@ impl Cluster {
         Ok(self.put(info, now))
     }
 
-    /// Adds a region without a heartbeat, for example from disk.
+    /// Inserts a region that did not come from a heartbeat, such as one loaded from disk.
     pub(crate) fn put(&mut self, info: RegionInfo, now: StoreTime) -> Displaced {
         let stores_of = |info: &RegionInfo| -> Vec<StoreId> {
             info.region.peers.iter().map(|peer| peer.store).collect()

@@ -40,8 +40,9 @@ impl StoreRegions {
         self.learners.iter().copied()
     }
 
-    /// The regions in which the store's peer needs a snapshot. Each is also listed under its role.
-    pub fn pending(&self) -> impl Iterator<Item = RegionId> {
+    /// The regions in which the store's peer needs a snapshot. These regions also appear in
+    /// `leaders`, `followers` or `learners`.
+    pub fn pending_regions(&self) -> impl Iterator<Item = RegionId> {
         self.pending.iter().copied()
     }
 
@@ -63,7 +64,7 @@ impl StoreRegions {
     }
 }
 
-/// The entries that were displaced by inserting a region.
+/// The regions that [`ClusterMap::put`] replaced or removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Displaced {
     /// The previous state of the same region.
@@ -121,7 +122,7 @@ impl ClusterMap {
     }
 
     /// The regions with an ID greater than `after`, sorted by ID.
-    pub fn after(&self, after: RegionId) -> impl Iterator<Item = &RegionInfo> {
+    pub fn regions_after(&self, after: RegionId) -> impl Iterator<Item = &RegionInfo> {
         let above = (Bound::Excluded(after), Bound::Unbounded);
         self.regions.range(above).map(|(_, info)| info)
     }
@@ -140,7 +141,8 @@ impl ClusterMap {
             .unwrap_or_default()
     }
 
-    /// All regions that overlap the range of `region`, including itself.
+    /// Returns all known regions that overlap the key range of `region`, including a known version
+    /// of `region` itself.
     pub fn overlapping(&self, region: &Region) -> impl Iterator<Item = &RegionInfo> {
         let start = region.start.clone();
         let below = (Bound::Unbounded, Bound::Excluded(start.clone()));
@@ -183,9 +185,13 @@ impl ClusterMap {
             store_regions.pending.remove(&id);
             store_regions.learners.remove(&id);
             store_regions.followers.remove(&id);
-            store_regions.region_size = store_regions.region_size.saturating_sub(info.weight());
+            store_regions.region_size = store_regions
+                .region_size
+                .saturating_sub(info.balance_size());
             if store_regions.leaders.remove(&id) {
-                store_regions.leader_size = store_regions.leader_size.saturating_sub(info.weight());
+                store_regions.leader_size = store_regions
+                    .leader_size
+                    .saturating_sub(info.balance_size());
             }
             if store_regions.is_empty() {
                 self.by_store.remove(&peer.store);
@@ -198,10 +204,14 @@ impl ClusterMap {
         let id = info.id();
         for peer in &info.region.peers {
             let store_regions = self.by_store.entry(peer.store).or_default();
-            store_regions.region_size = store_regions.region_size.saturating_add(info.weight());
+            store_regions.region_size = store_regions
+                .region_size
+                .saturating_add(info.balance_size());
             if info.leader.map(|leader| leader.id) == Some(peer.id) {
                 store_regions.leaders.insert(id);
-                store_regions.leader_size = store_regions.leader_size.saturating_add(info.weight());
+                store_regions.leader_size = store_regions
+                    .leader_size
+                    .saturating_add(info.balance_size());
             } else if info.is_learner(peer.id) {
                 store_regions.learners.insert(id);
             } else {

@@ -18,7 +18,11 @@ pub const MAX_PEERS: usize = 64;
 ///
 /// Returns the first problem found: malformed region metadata, a leader that is not a voter on
 /// store `from`, or a pending peer or learner that is not a member.
-pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, max_id: u64) -> Result<(), Refused> {
+pub fn validate_heartbeat(
+    heartbeat: &RegionHeartbeat,
+    from: StoreId,
+    max_id: u64,
+) -> Result<(), Refused> {
     let RegionHeartbeat {
         region,
         leader,

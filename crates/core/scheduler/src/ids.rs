@@ -36,7 +36,7 @@ impl Ids {
 
     /// The next ID to allocate.
     #[must_use]
-    pub const fn next(&self) -> u64 {
+    pub const fn next_id(&self) -> u64 {
         self.next
     }
 
@@ -56,7 +56,7 @@ impl Ids {
     /// Whether the next `count` IDs are reserved on disk.
     #[must_use]
     pub fn can_allocate(&self, rules: &Rules, count: u64) -> bool {
-        (rules.may_allocate)(self.next, count, self.reserved_to)
+        (rules.can_allocate_ids)(self.next, count, self.reserved_to)
     }
 
     /// Allocates `count` consecutive IDs and returns the first, or `None` if too few are reserved
@@ -72,7 +72,8 @@ impl Ids {
         self.next = self.next.max(id.saturating_add(1).min(MAX_OBSERVED_ID + 1));
     }
 
-    /// Returns the end of the next block to reserve if less than half a block remains.
+    /// Starts reserving the next block of IDs if less than half a block remains. Returns the end of
+    /// the new block, which the caller must persist.
     pub fn next_reservation(&mut self) -> Option<u64> {
         let end = (self.next + BLOCK_SIZE).min(MAX_SAFE);
         let is_low = self.written_to.saturating_sub(self.next) < BLOCK_SIZE / 2;
@@ -123,9 +124,9 @@ mod tests {
     fn observed_ids_are_skipped_without_overflow() {
         let mut ids = Ids::starting_at(1);
         ids.observe(40);
-        assert_eq!((ids.next(), ids.next_reservation()), (41, Some(1_041)));
+        assert_eq!((ids.next_id(), ids.next_reservation()), (41, Some(1_041)));
         ids.observe(MAX_SAFE);
-        assert_eq!(ids.next(), MAX_OBSERVED_ID + 1);
+        assert_eq!(ids.next_id(), MAX_OBSERVED_ID + 1);
         let mut ids = Ids::starting_at(MAX_SAFE - 1);
         assert_eq!(ids.next_reservation(), Some(MAX_SAFE));
         ids.on_durable();

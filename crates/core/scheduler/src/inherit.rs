@@ -9,7 +9,7 @@ use crate::{
     steps::{self, PlanContext},
 };
 
-/// The child's copy of the replica that these steps added to its parent.
+/// Returns the peer of `child` on the store to which `steps` add a replica of the parent.
 #[must_use]
 pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta> {
     steps.iter().find_map(|step| match step {
@@ -23,7 +23,7 @@ pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta
 /// Returns the steps that complete the parent's operator in `child`, or `None` if the parent split
 /// before the replica was added or nothing is left to do.
 #[must_use]
-pub fn steps(
+pub fn plan_child_steps(
     ctx: &PlanContext<'_>,
     steps: &[OperatorStep],
     child: &RegionInfo,

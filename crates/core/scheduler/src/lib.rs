@@ -64,7 +64,7 @@
 //! # Ok::<(), types::io::Stop>(())
 //! ```
 //!
-//! This crate has no clock, no network and no I/O, and it does not depend on `raftstore`'s stores.
+//! This crate does not read a clock or perform I/O, and it does not use the `Store` of `raftstore`.
 
 #![deny(clippy::float_arithmetic)]
 
@@ -93,4 +93,4 @@ mod view;
 
 pub use crate::refused::Refused;
 pub use crate::rows::{fields, rows_view};
-pub use crate::scheduler::{MIN_PATROL_US, Scheduler};
+pub use crate::scheduler::{MIN_PATROL_INTERVAL_US, Scheduler};

@@ -18,7 +18,7 @@ use crate::{
 /// # Errors
 ///
 /// Returns `AdminError` if the request is invalid for the region's last reported state.
-pub fn steps(
+pub fn plan_steps(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     request: &OperatorRequest,
@@ -77,7 +77,7 @@ pub fn steps(
 
 /// Whether `request` adds a peer and therefore needs a new peer ID.
 #[must_use]
-pub const fn needs_id(request: &OperatorRequest) -> bool {
+pub const fn needs_peer_id(request: &OperatorRequest) -> bool {
     matches!(
         request,
         OperatorRequest::AddPeer { .. } | OperatorRequest::MovePeer { .. }

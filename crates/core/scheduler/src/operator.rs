@@ -44,7 +44,7 @@ pub struct Operator {
 /// The action to take for an operator after a region heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NextAction {
-    /// Send this step to the region's leader, even if it was sent before.
+    /// Send this step to the region's leader, even if the step has already been sent.
     Send(OperatorStep),
     /// End the operator with this outcome.
     End(OperatorEnd),
@@ -86,7 +86,7 @@ impl Operator {
     }
 
     #[must_use]
-    pub(crate) fn requested_by(self, requests: Vec<EventId>) -> Self {
+    pub(crate) fn with_requests(self, requests: Vec<EventId>) -> Self {
         Self { requests, ..self }
     }
 
@@ -97,7 +97,7 @@ impl Operator {
     /// Records the current step of the replaced operator `other`, which the leader may still
     /// execute.
     #[must_use]
-    pub fn replacing(mut self, other: Self) -> Self {
+    pub fn with_replaced_steps(mut self, other: Self) -> Self {
         let last = other.remaining_steps().first().cloned();
         self.replaced_steps = other.replaced_steps;
         self.replaced_steps.extend(last);
@@ -129,7 +129,7 @@ impl Operator {
         self.awaits_split_report
     }
 
-    /// Sets the flag returned by [`Operator::awaits_split_report`].
+    /// Sets whether the region still has to report its smaller range after a split.
     pub const fn set_awaits_split_report(&mut self, awaits_split_report: bool) {
         self.awaits_split_report = awaits_split_report;
     }
@@ -160,7 +160,7 @@ impl Operator {
 
     /// The store that receives a replica, a promotion or leadership in the current step.
     #[must_use]
-    pub fn receiver(&self) -> Option<StoreId> {
+    pub fn target_store(&self) -> Option<StoreId> {
         match self.remaining_steps().first()? {
             OperatorStep::AddPeer { peer }
             | OperatorStep::AddLearner { peer }
@@ -185,7 +185,7 @@ impl Operator {
         while self
             .remaining_steps()
             .first()
-            .is_some_and(|it| self.is_done(it, info))
+            .is_some_and(|it| self.is_step_done(it, info))
         {
             self.done += 1;
             self.start_step(now);
@@ -214,7 +214,7 @@ impl Operator {
         NextAction::Send(step)
     }
 
-    fn is_done(&self, step: &OperatorStep, info: &RegionInfo) -> bool {
+    fn is_step_done(&self, step: &OperatorStep, info: &RegionInfo) -> bool {
         let is_member = |id| info.region.peer(id).is_some();
         match step {
             OperatorStep::AddPeer { peer } | OperatorStep::PromoteLearner { peer } => {
@@ -228,8 +228,8 @@ impl Operator {
         }
     }
 
-    /// Counts the membership changes made by this operator and those it replaced. Any further
-    /// change cancels the operator.
+    /// Counts the membership changes made by this operator and by the operators that it replaced.
+    /// If the region has had more changes than that, the operator is canceled.
     fn count_own_changes(&self, info: &RegionInfo) -> u64 {
         let is_member = |id| info.region.peer(id).is_some();
         let steps = self.steps.iter().take(self.done as usize + 1);

@@ -51,7 +51,7 @@ impl Operators {
 
     /// The number of running operators created for any of `reasons`.
     #[must_use]
-    pub fn count(&self, reasons: &[OperatorReason]) -> usize {
+    pub fn running_count(&self, reasons: &[OperatorReason]) -> usize {
         let running = self.running.values();
         running.filter(|it| reasons.contains(&it.reason())).count()
     }
@@ -60,7 +60,7 @@ impl Operators {
     #[must_use]
     pub fn next_deadline(&self, ctx: &PlanContext<'_>) -> Option<StoreTime> {
         let ends = self.running.values().map(|operator| {
-            let receiver = operator.receiver();
+            let receiver = operator.target_store();
             let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
             unreachable_at.map_or(operator.deadline(), |at| at.min(operator.deadline()))
         });
@@ -71,10 +71,10 @@ impl Operators {
     pub fn start(&mut self, operator: Operator) {
         let region = operator.region();
         let operator = match self.running.get(&region).cloned() {
-            Some(other) => operator.replacing(other),
+            Some(other) => operator.with_replaced_steps(other),
             None => operator,
         };
-        self.end(region, OperatorEnd::Canceled);
+        self.end_operator(region, OperatorEnd::Canceled);
         self.running.insert(region, operator);
     }
 
@@ -101,8 +101,9 @@ impl Operators {
         Some((last.steps.clone(), last.reason, is_aborted))
     }
 
-    /// Ends a region's operator. Returns `false` if it has none.
-    pub fn end(&mut self, region: RegionId, end: OperatorEnd) -> bool {
+    /// Ends a region's operator with the outcome `end`. Returns `false` if the region has no
+    /// operator.
+    pub fn end_operator(&mut self, region: RegionId, end: OperatorEnd) -> bool {
         let Some(mut operator) = self.running.remove(&region) else {
             return false;
         };
@@ -125,7 +126,8 @@ impl Operators {
         true
     }
 
-    /// Detaches the user requests from a region's operator, so that its successor can adopt them.
+    /// Removes and returns the user requests of a region's operator, so that the operator that
+    /// replaces it can respond to them.
     pub(crate) fn take_requests(&mut self, region: RegionId) -> Vec<EventId> {
         let operator = self.running.get_mut(&region);
         operator.map(Operator::take_requests).unwrap_or_default()
@@ -155,10 +157,10 @@ impl Operators {
                 info.leader_store().map(|store| (store, message))
             }
             // Leave a timed-out operator to the patrol, which also removes the replica it added.
-            // See [`Operators::expired`].
+            // See [`Operators::expired_operators`].
             NextAction::End(OperatorEnd::TimedOut) => None,
             NextAction::End(end) => {
-                self.end(info.id(), end);
+                self.end_operator(info.id(), end);
                 None
             }
         }
@@ -171,10 +173,10 @@ impl Operators {
     /// with a member that has no data, or with a leader that rejects writes during a leadership
     /// transfer.
     #[must_use]
-    pub fn expired(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
+    pub fn expired_operators(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
         let expired = self.running.values().filter_map(|operator| {
             let region = operator.region();
-            let receiver = operator.receiver();
+            let receiver = operator.target_store();
             let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
             if ctx.cluster.map().get(region).is_none() && !operator.awaits_split_report() {
                 Some((region, OperatorEnd::RegionGone))
@@ -203,12 +205,12 @@ impl Operators {
                     OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer }
                         if peer.store == store && info.region.peer(peer.id).is_none() =>
                     {
-                        incoming = incoming.saturating_add(info.weight());
+                        incoming = incoming.saturating_add(info.balance_size());
                     }
                     OperatorStep::RemovePeer { peer }
                         if peer.store == store && info.region.peer(peer.id).is_some() =>
                     {
-                        outgoing = outgoing.saturating_add(info.weight());
+                        outgoing = outgoing.saturating_add(info.balance_size());
                     }
                     _ => {}
                 }

@@ -20,9 +20,9 @@ use crate::{
 
 /// The minimum interval between balancer runs, in microseconds. Used after a run that created an
 /// operator (TinyKV: `MinScheduleInterval`).
-pub const MIN_INTERVAL_US: u64 = 10_000;
+pub const MIN_BALANCE_INTERVAL_US: u64 = 10_000;
 /// The maximum interval between balancer runs, in microseconds (TinyKV: `MaxScheduleInterval`).
-pub const MAX_INTERVAL_US: u64 = 5_000_000;
+pub const MAX_BALANCE_INTERVAL_US: u64 = 5_000_000;
 /// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
 pub const MAX_PLAN_ATTEMPTS: u32 = 10;
 /// The time after startup, in microseconds, at which scheduling begins even if too few regions have
@@ -41,9 +41,9 @@ impl BalancerTimer {
     /// otherwise.
     fn reschedule(&mut self, found: bool, now: StoreTime) {
         self.interval_us = if found {
-            MIN_INTERVAL_US
+            MIN_BALANCE_INTERVAL_US
         } else {
-            (self.interval_us * 13 / 10).min(MAX_INTERVAL_US)
+            (self.interval_us * 13 / 10).min(MAX_BALANCE_INTERVAL_US)
         };
         self.at = saturating_add_us(now, self.interval_us);
     }
@@ -63,7 +63,7 @@ impl PatrolTimers {
     pub(crate) const fn starting_at(now: StoreTime) -> Self {
         let timer = BalancerTimer {
             at: now,
-            interval_us: MIN_INTERVAL_US,
+            interval_us: MIN_BALANCE_INTERVAL_US,
         };
         Self {
             regions: timer,
@@ -74,9 +74,10 @@ impl PatrolTimers {
     }
 }
 
-/// Whether to remove `peer`, which may never receive any data. True if it is a learner or if
-/// removing it shrinks the quorum: going from four voters to three lowers the quorum from three to
-/// two, but going from three to two does not.
+/// Whether to remove `peer`, which was added by a canceled operator and may never receive any data.
+/// Returns `true` if the peer is a learner or if removing it shrinks the quorum. For example, going
+/// from four voters to three lowers the quorum from three to two, but going from three voters to
+/// two leaves it at two.
 fn should_remove_orphan(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
@@ -88,7 +89,7 @@ fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
 impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
-        for (region, end) in self.operators.expired(&self.context()) {
+        for (region, end) in self.operators.expired_operators(&self.context()) {
             self.cancel_operator(region, end, output);
         }
         let waited = self.now >= saturating_add_us(self.started, PREPARE_TIMEOUT_US);
@@ -98,7 +99,7 @@ impl Scheduler {
         }
         if self.options.repair && self.now >= self.timers.repair_at {
             self.timers.repair_at = saturating_add_us(self.now, self.options.patrol_us);
-            self.repair(output);
+            self.repair_next_batch(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
             let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.balance_leader(output));
@@ -114,16 +115,17 @@ impl Scheduler {
     /// this replica, which then counts toward the quorum size although it may never have any data.
     fn cancel_operator(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
-        self.operators.end(region, end);
+        self.operators.end_operator(region, end);
         let info = self.cluster.map().get(region).cloned();
         if let Some((added_peer, info)) = added_peer.zip(info) {
             self.orphan_peers.insert(region, added_peer);
-            self.remove_added_replica(&info, output);
+            self.remove_orphan_peer(&info, output);
         }
     }
 
-    /// Called before a region's operator is canceled or replaced. Marks any extra replica that it
-    /// added for later removal, unless the next operator adds the same one (`next`).
+    /// Marks the replica that a region's operator added for later removal, if the region has enough
+    /// other replicas. Call this before the operator is canceled or replaced. `next` is the peer
+    /// that the replacing operator adds, which is never marked.
     pub(crate) fn mark_orphan_peer(&mut self, region: RegionId, next: Option<PeerMeta>) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
@@ -143,9 +145,9 @@ impl Scheduler {
         }
     }
 
-    /// Called after `parent` split off `child`. If an operator was moving a replica of the parent,
-    /// the child has both the old and the new replica, and gets an operator that completes the
-    /// move. If the move was canceled, the child's extra replica is marked for removal.
+    /// Passes the operator of `parent` on to `child` after a split. If the operator was moving a
+    /// replica, the child has both the old and the new replica, and gets an operator that completes
+    /// the move. If the move was canceled, the child's extra replica is marked for removal.
     pub(crate) fn inherit_operator(
         &mut self,
         parent: RegionId,
@@ -160,7 +162,7 @@ impl Scheduler {
             let added_peer = added_peer.filter(|_| child.region.peers.len() > self.max_replicas());
             self.orphan_peers
                 .extend(added_peer.map(|it| (child.id(), it)));
-        } else if let Some(steps) = inherit::steps(&self.context(), &steps, child) {
+        } else if let Some(steps) = inherit::plan_child_steps(&self.context(), &steps, child) {
             self.start_operator(child, reason, steps, output);
         }
     }
@@ -172,7 +174,7 @@ impl Scheduler {
     /// Removes the replica added by a canceled operator if `should_remove_orphan` holds for it. The
     /// leader may add the replica after the cancellation, so this runs on every heartbeat. Does
     /// nothing while the region has another operator.
-    pub(crate) fn remove_added_replica(&mut self, info: &RegionInfo, output: &mut Output) {
+    pub(crate) fn remove_orphan_peer(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
         let orphan_peers = self.orphan_peers.get(&region).copied();
         let is_member = |peer: &PeerMeta| info.region.peer(peer.id).is_some();
@@ -210,10 +212,10 @@ impl Scheduler {
     }
 
     /// Checks the next batch of regions for repair, resuming where the last run stopped.
-    fn repair(&mut self, output: &mut Output) {
+    fn repair_next_batch(&mut self, output: &mut Output) {
         let map = self.cluster.map();
         let next = map
-            .after(self.timers.last_checked)
+            .regions_after(self.timers.last_checked)
             .take(repair::SCAN_BATCH_SIZE);
         let mut regions: Vec<RegionId> = next.map(RegionInfo::id).collect();
         if regions.len() < repair::SCAN_BATCH_SIZE {
@@ -223,7 +225,7 @@ impl Scheduler {
         }
         self.timers.last_checked = regions.last().copied().unwrap_or(RegionId::ZERO);
         for region in regions {
-            if self.operators.count(&repair::REASONS) >= repair::MAX_REPAIRS {
+            if self.operators.running_count(&repair::REPAIR_REASONS) >= repair::MAX_REPAIRS {
                 return;
             }
             self.repair_region(region, output);
@@ -236,7 +238,7 @@ impl Scheduler {
             return;
         };
         let ctx = self.context();
-        let Some(action) = repair::check(&ctx, info) else {
+        let Some(action) = repair::plan_repair(&ctx, info) else {
             return;
         };
         let info = info.clone();
@@ -258,7 +260,8 @@ impl Scheduler {
 
     fn balance_leader(&mut self, output: &mut Output) -> bool {
         let mut rng = self.rng.clone();
-        let plan = balance_leader::plan(&self.context(), self.table, &self.operators, &mut rng);
+        let plan =
+            balance_leader::plan_transfer(&self.context(), self.table, &self.operators, &mut rng);
         self.rng = rng;
         let info = plan.and_then(|it| self.cluster.map().get(it.region));
         let Some((plan, info)) = plan.zip(info.cloned()) else {
@@ -271,7 +274,8 @@ impl Scheduler {
 
     fn balance_region(&mut self, output: &mut Output) -> bool {
         let mut rng = self.rng.clone();
-        let plan = balance_region::plan(&self.context(), self.table, &self.operators, &mut rng);
+        let plan =
+            balance_region::plan_move(&self.context(), self.table, &self.operators, &mut rng);
         self.rng = rng;
         let info = plan.and_then(|it| self.cluster.map().get(it.region));
         let Some((plan, info)) = plan.zip(info.cloned()) else {

@@ -23,9 +23,10 @@ pub enum Refused {
     #[error("a region with an empty range")]
     EmptyRange,
     /// The sender is not the leader's store, or the leader is not a voter in the region.
-    #[error("a heartbeat from a peer that cannot lead")]
+    #[error("a heartbeat with an invalid leader")]
     BadLeader,
-    /// A pending peer or learner is not a member, or a store asked about another store's peer.
+    /// A pending peer or learner is not a member of the region, or a store asked to validate a peer
+    /// that is on another store.
     #[error("a peer that is not a member of the region")]
     UnknownMember,
     /// An ID is zero or above [`crate::ids::MAX_OBSERVED_ID`], or an epoch exceeds 2^53 - 1.
@@ -38,7 +39,7 @@ pub enum Refused {
     #[error("a request with a stale region epoch")]
     StaleEpoch,
     /// The split key is outside the region or equal to its start key.
-    #[error("a split key that does not divide the region")]
+    #[error("an invalid split key")]
     BadSplitKey,
     /// No IDs are currently reserved on disk. The sender must retry.
     #[error("no IDs are reserved on disk yet")]
@@ -49,10 +50,10 @@ pub enum Refused {
     /// A disk write was reported as durable, but it is not the write in progress.
     #[error("a completion for an unknown write")]
     UnknownCycle,
-    /// The registry has no rules with this name. The current rules stay in effect.
-    #[error("unknown rules")]
+    /// No injected bug has the requested name. The current rules stay in effect.
+    #[error("an unknown injected bug")]
     UnknownRules,
-    /// Only stores handle this input.
+    /// The input is meant for a store, not for the scheduler.
     #[error("an input meant for a store")]
     StoreInput,
 }

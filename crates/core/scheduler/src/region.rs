@@ -15,7 +15,7 @@ pub const MAX_REGION_SIZE: u64 = 1 << 40;
 pub struct RegionInfo {
     /// The ID, key range, epoch and peers.
     pub region: Region,
-    /// `None` until a leader has reported.
+    /// The region's leader, or `None` until a leader has sent a heartbeat.
     pub leader: Option<PeerMeta>,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
@@ -50,11 +50,11 @@ impl RegionInfo {
 
     /// The size used for balancing, in bytes. At least 1, so that empty regions also count.
     #[must_use]
-    pub fn weight(&self) -> u64 {
+    pub fn balance_size(&self) -> u64 {
         self.approximate_size.max(1)
     }
 
-    /// The leader's store, or `None` until a leader has reported.
+    /// The leader's store, or `None` until a leader has sent a heartbeat.
     #[must_use]
     pub fn leader_store(&self) -> Option<StoreId> {
         self.leader.map(|leader| leader.store)

@@ -14,7 +14,7 @@ pub const MAX_REPAIRS: usize = 64;
 /// The number of regions checked per patrol (TinyKV: `patrolScanRegionLimit`).
 pub const SCAN_BATCH_SIZE: usize = 128;
 /// The operator reasons that count toward [`MAX_REPAIRS`].
-pub const REASONS: [OperatorReason; 5] = [
+pub const REPAIR_REASONS: [OperatorReason; 5] = [
     OperatorReason::ReplaceDown,
     OperatorReason::ReplaceOffline,
     OperatorReason::AddMissing,
@@ -62,12 +62,12 @@ impl Repair {
 /// - Add a missing replica.
 /// - Remove an extra replica.
 #[must_use]
-pub fn check(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+pub fn plan_repair(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     replace_bad_replica(ctx, info, OperatorReason::ReplaceDown, is_down)
         .or_else(|| replace_bad_replica(ctx, info, OperatorReason::ReplaceOffline, is_offline))
         .or_else(|| promote_learner(ctx, info))
-        .or_else(|| add_missing(ctx, info))
-        .or_else(|| remove_extra(ctx, info))
+        .or_else(|| add_missing_replica(ctx, info))
+        .or_else(|| remove_extra_voter(ctx, info))
 }
 
 fn is_down(ctx: &PlanContext<'_>, store: StoreId) -> bool {
@@ -91,7 +91,7 @@ fn replace_bad_replica(
     if info.region.peers.len() as u64 > ctx.options.max_replicas {
         return Some(Repair::Remove { from, reason });
     }
-    let to = best_store(ctx, info)?;
+    let to = best_target_store(ctx, info)?;
     Some(Repair::Replace { from, to, reason })
 }
 
@@ -104,15 +104,16 @@ fn promote_learner(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     Some(Repair::Promote { peer: *peer })
 }
 
-fn add_missing(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+fn add_missing_replica(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.region.peers.len() as u64 >= ctx.options.max_replicas {
         return None;
     }
-    best_store(ctx, info).map(|to| Repair::Add { to })
+    best_target_store(ctx, info).map(|to| Repair::Add { to })
 }
 
-/// Removes an extra voter. Learners are not counted, because one may be about to replace a voter.
-fn remove_extra(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+/// Plans the removal of a voter if the region has too many. Learners are not counted, because a
+/// learner may be about to replace a voter.
+fn remove_extra_voter(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.voters().count() as u64 <= ctx.options.max_replicas {
         return None;
     }
@@ -130,7 +131,7 @@ fn remove_extra(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
 }
 
 /// The reachable store with the least data that has no replica of the region.
-fn best_store(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<StoreId> {
+fn best_target_store(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<StoreId> {
     let stores = ctx.cluster.stores().iter();
     let free =
         stores.filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_receive(store.id));

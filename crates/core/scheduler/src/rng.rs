@@ -40,7 +40,7 @@ mod tests {
     }
 
     #[test]
-    fn every_item_can_be_picked() {
+    fn pick_can_return_every_item() {
         let mut rng = Rng::new(1);
         let picks: std::collections::BTreeSet<u8> =
             (0..100).filter_map(|_| rng.pick(&[1, 2, 3])).collect();

@@ -66,13 +66,13 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
     Ok(match key {
         SchedulerKey::Ids => {
             let row: IdsRow = decode_value(bytes)?;
-            vec![number("reserved_to", row.reserved_to)]
+            vec![number_field("reserved_to", row.reserved_to)]
         }
         SchedulerKey::Store { .. } => {
             let row: StoreRow = decode_value(bytes)?;
             vec![
-                number("store_id", row.store.get()),
-                text("state", format!("{:?}", row.state)),
+                number_field("store_id", row.store.get()),
+                text_field("state", format!("{:?}", row.state)),
             ]
         }
         SchedulerKey::Region { .. } => {
@@ -82,27 +82,27 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
             let peers: Vec<String> = peers.map(|it| format!("{}@{}", it.id, it.store)).collect();
             let leader = info.leader.map(|leader| leader.store.to_string());
             vec![
-                number("region_id", region.id.get()),
-                text("start_key", rows::escape_bytes(&region.start)),
-                text("end_key", rows::escape_bytes(&region.end)),
-                text("epoch", region.epoch.to_string()),
-                text("peers", peers.join(" ")),
-                text("leader", leader.unwrap_or_else(|| "none".to_owned())),
+                number_field("region_id", region.id.get()),
+                text_field("start_key", rows::escape_bytes(&region.start)),
+                text_field("end_key", rows::escape_bytes(&region.end)),
+                text_field("epoch", region.epoch.to_string()),
+                text_field("peers", peers.join(" ")),
+                text_field("leader", leader.unwrap_or_else(|| "none".to_owned())),
             ]
         }
     })
 }
 
 pub(crate) fn put_ids(reserved_to: u64) -> RowOp {
-    put(SchedulerKey::Ids, &IdsRow { reserved_to })
+    put_scheduler_row(SchedulerKey::Ids, &IdsRow { reserved_to })
 }
 
 pub(crate) fn put_store(row: StoreRow) -> RowOp {
-    put(SchedulerKey::Store { store: row.store }, &row)
+    put_scheduler_row(SchedulerKey::Store { store: row.store }, &row)
 }
 
 pub(crate) fn put_region(info: &RegionInfo) -> RowOp {
-    put(SchedulerKey::Region { region: info.id() }, info)
+    put_scheduler_row(SchedulerKey::Region { region: info.id() }, info)
 }
 
 pub(crate) const fn delete_region(region: RegionId) -> RowOp {
@@ -113,17 +113,17 @@ pub(crate) fn put_meta(key: RowKey, content: &Content) -> RowOp {
     RowOp::Put(rows::encode(key, content))
 }
 
-fn put<T: Serialize>(key: SchedulerKey, value: &T) -> RowOp {
+fn put_scheduler_row<T: Serialize>(key: SchedulerKey, value: &T) -> RowOp {
     let content = Content::Scheduler(codec::encode(value).into());
     RowOp::Put(rows::encode(RowKey::Scheduler(key), &content))
 }
 
-fn number(name: &'static str, value: u64) -> Field {
+fn number_field(name: &'static str, value: u64) -> Field {
     let (name, value) = (name.into(), FieldValue::Number(value));
     Field { name, value }
 }
 
-fn text(name: &'static str, value: String) -> Field {
+fn text_field(name: &'static str, value: String) -> Field {
     let (name, value) = (name.into(), FieldValue::Text(value));
     Field { name, value }
 }
@@ -134,7 +134,7 @@ fn text(name: &'static str, value: String) -> Field {
 /// # Errors
 ///
 /// Returns an error for the first corrupt row.
-pub(crate) fn read(image: &DiskImage) -> Result<LoadedRows, Stop> {
+pub(crate) fn decode_image(image: &DiskImage) -> Result<LoadedRows, Stop> {
     let mut loaded = LoadedRows::default();
     let is_ident = |row: &&Row| row.key == RowKey::StoreIdent;
     for row in image.rows.iter().filter(is_ident) {
@@ -166,7 +166,7 @@ fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
         (key, _) => {
             return Err(Stop::CorruptRow {
                 table: key.table(),
-                reason: "a row of a store on the scheduler's disk".to_owned(),
+                reason: "a store row on the scheduler's disk".to_owned(),
             });
         }
     }
@@ -174,17 +174,17 @@ fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
 }
 
 fn decode_value<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Stop> {
-    codec::decode(bytes).map_err(|error| corrupt(error.to_string()))
+    codec::decode(bytes).map_err(|error| corrupt_row_error(error.to_string()))
 }
 
 fn check_key_matches(matches: bool) -> Result<(), Stop> {
-    let reason = "it holds what belongs under another key";
+    let reason = "the value does not match the key";
     matches
         .then_some(())
-        .ok_or_else(|| corrupt(reason.to_owned()))
+        .ok_or_else(|| corrupt_row_error(reason.to_owned()))
 }
 
-pub(crate) const fn corrupt(reason: String) -> Stop {
+pub(crate) const fn corrupt_row_error(reason: String) -> Stop {
     Stop::CorruptRow {
         table: Table::Scheduler,
         reason,

@@ -15,7 +15,7 @@ pub struct Rules {
     pub is_worth_moving: fn(&MoveCheck) -> MoveVerdict,
     pub should_transfer_leader: fn(u64, u64) -> bool,
     pub is_superseded: fn(&ChangeCheck) -> bool,
-    pub may_allocate: fn(u64, u64, u64) -> bool,
+    pub can_allocate_ids: fn(u64, u64, u64) -> bool,
 }
 
 /// The correct rules, used unless a bug is injected.
@@ -24,7 +24,7 @@ pub static CORRECT: Rules = Rules {
     is_worth_moving,
     should_transfer_leader,
     is_superseded,
-    may_allocate,
+    can_allocate_ids,
 };
 
 /// The input of [`check_heartbeat`].
@@ -107,7 +107,7 @@ pub enum MoveVerdict {
     Worth,
     /// The difference is too small, so the replica might be moved right back.
     TooClose {
-        /// Zero if the target is already larger than the source.
+        /// The source's size minus the target's size, or zero if the target is larger.
         difference: u64,
     },
 }
@@ -129,7 +129,8 @@ pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
 pub const LEADER_MARGIN: u64 = 10;
 
 /// Whether to transfer a leader from a store with `source` leaders to one with `target` leaders.
-/// The source must have at least [`LEADER_MARGIN`] more (TinyKV: twice a tolerance of five).
+/// The source must have at least [`LEADER_MARGIN`] more leaders than the target. The margin is
+/// twice TinyKV's tolerance of five.
 #[must_use]
 pub fn should_transfer_leader(source: u64, target: u64) -> bool {
     source.saturating_sub(target) >= LEADER_MARGIN
@@ -157,7 +158,7 @@ pub fn is_superseded(check: &ChangeCheck) -> bool {
 /// Whether `count` IDs starting at `next` may be allocated. All must be reserved on disk (below
 /// `reserved_to`), or the scheduler could allocate them again after a crash.
 #[must_use]
-pub fn may_allocate(next: u64, count: u64, reserved_to: u64) -> bool {
+pub fn can_allocate_ids(next: u64, count: u64, reserved_to: u64) -> bool {
     next.checked_add(count)
         .is_some_and(|end| end <= reserved_to)
 }
@@ -211,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn new_region_must_not_be_older_than_overlaps() {
+    fn new_region_must_not_be_older_than_overlapped_regions() {
         let overlapped = [epoch(1, 1), epoch(2, 3), epoch(1, 2)];
         assert!(is_fresh(epoch(2, 3), None, &overlapped));
         assert!(!is_fresh(epoch(2, 2), None, &overlapped));
@@ -248,7 +249,7 @@ mod tests {
 
     #[test]
     fn only_reserved_ids_can_be_allocated() {
-        assert!(may_allocate(7, 3, 10) && !may_allocate(7, 4, 10));
-        assert!(!may_allocate(u64::MAX, 1, u64::MAX));
+        assert!(can_allocate_ids(7, 3, 10) && !can_allocate_ids(7, 4, 10));
+        assert!(!can_allocate_ids(u64::MAX, 1, u64::MAX));
     }
 }

@@ -41,7 +41,7 @@ use crate::{
 const MAX_PENDING_SPLITS: usize = 64;
 
 /// The minimum interval between patrols, in microseconds.
-pub const MIN_PATROL_US: u64 = 1_000;
+pub const MIN_PATROL_INTERVAL_US: u64 = 1_000;
 
 /// The scheduler state machine. See the crate documentation for an overview.
 #[derive(Debug, Clone, Serialize)]
@@ -62,8 +62,8 @@ pub struct Scheduler {
     pub(crate) cluster: Cluster,
     pub(crate) ids: Ids,
     pub(crate) operators: Operators,
-    /// Replicas that a canceled operator may have added. When a region reports one,
-    /// `remove_added_replica` decides whether to remove it.
+    /// Replicas that a canceled operator may have added. When such a replica appears in a region
+    /// heartbeat, `remove_orphan_peer` decides whether to remove it.
     pub(crate) orphan_peers: SortedMap<RegionId, PeerMeta>,
     /// Maps the new region of each requested split to its parent, until the new region reports.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
@@ -76,24 +76,25 @@ pub struct Scheduler {
     pub(crate) changed_regions: SortedSet<RegionId>,
     /// Stores that changed since their row was written.
     pub(crate) changed_stores: SortedSet<StoreId>,
-    /// The last write that was started.
+    /// The sequence number of the last disk write that was started.
     pub(crate) written: Cycle,
-    /// The last write that is durable. At most one write is in progress.
+    /// The sequence number of the last durable disk write. At most one write is in progress.
     pub(crate) durable: Cycle,
     pub(crate) refused: SortedMap<Refused, u64>,
 }
 
-/// Clamps options to their minimum usable values.
+/// Raises `max_replicas` and `patrol_us` to their minimum values if they are too low.
 pub(crate) fn clamp_options(options: SchedulerOptions) -> SchedulerOptions {
     SchedulerOptions {
         max_replicas: options.max_replicas.max(1),
-        patrol_us: options.patrol_us.max(MIN_PATROL_US),
+        patrol_us: options.patrol_us.max(MIN_PATROL_INTERVAL_US),
         ..options
     }
 }
 
 impl Scheduler {
-    /// Handles all inputs for one instant and fills `output`. Its messages can be sent immediately.
+    /// Handles all inputs that arrive at the same time, and fills `output`. The caller can send the
+    /// resulting messages immediately, without waiting for the disk write.
     pub fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
         output.clear();
         // Keep time monotonic even if the clock moves backward.
@@ -104,7 +105,7 @@ impl Scheduler {
             }
         }
         self.patrol(output);
-        self.finish(Vec::new(), output);
+        self.finish_output(Vec::new(), output);
     }
 
     /// A hash of the complete state, for comparing replays.
@@ -255,7 +256,7 @@ impl Scheduler {
         report: &RegionHeartbeat,
         output: &mut Output,
     ) -> Result<(), Refused> {
-        heartbeat::check(report, from, self.ids.max_id())?;
+        heartbeat::validate_heartbeat(report, from, self.ids.max_id())?;
         self.observe_ids(&report.region);
         let info = RegionInfo::from(report);
         let (rules, now) = (self.table, self.now);
@@ -290,7 +291,7 @@ impl Scheduler {
         }
         let step = self.operators.dispatch(&info, rules, now);
         output.from_scheduler.extend(step);
-        self.remove_added_replica(&info, output);
+        self.remove_orphan_peer(&info, output);
         Ok(())
     }
 
@@ -369,8 +370,8 @@ impl Scheduler {
         }
     }
 
-    /// Starts a user's request and responds with whether it was accepted. If it starts an operator,
-    /// a second response follows when the operator ends.
+    /// Handles a user's request and responds with whether it was accepted. If the request starts an
+    /// operator, a second response follows when the operator ends.
     fn handle_request(
         &mut self,
         event: EventId,
@@ -378,10 +379,12 @@ impl Scheduler {
         output: &mut Output,
     ) -> Result<(), Refused> {
         let result = match *request {
-            OperatorRequest::TakeOffline { store } => self.set_state(store, StoreState::Offline),
-            OperatorRequest::BringOnline { store } => self.set_state(store, StoreState::Up),
-            OperatorRequest::Cancel { region } => self.cancel(region, output),
-            _ => self.start_manual(event, request, output),
+            OperatorRequest::TakeOffline { store } => {
+                self.set_store_state(store, StoreState::Offline)
+            }
+            OperatorRequest::BringOnline { store } => self.set_store_state(store, StoreState::Up),
+            OperatorRequest::Cancel { region } => self.handle_cancel(region, output),
+            _ => self.start_manual_operator(event, request, output),
         };
         output.admin_replies.push(AdminReply {
             request: event,
@@ -390,17 +393,21 @@ impl Scheduler {
         result.map(drop).map_err(|_| Refused::InvalidRequest)
     }
 
-    fn cancel(&mut self, region: RegionId, output: &mut Output) -> Result<AdminState, AdminError> {
+    fn handle_cancel(
+        &mut self,
+        region: RegionId,
+        output: &mut Output,
+    ) -> Result<AdminState, AdminError> {
         self.operators.get(region).ok_or(AdminError::NoOperator)?;
         self.mark_orphan_peer(region, None);
-        self.operators.end(region, OperatorEnd::Canceled);
+        self.operators.end_operator(region, OperatorEnd::Canceled);
         if let Some(info) = self.cluster.map().get(region).cloned() {
-            self.remove_added_replica(&info, output);
+            self.remove_orphan_peer(&info, output);
         }
         Ok(AdminState::Done)
     }
 
-    fn start_manual(
+    fn start_manual_operator(
         &mut self,
         event: EventId,
         request: &OperatorRequest,
@@ -409,11 +416,12 @@ impl Scheduler {
         let region = request.region().ok_or(AdminError::Unsupported)?;
         let info = self.cluster.map().get(region).cloned();
         let info = info.ok_or(AdminError::SchedulerNotReady)?;
-        let new = manual::needs_id(request).then(|| self.new_peer_id());
-        let mut steps = manual::steps(&self.context(), &info, request, new.flatten())?;
+        let new = manual::needs_peer_id(request).then(|| self.new_peer_id());
+        let mut steps = manual::plan_steps(&self.context(), &info, request, new.flatten())?;
         let mut requests = vec![event];
         if matches!(request, OperatorRequest::Split { .. }) {
-            // A split does not cancel a move. The move continues after it, in both regions.
+            // A split does not cancel a running replica move. The move continues in both regions
+            // after the split.
             let moves = self.operators.get(region).map(Operator::steps);
             let moves = moves.into_iter().flatten();
             let moves = moves.filter(|step| !matches!(step, OperatorStep::Split { .. }));
@@ -429,11 +437,15 @@ impl Scheduler {
             &self.options,
             self.now,
         );
-        self.run_operator(&info, operator.requested_by(requests), output);
+        self.run_operator(&info, operator.with_requests(requests), output);
         Ok(AdminState::Pending)
     }
 
-    fn set_state(&mut self, store: StoreId, state: StoreState) -> Result<AdminState, AdminError> {
+    fn set_store_state(
+        &mut self,
+        store: StoreId,
+        state: StoreState,
+    ) -> Result<AdminState, AdminError> {
         let known = self.cluster.stores_mut().get_mut(store);
         known.ok_or(AdminError::SchedulerNotReady)?.state = state;
         self.changed_stores.insert(store);
@@ -469,15 +481,15 @@ impl Scheduler {
     }
 
     /// Adds the next disk write, the next wake-up time and any operator responses to `output`.
-    pub(crate) fn finish(&mut self, first: Vec<RowOp>, output: &mut Output) {
-        output.write = self.next_write(first).map(Arc::new);
+    pub(crate) fn finish_output(&mut self, first: Vec<RowOp>, output: &mut Output) {
+        output.write = self.build_next_write(first).map(Arc::new);
         output.wake_at = self.wake_at();
         output.admin_replies.extend(self.operators.take_replies());
     }
 
     /// Builds the next disk write, unless one is in progress. It contains all changes since the
     /// last write, so the persisted rows are always consistent.
-    fn next_write(&mut self, first: Vec<RowOp>) -> Option<DiskWrite> {
+    fn build_next_write(&mut self, first: Vec<RowOp>) -> Option<DiskWrite> {
         if self.written != self.durable {
             return None;
         }

@@ -12,10 +12,10 @@ use types::{
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct StoreInfo {
     pub id: StoreId,
-    /// `Offline` means that the store's replicas are being moved away.
+    /// The administrative state. `Offline` means that the store's replicas are being moved away.
     pub state: StoreState,
-    /// The time of the store's last message. Initially, when the store was discovered or the
-    /// scheduler started.
+    /// When the scheduler last received a message from the store. Until the first message, this is
+    /// the time at which the store was discovered or the scheduler started.
     pub last_seen_at: StoreTime,
     /// Statistics computed from region heartbeats. Must be updated whenever the region map changes.
     pub status: StoreStatus,

@@ -33,7 +33,7 @@ impl Scheduler {
             options: self.options,
             rules: self.rules.clone(),
             is_prepared: self.is_prepared,
-            next_id: self.ids.next(),
+            next_id: self.ids.next_id(),
             reserved_to: self.ids.reserved_to(),
             stores: stores.collect(),
             regions: regions.collect(),

@@ -15,8 +15,8 @@ use types::{
 use crate::{
     patrol::{MockLeaders, regions_on_three_stores},
     support::{
-        EVENT, Harness, ask_split_input, config, epoch, first_region, heartbeat, passive, peer,
-        region, store,
+        EVENT, Harness, ask_split_input, config, epoch, first_region, heartbeat, passive_options,
+        peer, region, store,
     },
 };
 
@@ -49,24 +49,24 @@ static NO_CONF_VER_CHECK: Rules = Rules {
 };
 
 static ALLOCATES_UNRESERVED_IDS: Rules = Rules {
-    may_allocate: |_, _, _| true,
+    can_allocate_ids: |_, _, _| true,
     ..CORRECT
 };
 
 /// Splits the region and reports both halves, then has a partitioned leader report the old region.
 /// Returns the region that key `z` routes to.
 fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
-    let mut rig = Harness::with_rules(config(passive()), rules);
+    let mut rig = Harness::with_rules(config(passive_options()), rules);
     let old = heartbeat(&first_region());
-    rig.region_heartbeat(&old);
+    rig.send_heartbeat(&old);
     let peers = [peer(2, 2), peer(3, 3)];
-    rig.region_heartbeat(&heartbeat(&region(1, ("", "m"), epoch(2, 2), &peers)));
+    rig.send_heartbeat(&heartbeat(&region(1, ("", "m"), epoch(2, 2), &peers)));
     let right = region(9, ("m", ""), epoch(2, 2), &[peer(10, 2), peer(11, 3)]);
-    rig.region_heartbeat(&heartbeat(&right));
-    rig.region_heartbeat(&old);
+    rig.send_heartbeat(&heartbeat(&right));
+    rig.send_heartbeat(&old);
     let stale = rig.scheduler.refused().get(&Refused::StaleHeartbeat);
     assert_eq!(stale.is_some(), std::ptr::eq(rules, &CORRECT));
-    rig.route("z").map(|route| route.region.id.get())
+    rig.find_route("z").map(|route| route.region.id.get())
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn count_steady_state_steps(rules: &'static Rules, options: SchedulerOptions) ->
 fn x22_replicas_oscillate_without_margin() {
     let options = SchedulerOptions {
         balance_region: true,
-        ..passive()
+        ..passive_options()
     };
     assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
     let steps = count_steady_state_steps(&NO_MARGIN, options);
@@ -107,7 +107,7 @@ fn x22_replicas_oscillate_without_margin() {
 fn leaders_oscillate_without_margin() {
     let options = SchedulerOptions {
         balance_leader: true,
-        ..passive()
+        ..passive_options()
     };
     assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
     let steps = count_steady_state_steps(&NO_LEADER_MARGIN, options);
@@ -117,9 +117,9 @@ fn leaders_oscillate_without_margin() {
 #[test]
 fn stale_operator_continues_without_conf_ver_check() {
     let run_with_concurrent_change = |rules| {
-        let mut rig = Harness::with_rules(config(passive()), rules);
-        rig.store_heartbeats(&[4]);
-        rig.region_heartbeat(&heartbeat(&first_region()));
+        let mut rig = Harness::with_rules(config(passive_options()), rules);
+        rig.send_store_heartbeats(&[4]);
+        rig.send_heartbeat(&heartbeat(&first_region()));
         let (region, to) = (first_region().id, store(4));
         rig.request_operator(OperatorRequest::MovePeer {
             region,
@@ -129,7 +129,7 @@ fn stale_operator_continues_without_conf_ver_check() {
         let mut message = heartbeat(&first_region());
         message.region.peers.pop();
         message.region.epoch.conf_ver += 1;
-        let sent = rig.region_heartbeat(&message).len();
+        let sent = rig.send_heartbeat(&message).len();
         let end = rig
             .scheduler
             .operators()
@@ -148,7 +148,7 @@ fn stale_operator_continues_without_conf_ver_check() {
 #[test]
 fn ids_are_reused_if_allocated_before_durable() {
     let allocate_across_crash = |rules| {
-        let mut rig = Harness::with_manual_disk(config(passive()), rules);
+        let mut rig = Harness::with_manual_disk(config(passive_options()), rules);
         let mut responses = Vec::new();
         for _ in 0..2 {
             let output = rig.deliver(vec![ask_split_input(&first_region(), "m")]);
@@ -170,7 +170,7 @@ fn rules_are_selected_by_name_from_registry() {
     });
     assert!(registry.contains("accepts_every_heartbeat") && !registry.contains("other"));
     let (mut output, now) = (Output::default(), StoreTime::ZERO);
-    let (config, image) = (config(passive()), DiskImage::default());
+    let (config, image) = (config(passive_options()), DiskImage::default());
     let scheduler = Scheduler::boot_with(&config, registry, &image, now, EVENT, &mut output);
     let mut scheduler = scheduler.expect("empty disk should boot");
     let mut deliver = |input: Input| {

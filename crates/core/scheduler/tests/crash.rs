@@ -12,8 +12,8 @@ use types::{
 };
 
 use crate::support::{
-    EVENT, Harness, ask_split_input, config, epoch, first_region, heartbeat, only_step, passive,
-    peer, region, store,
+    EVENT, Harness, ask_split_input, config, epoch, expect_single_step, first_region, heartbeat,
+    passive_options, peer, region, store,
 };
 
 /// Returns the newly allocated IDs in `message`.
@@ -43,10 +43,10 @@ fn allocated_ids(message: &FromScheduler) -> Vec<u64> {
 
 #[test]
 fn ids_are_not_allocated_before_reservation() {
-    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
+    rig.send_heartbeat(&heartbeat(&first_region()));
     assert_eq!(rig.request_split(&first_region(), "m"), None);
-    rig.store_heartbeats(&[4]);
+    rig.send_store_heartbeats(&[4]);
     let request = OperatorRequest::AddPeer {
         region: first_region().id,
         store: store(4),
@@ -66,7 +66,7 @@ fn ids_are_not_allocated_before_reservation() {
 /// Requests IDs while crashing the scheduler at write `crash_at` and again two writes later. The
 /// interrupted write is persisted if `is_durable`, and lost otherwise. Returns all allocated IDs.
 fn allocate_ids_with_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
-    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
+    let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
     let mut ids = Vec::new();
     let (mut writes, mut crashes) = (0, 0);
     for round in 0..900 {
@@ -115,7 +115,7 @@ fn ids_are_unique_after_crash_at_any_write() {
 
 #[test]
 fn ids_start_above_bootstrap_region_ids() {
-    let mut config = config(passive());
+    let mut config = config(passive_options());
     for (region, peer_id, on, next) in [(9, 2, 3, 10), (1, 8, 3, 9), (1, 2, 7, 8)] {
         config.first_region =
             crate::support::region(region, ("", ""), epoch(1, 1), &[peer(peer_id, on)]);
@@ -128,14 +128,14 @@ fn ids_start_above_bootstrap_region_ids() {
 
 #[test]
 fn ids_in_use_are_never_allocated() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let existing = region(
         2_000,
         ("", ""),
         epoch(2, 2),
         &[peer(3_000, 1), peer(2_500, 2)],
     );
-    rig.region_heartbeat(&heartbeat(&existing));
+    rig.send_heartbeat(&heartbeat(&existing));
     let message = rig
         .request_split(&existing, "m")
         .expect("IDs should be reserved again");
@@ -152,9 +152,9 @@ fn ids_in_use_are_never_allocated() {
 
 #[test]
 fn restart_restores_stores_and_regions() {
-    let mut rig = Harness::new(passive());
-    rig.store_heartbeats(&[1, 2, 3, 4, 5]);
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_store_heartbeats(&[1, 2, 3, 4, 5]);
+    rig.send_heartbeat(&heartbeat(&first_region()));
     rig.request_operator(OperatorRequest::TakeOffline { store: store(5) });
     let persisted = |rig: &Harness| {
         let view = rig.scheduler.view();
@@ -175,27 +175,27 @@ fn restart_restores_stores_and_regions() {
 fn repair_waits_for_heartbeats_after_restart() {
     let mut rig = Harness::new(SchedulerOptions {
         repair: true,
-        ..passive()
+        ..passive_options()
     });
     let small = region(1, ("", ""), epoch(1, 1), &[peer(1, 1)]);
-    rig.store_heartbeats(&[1, 2, 3]);
-    assert_eq!(rig.region_heartbeat(&heartbeat(&small)).len(), 1);
+    rig.send_store_heartbeats(&[1, 2, 3]);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&small)).len(), 1);
     rig.restart().expect("restart should succeed");
-    assert_eq!(rig.store_heartbeats(&[1, 2, 3]), []);
+    assert_eq!(rig.send_store_heartbeats(&[1, 2, 3]), []);
     assert!(!rig.scheduler.view().is_prepared);
-    let (_, step) = only_step(&rig.region_heartbeat(&heartbeat(&small)));
+    let (_, step) = expect_single_step(&rig.send_heartbeat(&heartbeat(&small)));
     assert!(matches!(step, OperatorStep::AddPeer { .. }));
 }
 
 #[test]
 fn changes_are_batched_while_write_is_pending() {
-    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
+    let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
     let first = rig
         .pending_write
         .clone()
         .expect("expected a bootstrap write");
-    rig.region_heartbeat(&heartbeat(&first_region()));
-    rig.store_heartbeats(&[4]);
+    rig.send_heartbeat(&heartbeat(&first_region()));
+    rig.send_store_heartbeats(&[4]);
     assert_eq!(rig.pending_write.as_ref(), Some(&first));
     rig.complete_write();
     let second = rig.pending_write.as_ref().expect("expected a second write");
@@ -229,19 +229,19 @@ fn changes_are_batched_while_write_is_pending() {
 
 #[test]
 fn size_only_heartbeat_triggers_no_write() {
-    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
+    rig.send_heartbeat(&heartbeat(&first_region()));
     while rig.pending_write.is_some() {
         rig.complete_write();
     }
     let mut message = heartbeat(&first_region());
     message.approximate_size = Some(77);
-    rig.region_heartbeat(&message);
+    rig.send_heartbeat(&message);
     assert_eq!(rig.pending_write, None);
 }
 
 fn try_boot(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
-    let mut config = config(passive());
+    let mut config = config(passive_options());
     config.store = owner;
     let (now, mut output) = (types::time::StoreTime::ZERO, Output::default());
     Scheduler::boot(&config, image, now, EVENT, &mut output)
@@ -249,9 +249,9 @@ fn try_boot(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
 
 #[test]
 fn boot_fails_on_corrupt_or_foreign_disk() {
-    let mut rig = Harness::new(passive());
-    rig.store_heartbeats(&[1, 2]);
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_store_heartbeats(&[1, 2]);
+    rig.send_heartbeat(&heartbeat(&first_region()));
     let image = rig.disk.image();
     assert!(try_boot(&image, StoreId::SCHEDULER).is_ok());
     let foreign = try_boot(&image, store(1)).map(|_| ());
@@ -287,8 +287,8 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
 
 #[test]
 fn boot_fails_when_row_does_not_match_its_key() {
-    let mut rig = Harness::new(passive());
-    rig.store_heartbeats(&[4]);
+    let mut rig = Harness::new(passive_options());
+    rig.send_store_heartbeats(&[4]);
     let image = rig.disk.image();
     let key = |key| RowKey::Scheduler(key);
     let (r1, s4) = (first_region().id, store(4));
@@ -321,11 +321,11 @@ fn boot_fails_when_row_does_not_match_its_key() {
 
 #[test]
 fn boot_fails_on_overlapping_regions() {
-    let mut rig = Harness::new(passive());
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_heartbeat(&heartbeat(&first_region()));
     let mut image = rig.disk.image();
     let other = region(9, ("m", ""), epoch(1, 2), &[peer(11, 2)]);
-    rig.region_heartbeat(&heartbeat(&other));
+    rig.send_heartbeat(&heartbeat(&other));
     let is_other =
         |key: &RowKey| *key == RowKey::Scheduler(SchedulerKey::Region { region: other.id });
     let more = rig
@@ -344,8 +344,8 @@ fn boot_fails_on_overlapping_regions() {
 
 #[test]
 fn every_row_has_readable_fields() {
-    let mut rig = Harness::new(passive());
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_heartbeat(&heartbeat(&first_region()));
     for row in rig.disk.image().rows {
         let fields = scheduler::fields(&row);
         assert!(!fields.is_empty(), "{:?}", row.key);
@@ -357,17 +357,17 @@ fn every_row_has_readable_fields() {
 }
 
 #[test]
-fn allocation_continues_above_seen_max() {
-    let mut rig = Harness::new(passive());
+fn allocation_continues_above_max_observed_id() {
+    let mut rig = Harness::new(passive_options());
     let last = MAX_SAFE / 2;
     let huge = region(last, ("", ""), epoch(2, 2), &[peer(last - 1, 1)]);
-    rig.region_heartbeat(&heartbeat(&huge));
+    rig.send_heartbeat(&heartbeat(&huge));
     let message = rig
         .request_split(&huge, "m")
         .expect("allocation should succeed");
     assert_eq!(allocated_ids(&message), [last + 2, last + 1]);
     // IDs above `MAX_OBSERVED_ID` are accepted because this scheduler allocated them.
     let right = region(last + 1, ("m", ""), epoch(2, 3), &[peer(last + 2, 1)]);
-    rig.region_heartbeat(&heartbeat(&right));
-    assert_eq!(rig.route("z").map(|it| it.region.id), Some(right.id));
+    rig.send_heartbeat(&heartbeat(&right));
+    assert_eq!(rig.find_route("z").map(|it| it.region.id), Some(right.id));
 }

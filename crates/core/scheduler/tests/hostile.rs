@@ -13,8 +13,8 @@ use types::{
 };
 
 use crate::support::{
-    Harness, ask_split_input, epoch, first_region, heartbeat, heartbeat_input, options, passive,
-    peer, region, store,
+    Harness, ask_split_input, epoch, first_region, heartbeat, heartbeat_input, options,
+    passive_options, peer, region, store,
 };
 
 fn assert_rejected(rig: &mut Harness, input: &Input, reason: Refused) {
@@ -31,8 +31,8 @@ type Change = fn(&mut RegionHeartbeat);
 
 /// Sends a heartbeat for region 1 with each change in turn, and checks the rejection reason.
 fn assert_each_rejected(changes: &[(Change, Refused)]) {
-    let mut rig = Harness::new(passive());
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_heartbeat(&heartbeat(&first_region()));
     for (change, reason) in changes {
         let mut message = heartbeat(&first_region());
         change(&mut message);
@@ -55,7 +55,7 @@ fn malformed_heartbeats_are_rejected() {
         (|it| set_range(it, b"m"), EmptyRange),
         (|it| set_range(it, b"z"), EmptyRange),
     ]);
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let message = ToScheduler::Region(heartbeat(&first_region()));
     let from = store(2);
     assert_rejected(&mut rig, &Input::ToScheduler { from, message }, BadLeader);
@@ -89,10 +89,10 @@ fn invalid_ids_and_stale_epochs_are_rejected() {
 
 #[test]
 fn invalid_split_requests_are_rejected() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let mut current = first_region();
     current.epoch = epoch(2, 2);
-    rig.region_heartbeat(&heartbeat(&current));
+    rig.send_heartbeat(&heartbeat(&current));
     let mut unknown = current.clone();
     unknown.id = RegionId::new(9);
     assert_rejected(
@@ -132,7 +132,7 @@ fn invalid_split_requests_are_rejected() {
 
 #[test]
 fn unexpected_inputs_are_rejected() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let message = ToScheduler::Store(StoreHeartbeat {
         regions: 0,
         leaders: 0,
@@ -173,7 +173,7 @@ fn out_of_range_options_are_clamped() {
         region_operator_us: 0,
         ..options()
     });
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    rig.send_heartbeat(&heartbeat(&first_region()));
     let view = rig.scheduler.view();
     assert_eq!(
         (view.options.max_replicas, view.options.patrol_us),

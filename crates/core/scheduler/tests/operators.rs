@@ -13,41 +13,41 @@ use types::{
 use scheduler::Refused;
 
 use crate::support::{
-    Harness, SECOND_US, epoch, first_region, heartbeat, only_step, passive, peer, region, store,
+    Harness, SECOND_US, epoch, expect_single_step, first_region, heartbeat, passive_options, peer,
+    region, store,
 };
 
 const R1: RegionId = RegionId::new(1);
 
-fn add_peer(on: u64) -> OperatorRequest {
+fn add_peer_request(on: u64) -> OperatorRequest {
     OperatorRequest::AddPeer {
         region: R1,
         store: store(on),
     }
 }
 
-/// Returns a scheduler with repair and balancing disabled, and with heartbeats from region 1 and
-/// stores 1 to 5.
+/// Returns a scheduler that has received heartbeats from region 1 and from stores 1 to 5.
 fn ready_scheduler(options: SchedulerOptions) -> Harness {
     let mut rig = Harness::new(options);
-    rig.store_heartbeats(&[1, 2, 3, 4, 5]);
-    assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
+    rig.send_store_heartbeats(&[1, 2, 3, 4, 5]);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
     rig
 }
 
-fn last_outcome(rig: &Harness) -> Option<OperatorEnd> {
+fn last_operator_outcome(rig: &Harness) -> Option<OperatorEnd> {
     rig.scheduler.operators().ended().last()?.end
 }
 
 /// Requests a new peer on store 4, and returns the peer from the resulting `AddPeer` step.
 fn request_new_peer(rig: &mut Harness) -> PeerMeta {
-    match only_step(&rig.request_operator(add_peer(4))) {
+    match expect_single_step(&rig.request_operator(add_peer_request(4))) {
         (_, OperatorStep::AddPeer { peer }) => peer,
         other => panic!("unexpected step: {other:?}"),
     }
 }
 
 /// Returns a heartbeat for region 1 with `peer` added.
-fn heartbeat_with(peer: PeerMeta) -> RegionHeartbeat {
+fn heartbeat_with_peer(peer: PeerMeta) -> RegionHeartbeat {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer);
     message.region.epoch.conf_ver += 1;
@@ -56,91 +56,94 @@ fn heartbeat_with(peer: PeerMeta) -> RegionHeartbeat {
 
 #[test]
 fn add_peer_finishes_when_peer_catches_up() {
-    let mut rig = ready_scheduler(passive());
-    let (to, step) = only_step(&rig.request_operator(add_peer(4)));
+    let mut rig = ready_scheduler(passive_options());
+    let (to, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
         other => panic!("unexpected step: {other:?}"),
     };
     assert_eq!((to, added.store), (store(1), store(4)));
     // The step is repeated until the peer exists and has caught up.
-    let again = rig.region_heartbeat(&heartbeat(&first_region()));
-    assert_eq!(only_step(&again), (store(1), step.clone()));
-    let mut message = heartbeat_with(added);
+    let again = rig.send_heartbeat(&heartbeat(&first_region()));
+    assert_eq!(expect_single_step(&again), (store(1), step.clone()));
+    let mut message = heartbeat_with_peer(added);
     message.pending = vec![added.id];
-    let again = rig.region_heartbeat(&message);
-    assert_eq!(only_step(&again).1, step);
+    let again = rig.send_heartbeat(&message);
+    assert_eq!(expect_single_step(&again).1, step);
     match &again[0].1 {
         FromScheduler::Step { epoch: at, .. } => assert_eq!(*at, epoch(2, 1)),
         other => panic!("unexpected message: {other:?}"),
     }
     message.pending.clear();
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
-    assert_eq!(rig.region_heartbeat(&message), []);
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
 }
 
 #[test]
 fn step_is_sent_to_current_leader() {
-    let mut rig = ready_scheduler(passive());
-    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
+    let mut rig = ready_scheduler(passive_options());
+    let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
-    assert_eq!(only_step(&rig.region_heartbeat(&message)), (store(2), step));
+    assert_eq!(
+        expect_single_step(&rig.send_heartbeat(&message)),
+        (store(2), step)
+    );
 }
 
 #[test]
-fn moving_leader_transfers_leadership_first() {
-    let mut rig = ready_scheduler(passive());
+fn moving_leader_replica_transfers_leadership_first() {
+    let mut rig = ready_scheduler(passive_options());
     let request = OperatorRequest::MovePeer {
         region: R1,
         from: store(1),
         to: store(4),
     };
-    let (_, step) = only_step(&rig.request_operator(request));
+    let (_, step) = expect_single_step(&rig.request_operator(request));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
         other => panic!("unexpected step: {other:?}"),
     };
-    let mut message = heartbeat_with(added);
+    let mut message = heartbeat_with_peer(added);
     let transfer = OperatorStep::TransferLeader { to: peer(2, 2) };
     assert_eq!(
-        only_step(&rig.region_heartbeat(&message)),
+        expect_single_step(&rig.send_heartbeat(&message)),
         (store(1), transfer)
     );
     message.leader = peer(2, 2);
     let removal = OperatorStep::RemovePeer { peer: peer(1, 1) };
     assert_eq!(
-        only_step(&rig.region_heartbeat(&message)),
+        expect_single_step(&rig.send_heartbeat(&message)),
         (store(2), removal)
     );
     message.region.peers.remove(0);
     message.region.epoch.conf_ver += 1;
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
-fn successor_must_be_up_to_date_and_reachable() {
+fn transferee_must_be_up_to_date_and_reachable() {
     let request = OperatorRequest::RemovePeer {
         region: R1,
         store: store(1),
     };
     let transfer_to = |rig: &mut Harness| match rig.request_operator(request.clone()).as_slice() {
         [] => None,
-        messages => Some(only_step(messages).1),
+        messages => Some(expect_single_step(messages).1),
     };
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let first = OperatorStep::TransferLeader { to: peer(2, 2) };
     assert_eq!(transfer_to(&mut rig), Some(first));
     let mut message = heartbeat(&first_region());
     message.pending = vec![PeerId::new(2)];
-    rig.region_heartbeat(&message);
+    rig.send_heartbeat(&message);
     let second = OperatorStep::TransferLeader { to: peer(3, 3) };
     assert_eq!(transfer_to(&mut rig), Some(second));
     // Store 3 is disconnected and peer 2 is pending, so no peer can take over.
     rig.now = rig.now.plus(19 * SECOND_US);
-    rig.store_heartbeats(&[1, 2]);
+    rig.send_store_heartbeats(&[1, 2]);
     rig.now = rig.now.plus(SECOND_US);
     assert_eq!(transfer_to(&mut rig), None);
 }
@@ -149,115 +152,121 @@ fn successor_must_be_up_to_date_and_reachable() {
 fn learner_is_promoted_after_catching_up() {
     let mut rig = ready_scheduler(SchedulerOptions {
         via_learner: true,
-        ..passive()
+        ..passive_options()
     });
-    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
+    let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let added = match step {
         OperatorStep::AddLearner { peer } => peer,
         other => panic!("unexpected step: {other:?}"),
     };
-    let mut message = heartbeat_with(added);
+    let mut message = heartbeat_with_peer(added);
     message.learners = vec![added.id];
     message.pending = vec![added.id];
-    let (_, again) = only_step(&rig.region_heartbeat(&message));
+    let (_, again) = expect_single_step(&rig.send_heartbeat(&message));
     assert_eq!(again, OperatorStep::AddLearner { peer: added });
     message.pending.clear();
-    let (_, promotion) = only_step(&rig.region_heartbeat(&message));
+    let (_, promotion) = expect_single_step(&rig.send_heartbeat(&message));
     assert_eq!(promotion, OperatorStep::PromoteLearner { peer: added });
     message.learners.clear();
     message.region.epoch.conf_ver += 1;
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn operator_timeout_depends_on_its_kind() {
     let mut rig = ready_scheduler(SchedulerOptions {
         disconnected_us: 1_000 * SECOND_US,
-        ..passive()
+        ..passive_options()
     });
     let to = store(2);
     let transfer = OperatorRequest::TransferLeader { region: R1, to };
-    for (request, timeout_us) in [(transfer, 10 * SECOND_US), (add_peer(4), 600 * SECOND_US)] {
+    for (request, timeout_us) in [
+        (transfer, 10 * SECOND_US),
+        (add_peer_request(4), 600 * SECOND_US),
+    ] {
         assert_eq!(rig.request_operator(request).len(), 1);
         assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
         assert_eq!(rig.advance_us(timeout_us - 1), []);
-        assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())).len(), 1);
+        assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())).len(), 1);
         if timeout_us > 10 * SECOND_US {
             assert_eq!(rig.advance_us(1), []);
         } else {
             rig.now = rig.now.plus(1);
         }
-        assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
-        assert_eq!(last_outcome(&rig), Some(OperatorEnd::TimedOut));
-        assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
+        assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
+        assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::TimedOut));
+        assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
         assert_eq!(rig.wake_at, None);
     }
 }
 
 #[test]
 fn add_peer_is_canceled_when_target_disconnects() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let added = request_new_peer(&mut rig);
-    let timeout_us = passive().disconnected_us;
+    let timeout_us = passive_options().disconnected_us;
     assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
     rig.advance_us(timeout_us - 1);
-    let mut message = heartbeat_with(added);
+    let mut message = heartbeat_with_peer(added);
     message.pending = vec![added.id];
-    assert_eq!(rig.region_heartbeat(&message).len(), 1);
-    // The region already has this replica, so it must be removed.
+    assert_eq!(rig.send_heartbeat(&message).len(), 1);
+    // The new replica has already joined the region, so the scheduler must remove it.
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.advance_us(1)), (store(1), removal.clone()));
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
-    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, removal);
+    assert_eq!(
+        expect_single_step(&rig.advance_us(1)),
+        (store(1), removal.clone())
+    );
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, removal);
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver += 2;
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
     assert_eq!(rig.wake_at, None);
 }
 
 #[test]
 fn replica_added_after_operator_ended_is_removed() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let added = request_new_peer(&mut rig);
     // The leader has received the step, but has not reported its result.
-    assert_eq!(rig.advance_us(passive().disconnected_us), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
-    assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
+    assert_eq!(rig.advance_us(passive_options().disconnected_us), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
     let removal = OperatorStep::RemovePeer { peer: added };
     assert_eq!(
-        only_step(&rig.region_heartbeat(&heartbeat_with(added))).1,
+        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1,
         removal
     );
     // The removal is attempted only once, because a user may later want this replica.
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
-    assert_eq!(rig.region_heartbeat(&heartbeat_with(added)), []);
+    assert_eq!(rig.send_heartbeat(&heartbeat_with_peer(added)), []);
 }
 
 #[test]
 fn third_replica_is_kept_when_its_store_disconnects() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let mut two = first_region();
     two.peers.pop();
     two.epoch.conf_ver += 1;
-    rig.region_heartbeat(&heartbeat(&two));
+    rig.send_heartbeat(&heartbeat(&two));
     let added = request_new_peer(&mut rig);
     two.peers.push(added);
     two.epoch.conf_ver += 1;
     let mut message = heartbeat(&two);
     message.pending = vec![added.id];
-    assert_eq!(rig.region_heartbeat(&message).len(), 1);
-    assert_eq!(rig.advance_us(passive().disconnected_us), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
-    assert_eq!(rig.region_heartbeat(&message), []);
+    assert_eq!(rig.send_heartbeat(&message).len(), 1);
+    assert_eq!(rig.advance_us(passive_options().disconnected_us), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(rig.send_heartbeat(&message), []);
 }
 
 #[test]
 fn user_request_for_unreachable_store_is_rejected() {
-    let mut rig = ready_scheduler(passive());
-    rig.advance_us(passive().disconnected_us - 1);
-    rig.store_heartbeats(&[1, 2, 5]);
+    let mut rig = ready_scheduler(passive_options());
+    rig.advance_us(passive_options().disconnected_us - 1);
+    rig.send_store_heartbeats(&[1, 2, 5]);
     rig.advance_us(1);
     let moved = OperatorRequest::MovePeer {
         region: R1,
@@ -268,18 +277,18 @@ fn user_request_for_unreachable_store_is_rejected() {
         region: R1,
         to: store(3),
     };
-    for request in [add_peer(4), moved, transfer] {
+    for request in [add_peer_request(4), moved, transfer] {
         assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
     assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], 3);
-    assert_eq!(rig.request_operator(add_peer(5)).len(), 1);
+    assert_eq!(rig.request_operator(add_peer_request(5)).len(), 1);
 }
 
 #[test]
 fn move_is_canceled_when_transferee_disconnects() {
     let mut rig = ready_scheduler(SchedulerOptions {
         leader_operator_us: 1_000 * SECOND_US,
-        ..passive()
+        ..passive_options()
     });
     let (from, to) = (store(1), store(4));
     let moved = OperatorRequest::MovePeer {
@@ -287,117 +296,117 @@ fn move_is_canceled_when_transferee_disconnects() {
         from,
         to,
     };
-    let (_, step) = only_step(&rig.request_operator(moved));
+    let (_, step) = expect_single_step(&rig.request_operator(moved));
     let OperatorStep::AddPeer { peer: added } = step else {
         panic!("unexpected step: {step:?}")
     };
     // The new replica is ready, so the next step transfers leadership away from the old one.
-    let message = heartbeat_with(added);
-    let (_, step) = only_step(&rig.region_heartbeat(&message));
+    let message = heartbeat_with_peer(added);
+    let (_, step) = expect_single_step(&rig.send_heartbeat(&message));
     let OperatorStep::TransferLeader { to } = step else {
         panic!("unexpected step: {step:?}")
     };
-    rig.advance_us(passive().disconnected_us - 1);
+    rig.advance_us(passive_options().disconnected_us - 1);
     let others = (1..=5).filter(|other| store(*other) != to.store);
-    rig.store_heartbeats(&others.collect::<Vec<_>>());
-    assert_eq!(rig.region_heartbeat(&message).len(), 1);
+    rig.send_store_heartbeats(&others.collect::<Vec<_>>());
+    assert_eq!(rig.send_heartbeat(&message).len(), 1);
     // The region has one replica too many, so the new one is removed.
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.advance_us(1)).1, removal);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(expect_single_step(&rig.advance_us(1)).1, removal);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
 }
 
 #[test]
 fn replica_is_removed_when_catch_up_times_out() {
     let mut rig = ready_scheduler(SchedulerOptions {
         disconnected_us: 1_000 * SECOND_US,
-        ..passive()
+        ..passive_options()
     });
     let added = request_new_peer(&mut rig);
-    let mut message = heartbeat_with(added);
+    let mut message = heartbeat_with_peer(added);
     message.pending = vec![added.id];
     rig.now = rig.now.plus(600 * SECOND_US);
     // The heartbeat arrives exactly at the deadline.
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, removal);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::TimedOut));
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, removal);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::TimedOut));
 }
 
 #[test]
 fn operator_completed_at_deadline_succeeds() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let to = store(2);
     rig.request_operator(OperatorRequest::TransferLeader { region: R1, to });
     rig.now = rig.now.plus(10 * SECOND_US);
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn concurrent_membership_change_cancels_operator() {
-    let mut rig = ready_scheduler(passive());
-    rig.request_operator(add_peer(4));
-    let foreign = heartbeat_with(peer(77, 5));
-    assert_eq!(rig.region_heartbeat(&foreign), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Superseded));
+    let mut rig = ready_scheduler(passive_options());
+    rig.request_operator(add_peer_request(4));
+    let foreign = heartbeat_with_peer(peer(77, 5));
+    assert_eq!(rig.send_heartbeat(&foreign), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Superseded));
 }
 
 #[test]
 fn split_does_not_cancel_operator() {
-    let mut rig = ready_scheduler(passive());
-    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
+    let mut rig = ready_scheduler(passive_options());
+    let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let mut message = heartbeat(&first_region());
     message.region.end = b"m".to_vec().into();
     message.region.epoch.version += 1;
-    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, step);
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, step);
 }
 
 #[test]
 fn manual_split_finishes_when_version_increases() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     for key in [None, Some(b"m".to_vec().into())] {
         let split = OperatorRequest::Split {
             region: R1,
             key: key.clone(),
         };
-        let sent = only_step(&rig.request_operator(split));
+        let sent = expect_single_step(&rig.request_operator(split));
         assert_eq!(sent, (store(1), OperatorStep::Split { key }));
     }
     let mut message = heartbeat(&first_region());
-    assert_eq!(rig.region_heartbeat(&message).len(), 1);
+    assert_eq!(rig.send_heartbeat(&message).len(), 1);
     message.region.end = b"m".to_vec().into();
     message.region.epoch.version += 1;
-    assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn user_request_replaces_running_operator() {
-    let mut rig = ready_scheduler(passive());
-    rig.request_operator(add_peer(4));
-    let (_, step) = only_step(&rig.request_operator(add_peer(5)));
+    let mut rig = ready_scheduler(passive_options());
+    rig.request_operator(add_peer_request(4));
+    let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(5)));
     assert!(matches!(step, OperatorStep::AddPeer { peer } if peer.store == store(5)));
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Canceled));
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Canceled));
     let running: Vec<_> = rig.scheduler.operators().running().collect();
     assert_eq!(running.len(), 1);
     assert_eq!(running[0].reason(), OperatorReason::Manual);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.scheduler.operators().running().count(), 0);
-    assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
 }
 
 #[test]
 fn late_step_of_replaced_operator_is_tolerated() {
-    let mut rig = ready_scheduler(passive());
-    let (_, first) = only_step(&rig.request_operator(add_peer(4)));
-    let (_, second) = only_step(&rig.request_operator(add_peer(5)));
+    let mut rig = ready_scheduler(passive_options());
+    let (_, first) = expect_single_step(&rig.request_operator(add_peer_request(4)));
+    let (_, second) = expect_single_step(&rig.request_operator(add_peer_request(5)));
     let OperatorStep::AddPeer { peer } = first else {
         panic!("{first:?}");
     };
     assert_eq!(
-        only_step(&rig.region_heartbeat(&heartbeat_with(peer))).1,
+        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(peer))).1,
         second
     );
 }
@@ -419,15 +428,15 @@ fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, Regi
 }
 
 #[test]
-fn region_split_during_move_inherits_the_move() {
+fn child_region_inherits_move_after_split() {
     for parent_first in [true, false] {
-        let mut rig = ready_scheduler(passive());
+        let mut rig = ready_scheduler(passive_options());
         let moves = OperatorRequest::MovePeer {
             region: R1,
             from: store(3),
             to: store(4),
         };
-        let (_, step) = only_step(&rig.request_operator(moves));
+        let (_, step) = expect_single_step(&rig.request_operator(moves));
         let OperatorStep::AddPeer { peer: added } = step else {
             panic!("{step:?}");
         };
@@ -435,7 +444,7 @@ fn region_split_during_move_inherits_the_move() {
         peers.push(added);
         let mut whole = first_region();
         (whole.peers, whole.epoch.conf_ver) = (peers.clone(), 2);
-        rig.region_heartbeat(&heartbeat(&whole));
+        rig.send_heartbeat(&heartbeat(&whole));
         let ids = rig.request_split(&whole, "m");
         let Some(FromScheduler::SplitIds { new_region, .. }) = ids else {
             panic!("{ids:?}");
@@ -444,11 +453,11 @@ fn region_split_during_move_inherits_the_move() {
         child.region.id = new_region;
         let mut messages = Vec::new();
         if parent_first {
-            messages.extend(rig.region_heartbeat(&parent));
-            messages.extend(rig.region_heartbeat(&child));
+            messages.extend(rig.send_heartbeat(&parent));
+            messages.extend(rig.send_heartbeat(&child));
         } else {
-            messages.extend(rig.region_heartbeat(&child));
-            messages.extend(rig.region_heartbeat(&parent));
+            messages.extend(rig.send_heartbeat(&child));
+            messages.extend(rig.send_heartbeat(&parent));
         }
         let removed = messages.iter().filter_map(|(_, message)| match message {
             FromScheduler::Step {
@@ -466,19 +475,19 @@ fn region_split_during_move_inherits_the_move() {
 
 #[test]
 fn extra_replica_is_removed_after_cancel() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let added = request_new_peer(&mut rig);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     let removal = OperatorStep::RemovePeer { peer: added };
     assert_eq!(
-        only_step(&rig.region_heartbeat(&heartbeat_with(added))).1,
+        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1,
         removal
     );
 }
 
 #[test]
 fn split_step_uses_short_timeout() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let split = OperatorRequest::Split {
         region: R1,
         key: None,
@@ -486,21 +495,24 @@ fn split_step_uses_short_timeout() {
     rig.request_operator(split);
     let operator = rig.scheduler.operators().running().next().cloned();
     let deadline = operator.map(|operator| operator.deadline().get());
-    assert_eq!(deadline, Some(rig.now.get() + passive().leader_operator_us));
+    assert_eq!(
+        deadline,
+        Some(rig.now.get() + passive_options().leader_operator_us)
+    );
 }
 
 #[test]
 fn operator_ends_when_region_disappears() {
-    let mut rig = ready_scheduler(passive());
-    rig.request_operator(add_peer(4));
+    let mut rig = ready_scheduler(passive_options());
+    rig.request_operator(add_peer_request(4));
     let other = region(9, ("", ""), epoch(2, 2), &[peer(11, 2)]);
-    rig.region_heartbeat(&heartbeat(&other));
-    assert_eq!(last_outcome(&rig), Some(OperatorEnd::RegionGone));
+    rig.send_heartbeat(&heartbeat(&other));
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::RegionGone));
 }
 
 #[test]
 fn invalid_requests_are_rejected() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let (r1, r9) = (R1, RegionId::new(9));
     let remove = |on| OperatorRequest::RemovePeer {
         region: r1,
@@ -520,8 +532,8 @@ fn invalid_requests_are_rejected() {
         key: Some(key.to_vec().into()),
     };
     let impossible = [
-        add_peer(1),
-        add_peer(42),
+        add_peer_request(1),
+        add_peer_request(42),
         remove(4),
         move_peer(4, 5),
         move_peer(1, 2),
@@ -549,12 +561,12 @@ fn invalid_requests_are_rejected() {
 
 #[test]
 fn last_voter_is_never_removed() {
-    let mut rig = ready_scheduler(passive());
+    let mut rig = ready_scheduler(passive_options());
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver = 3;
     message.region.peers.truncate(2);
     message.learners = vec![PeerId::new(2)];
-    rig.region_heartbeat(&message);
+    rig.send_heartbeat(&message);
     let request = OperatorRequest::RemovePeer {
         region: R1,
         store: store(1),
@@ -566,15 +578,15 @@ fn last_voter_is_never_removed() {
     };
     let removal = OperatorStep::RemovePeer { peer: peer(2, 2) };
     assert_eq!(
-        only_step(&rig.request_operator(request)),
+        expect_single_step(&rig.request_operator(request)),
         (store(1), removal)
     );
 }
 
 #[test]
 fn restart_drops_running_operators() {
-    let mut rig = ready_scheduler(passive());
-    rig.request_operator(add_peer(4));
+    let mut rig = ready_scheduler(passive_options());
+    rig.request_operator(add_peer_request(4));
     rig.restart().expect("restart should succeed");
-    assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
 }

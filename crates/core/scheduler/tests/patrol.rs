@@ -17,14 +17,14 @@ use types::{
 };
 
 use crate::support::{
-    Harness, SECOND_US, config, epoch, first_region, heartbeat, heartbeat_input, only_step,
-    passive, peer, region, store,
+    Harness, SECOND_US, config, epoch, expect_single_step, first_region, heartbeat,
+    heartbeat_input, passive_options, peer, region, store,
 };
 
-fn only_repair() -> SchedulerOptions {
+fn repair_only_options() -> SchedulerOptions {
     SchedulerOptions {
         repair: true,
-        ..passive()
+        ..passive_options()
     }
 }
 
@@ -61,7 +61,7 @@ impl MockLeaders {
             .copied()
             .filter(|id| is_reporting(&store(*id)))
             .collect();
-        let mut sent = self.rig.store_heartbeats(&stores);
+        let mut sent = self.rig.send_store_heartbeats(&stores);
         let heartbeats = self
             .heartbeats
             .values()
@@ -121,7 +121,7 @@ impl MockLeaders {
         stores
     }
 
-    fn reasons(&self) -> Vec<OperatorReason> {
+    fn finished_reasons(&self) -> Vec<OperatorReason> {
         let ended = self.rig.scheduler.operators().ended();
         let finished = ended.filter(|it| it.end == Some(OperatorEnd::Finished));
         finished.map(|it| it.reason).collect()
@@ -156,13 +156,13 @@ pub(crate) fn regions_on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
     (0..count).map(build).collect()
 }
 
-fn one_region(options: SchedulerOptions) -> MockLeaders {
+fn one_region_cluster(options: SchedulerOptions) -> MockLeaders {
     MockLeaders::new(Harness::new(options), vec![heartbeat(&first_region())])
 }
 
 #[test]
 fn replica_is_replaced_only_after_store_is_down() {
-    let mut cluster = one_region(only_repair());
+    let mut cluster = one_region_cluster(repair_only_options());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster.silent = vec![store(3)];
     for _ in 0..1_799 {
@@ -176,13 +176,13 @@ fn replica_is_replaced_only_after_store_is_down() {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 2, 4]);
-    assert_eq!(cluster.reasons(), [OperatorReason::ReplaceDown]);
+    assert_eq!(cluster.finished_reasons(), [OperatorReason::ReplaceDown]);
     assert_eq!(cluster.steps, 2);
 }
 
 #[test]
-fn scheduler_partition_does_not_mark_stores_down() {
-    let mut cluster = one_region(only_repair());
+fn partitioned_scheduler_does_not_mark_stores_down() {
+    let mut cluster = one_region_cluster(repair_only_options());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster.rig.advance_us(3_600 * SECOND_US);
     // After the partition, only the leader's store and the empty store have sent a heartbeat.
@@ -203,7 +203,7 @@ fn scheduler_partition_does_not_mark_stores_down() {
 
 #[test]
 fn offline_store_transfers_leader_before_removal() {
-    let mut cluster = one_region(only_repair());
+    let mut cluster = one_region_cluster(repair_only_options());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster
         .rig
@@ -212,7 +212,7 @@ fn offline_store_transfers_leader_before_removal() {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [2, 3, 4]);
-    assert_eq!(cluster.reasons(), [OperatorReason::ReplaceOffline]);
+    assert_eq!(cluster.finished_reasons(), [OperatorReason::ReplaceOffline]);
     assert_eq!(cluster.steps, 3);
     let emptied = &cluster.rig.scheduler.view().stores[0];
     assert_eq!(
@@ -223,8 +223,8 @@ fn offline_store_transfers_leader_before_removal() {
 
 #[test]
 fn missing_replicas_go_to_emptiest_stores() {
-    let mut rig = Harness::new(only_repair());
-    rig.store_heartbeats(&[1, 2, 3]);
+    let mut rig = Harness::new(repair_only_options());
+    rig.send_store_heartbeats(&[1, 2, 3]);
     let full = RegionHeartbeat {
         approximate_size: Some(1_000),
         ..heartbeat(&region(
@@ -241,7 +241,7 @@ fn missing_replicas_go_to_emptiest_stores() {
     }
     assert_eq!(cluster.replica_stores(1), [1, 4, 5]);
     assert_eq!(cluster.replica_stores(2), [1, 2, 3]);
-    assert_eq!(cluster.reasons(), [OperatorReason::AddMissing; 2]);
+    assert_eq!(cluster.finished_reasons(), [OperatorReason::AddMissing; 2]);
 }
 
 #[test]
@@ -250,14 +250,14 @@ fn extra_follower_is_removed_from_fullest_store() {
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![crowded, other]);
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     // Stores 1, 2 and 4 are the same size. Store 1 has the leader, so the tie between the other two
     // goes to the higher ID.
     assert_eq!(cluster.replica_stores(1), [1, 2, 3]);
-    assert_eq!(cluster.reasons(), [OperatorReason::RemoveExtra]);
+    assert_eq!(cluster.finished_reasons(), [OperatorReason::RemoveExtra]);
 }
 
 /// Gives region 1 four replicas, and returns the step that removes one of them.
@@ -266,10 +266,10 @@ fn planned_removal(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, Operator
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = MockLeaders::new(Harness::new(passive()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Harness::new(passive_options()), vec![crowded, other]);
     change(&mut cluster);
     cluster.run_second(&[1, 2, 3, 4, 5]);
-    let switch = Input::SchedulerOptions(only_repair());
+    let switch = Input::SchedulerOptions(repair_only_options());
     cluster.rig.deliver(vec![switch]);
     let running = cluster.rig.scheduler.operators().get(RegionId::new(1));
     let operator = running.expect("an operator should be running");
@@ -319,7 +319,7 @@ fn extra_learner_is_not_promoted() {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer(4, 4));
     message.learners = vec![peer(4, 4).id];
-    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -333,7 +333,7 @@ fn extra_learner_is_not_promoted() {
 fn leftover_learner_is_promoted() {
     let mut message = heartbeat(&first_region());
     message.learners = vec![first_region().peers[2].id];
-    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -343,31 +343,31 @@ fn leftover_learner_is_promoted() {
             .values()
             .all(|message| message.learners.is_empty())
     );
-    assert_eq!(cluster.reasons(), [OperatorReason::PromoteLearner]);
+    assert_eq!(cluster.finished_reasons(), [OperatorReason::PromoteLearner]);
 }
 
 #[test]
 fn only_enabled_patrol_tasks_run() {
     let mut heartbeats = regions_on_three_stores(40);
     heartbeats[0].region.peers.truncate(1);
-    let mut cluster = MockLeaders::new(Harness::new(passive()), heartbeats);
+    let mut cluster = MockLeaders::new(Harness::new(passive_options()), heartbeats);
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert_eq!((cluster.steps, cluster.rig.wake_at), (0, None));
     for (on, reason) in [
-        (only_repair(), OperatorReason::AddMissing),
+        (repair_only_options(), OperatorReason::AddMissing),
         (
             SchedulerOptions {
                 balance_leader: true,
-                ..passive()
+                ..passive_options()
             },
             OperatorReason::BalanceLeader,
         ),
         (
             SchedulerOptions {
                 balance_region: true,
-                ..passive()
+                ..passive_options()
             },
             OperatorReason::BalanceRegion,
         ),
@@ -383,7 +383,7 @@ fn only_enabled_patrol_tasks_run() {
         );
         cluster
             .rig
-            .deliver(vec![Input::SchedulerOptions(passive())]);
+            .deliver(vec![Input::SchedulerOptions(passive_options())]);
         for id in 1..=40 {
             let region = RegionId::new(id);
             cluster
@@ -408,7 +408,7 @@ fn leader_counts(cluster: &MockLeaders) -> [u64; 3] {
 fn leader_balancing_stops_within_margin() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
-        ..passive()
+        ..passive_options()
     };
     let mut cluster = MockLeaders::new(
         Harness::new(balance_leader),
@@ -445,17 +445,17 @@ fn leader_balancing_stops_within_margin() {
 fn leaders_move_from_busiest_to_reachable_store() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
-        ..passive()
+        ..passive_options()
     };
     let mut heartbeats = regions_on_three_stores(45);
     for message in &mut heartbeats[30..] {
         message.leader = message.region.peers[1];
     }
     let first = |cluster: &mut MockLeaders| {
-        cluster.rig.store_heartbeats(&[1, 2, 3]);
+        cluster.rig.send_store_heartbeats(&[1, 2, 3]);
         let inputs: Vec<Input> = cluster.heartbeats.values().map(heartbeat_input).collect();
         let sent = cluster.rig.deliver(inputs).from_scheduler;
-        only_step(&sent)
+        expect_single_step(&sent)
     };
     let mut cluster = MockLeaders::new(Harness::new(balance_leader), heartbeats.clone());
     let (from, step) = first(&mut cluster);
@@ -464,7 +464,7 @@ fn leaders_move_from_busiest_to_reachable_store() {
         other => panic!("unexpected step: {other:?}"),
     };
     assert_eq!((from, to(step)), (store(1), store(3)));
-    let mut cluster = MockLeaders::new(Harness::new(passive()), heartbeats);
+    let mut cluster = MockLeaders::new(Harness::new(passive_options()), heartbeats);
     cluster.silent = vec![store(3)];
     for _ in 0..21 {
         cluster.run_second(&[1, 2]);
@@ -481,7 +481,7 @@ fn leaders_move_from_busiest_to_reachable_store() {
 fn balancer_accounts_for_running_moves() {
     let balance_region = SchedulerOptions {
         balance_region: true,
-        ..passive()
+        ..passive_options()
     };
     let mut rig = Harness::new(balance_region);
     rig.deliver(
@@ -490,11 +490,11 @@ fn balancer_accounts_for_running_moves() {
             .map(heartbeat_input)
             .collect(),
     );
-    rig.store_heartbeats(&[1, 2, 3, 4]);
+    rig.send_store_heartbeats(&[1, 2, 3, 4]);
     // The leaders never execute any steps.
     for _ in 0..300 {
         rig.advance_us(100_000);
-        rig.store_heartbeats(&[1, 2, 3, 4]);
+        rig.send_store_heartbeats(&[1, 2, 3, 4]);
     }
     let mut lost = BTreeMap::new();
     for operator in rig.scheduler.operators().running() {
@@ -512,14 +512,15 @@ fn balancer_accounts_for_running_moves() {
 
 #[test]
 fn balancer_ignores_down_store() {
-    let mut cluster = MockLeaders::new(Harness::new(passive()), regions_on_three_stores(20));
+    let mut cluster =
+        MockLeaders::new(Harness::new(passive_options()), regions_on_three_stores(20));
     cluster.silent = vec![store(3)];
     for _ in 0..1_801 {
         cluster.run_second(&[1, 2, 4]);
     }
     let balance_region = SchedulerOptions {
         balance_region: true,
-        ..passive()
+        ..passive_options()
     };
     cluster
         .rig
@@ -527,12 +528,12 @@ fn balancer_ignores_down_store() {
     for _ in 0..50 {
         cluster.run_second(&[1, 2, 4]);
     }
-    let sizes = sizes(&cluster, 4);
+    let sizes = store_sizes(&cluster, 4);
     assert_eq!(sizes[2], 2_000);
     assert!(sizes[3] >= 1_000, "{sizes:?}");
 }
 
-fn sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
+fn store_sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
     let size = |id| {
         let heartbeats = cluster.heartbeats.values();
         let here = heartbeats.filter(|message| message.region.peer_on(store(id)).is_some());
@@ -546,13 +547,13 @@ fn sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
 fn region_balancing_converges() {
     let balance_region = SchedulerOptions {
         balance_region: true,
-        ..passive()
+        ..passive_options()
     };
     let mut cluster = MockLeaders::new(Harness::new(balance_region), regions_on_three_stores(20));
     for _ in 0..200 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
-    let even = sizes(&cluster, 5);
+    let even = store_sizes(&cluster, 5);
     let (most, least) = (even.iter().max(), even.iter().min());
     let difference = most.expect("no stores") - least.expect("no stores");
     assert!(difference <= 200, "{even:?}");
@@ -582,10 +583,10 @@ fn unreachable_store_receives_no_replicas() {
     let options = SchedulerOptions {
         balance_region: true,
         balance_leader: true,
-        ..only_repair()
+        ..repair_only_options()
     };
     let mut cluster = MockLeaders::new(Harness::new(options), regions_on_three_stores(20));
-    cluster.rig.store_heartbeats(&[4]);
+    cluster.rig.send_store_heartbeats(&[4]);
     cluster.silent = vec![store(4)];
     let held_back = SchedulerOptions {
         balance_region: false,
@@ -601,12 +602,12 @@ fn unreachable_store_receives_no_replicas() {
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert_eq!(sizes(&cluster, 4), [2_000, 2_000, 2_000, 0]);
+    assert_eq!(store_sizes(&cluster, 4), [2_000, 2_000, 2_000, 0]);
     cluster.silent.clear();
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert!(sizes(&cluster, 4)[3] > 0);
+    assert!(store_sizes(&cluster, 4)[3] > 0);
 }
 
 #[test]
@@ -615,12 +616,12 @@ fn scheduling_waits_for_heartbeats_or_timeout() {
     let heartbeats = regions_on_three_stores(10);
     let mut rig = Harness::new(SchedulerOptions {
         max_replicas: 4,
-        ..only_repair()
+        ..repair_only_options()
     });
     rig.deliver(heartbeats.iter().map(heartbeat_input).collect());
     for reported in [7_usize, 8] {
         rig.restart().expect("restart should succeed");
-        rig.store_heartbeats(&[1, 2, 3, 4]);
+        rig.send_store_heartbeats(&[1, 2, 3, 4]);
         rig.deliver(heartbeats[..reported].iter().map(heartbeat_input).collect());
         let view = rig.scheduler.view();
         let (is_prepared, operator_count) = if reported == 8 { (true, 8) } else { (false, 0) };
@@ -643,20 +644,23 @@ fn scheduling_waits_for_heartbeats_or_timeout() {
 fn repair_skips_region_without_heartbeat() {
     let mut lone = regions_on_three_stores(10);
     lone[9].region.peers.truncate(1);
-    let mut rig = Harness::new(only_repair());
+    let mut rig = Harness::new(repair_only_options());
     rig.deliver(lone.iter().map(heartbeat_input).collect());
     rig.restart().expect("restart should succeed");
-    rig.store_heartbeats(&[1, 2, 3]);
+    rig.send_store_heartbeats(&[1, 2, 3]);
     rig.deliver(lone[..9].iter().map(heartbeat_input).collect());
     assert!(rig.scheduler.view().is_prepared);
     assert_eq!(rig.advance_us(SECOND_US), []);
-    let sent = rig.region_heartbeat(&lone[9]);
+    let sent = rig.send_heartbeat(&lone[9]);
     let sent = if sent.is_empty() {
         rig.advance_us(SECOND_US)
     } else {
         sent
     };
-    assert!(matches!(only_step(&sent).1, OperatorStep::AddPeer { .. }));
+    assert!(matches!(
+        expect_single_step(&sent).1,
+        OperatorStep::AddPeer { .. }
+    ));
 }
 
 #[test]
@@ -664,15 +668,16 @@ fn repair_scans_all_regions_in_batches() {
     // There are more regions than one patrol checks, and the last one lacks a replica.
     let mut heartbeats = regions_on_three_stores(300);
     heartbeats[299].region.peers.truncate(2);
-    let mut rig = Harness::new(passive());
-    rig.store_heartbeats(&[1, 2, 3]);
+    let mut rig = Harness::new(passive_options());
+    rig.send_store_heartbeats(&[1, 2, 3]);
     rig.deliver(heartbeats.iter().map(heartbeat_input).collect());
-    rig.deliver(vec![Input::SchedulerOptions(only_repair())]);
+    rig.deliver(vec![Input::SchedulerOptions(repair_only_options())]);
     let mut sent = Vec::new();
     for _ in 0..3 {
         sent.extend(rig.advance_us(100_000));
     }
-    assert!(matches!(only_step(&sent).1, OperatorStep::AddPeer { peer } if peer.store == store(3)));
+    let (_, step) = expect_single_step(&sent);
+    assert!(matches!(step, OperatorStep::AddPeer { peer } if peer.store == store(3)));
 }
 
 #[test]
@@ -702,10 +707,10 @@ fn scheduling_is_deterministic() {
 fn idle_balancer_backs_off() {
     let balance_region = SchedulerOptions {
         balance_region: true,
-        ..passive()
+        ..passive_options()
     };
     let mut rig = Harness::new(balance_region);
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    rig.send_heartbeat(&heartbeat(&first_region()));
     let mut waits = Vec::new();
     for _ in 0..40 {
         let at = rig.wake_at.expect("next balancer run should be scheduled");

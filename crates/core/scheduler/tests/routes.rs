@@ -2,103 +2,122 @@
 
 use scheduler::Refused;
 
-use crate::support::{Harness, epoch, first_region, heartbeat, passive, peer, region};
+use crate::support::{Harness, epoch, first_region, heartbeat, passive_options, peer, region};
 
 #[test]
 fn bootstrap_region_routes_all_keys_without_leader() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let route = rig
-        .route("k")
+        .find_route("k")
         .expect("bootstrap region should have a route");
     assert_eq!((route.region, route.leader), (first_region(), None));
 }
 
 #[test]
 fn route_returns_last_reported_leader() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let mut message = heartbeat(&first_region());
-    rig.region_heartbeat(&message);
-    assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(1, 1)));
+    rig.send_heartbeat(&message);
+    assert_eq!(
+        rig.find_route("k").and_then(|it| it.leader),
+        Some(peer(1, 1))
+    );
     message.leader = peer(3, 3);
-    rig.region_heartbeat(&message);
-    assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(3, 3)));
+    rig.send_heartbeat(&message);
+    assert_eq!(
+        rig.find_route("k").and_then(|it| it.leader),
+        Some(peer(3, 3))
+    );
 }
 
 #[test]
 fn deposed_leader_does_not_replace_successor() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let old = heartbeat(&first_region());
-    rig.region_heartbeat(&old);
+    rig.send_heartbeat(&old);
     let mut new = old.clone();
     (new.leader, new.term) = (peer(2, 2), new.term.next());
-    rig.region_heartbeat(&new);
-    rig.region_heartbeat(&old);
-    assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(2, 2)));
+    rig.send_heartbeat(&new);
+    rig.send_heartbeat(&old);
+    assert_eq!(
+        rig.find_route("k").and_then(|it| it.leader),
+        Some(peer(2, 2))
+    );
     assert_eq!(rig.scheduler.refused()[&Refused::StaleHeartbeat], 1);
-    // Rejected even with a higher `conf_ver`: the old leader changed the membership before its
-    // successor was elected.
+    // The old leader's heartbeat is rejected even with a higher `conf_ver`, which it has if it
+    // changed the membership before its successor was elected.
     let mut grown = old;
     grown.region.epoch.conf_ver += 1;
-    rig.region_heartbeat(&grown);
-    assert_eq!(rig.route("k").map(|it| it.region), Some(first_region()));
+    rig.send_heartbeat(&grown);
+    assert_eq!(
+        rig.find_route("k").map(|it| it.region),
+        Some(first_region())
+    );
     // Store 1 is elected again, in a later term.
     (new.leader, new.term) = (peer(1, 1), new.term.next());
-    rig.region_heartbeat(&new);
-    assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(1, 1)));
+    rig.send_heartbeat(&new);
+    assert_eq!(
+        rig.find_route("k").and_then(|it| it.leader),
+        Some(peer(1, 1))
+    );
 }
 
 #[test]
 fn unreported_split_half_has_no_route() {
-    let mut rig = Harness::new(passive());
-    rig.region_heartbeat(&heartbeat(&first_region()));
+    let mut rig = Harness::new(passive_options());
+    rig.send_heartbeat(&heartbeat(&first_region()));
     let peers = first_region().peers;
     let left = region(1, ("", "m"), epoch(1, 2), &peers);
-    rig.region_heartbeat(&heartbeat(&left));
-    let id = |rig: &mut Harness, key: &str| rig.route(key).map(|it| it.region.id.get());
+    rig.send_heartbeat(&heartbeat(&left));
+    let id = |rig: &mut Harness, key: &str| rig.find_route(key).map(|it| it.region.id.get());
     assert_eq!((id(&mut rig, "a"), id(&mut rig, "m")), (Some(1), None));
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
-    rig.region_heartbeat(&heartbeat(&right));
+    rig.send_heartbeat(&heartbeat(&right));
     assert_eq!((id(&mut rig, "lzz"), id(&mut rig, "m")), (Some(1), Some(5)));
     assert_eq!(id(&mut rig, "zzz"), Some(5));
 }
 
 #[test]
 fn stale_leader_does_not_restore_evicted_region() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let old = heartbeat(&first_region());
-    rig.region_heartbeat(&old);
-    // The new half reports first, so region 1 is unknown until it also reports.
+    rig.send_heartbeat(&old);
+    // The new region sends its heartbeat first, which evicts region 1 from the map until its own
+    // next heartbeat.
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
-    rig.region_heartbeat(&heartbeat(&right));
+    rig.send_heartbeat(&heartbeat(&right));
     let cluster = rig.scheduler.cluster();
     assert_eq!(
         (cluster.map().len(), cluster.has_heartbeat(old.region.id)),
         (1, false)
     );
-    assert_eq!(rig.route("a"), None);
-    rig.region_heartbeat(&old);
-    assert_eq!(rig.route("a"), None);
-    assert_eq!(rig.route("z").map(|it| it.region), Some(right));
+    assert_eq!(rig.find_route("a"), None);
+    rig.send_heartbeat(&old);
+    assert_eq!(rig.find_route("a"), None);
+    assert_eq!(rig.find_route("z").map(|it| it.region), Some(right));
     // The old leader changes the membership without having seen the split.
     let mut grown = old;
     grown.region.epoch.conf_ver = 9;
-    rig.region_heartbeat(&grown);
-    assert_eq!((rig.route("a"), rig.scheduler.refused().len()), (None, 1));
+    rig.send_heartbeat(&grown);
+    assert_eq!(
+        (rig.find_route("a"), rig.scheduler.refused().len()),
+        (None, 1)
+    );
 }
 
 #[test]
 fn routes_are_available_right_after_restart() {
-    let mut rig = Harness::new(passive());
+    let mut rig = Harness::new(passive_options());
     let left = region(1, ("", "m"), epoch(1, 2), &first_region().peers);
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
-    rig.region_heartbeat(&heartbeat(&left));
-    rig.region_heartbeat(&heartbeat(&right));
-    let before = (rig.route("a"), rig.route("z"));
+    rig.send_heartbeat(&heartbeat(&left));
+    rig.send_heartbeat(&heartbeat(&right));
+    let before = (rig.find_route("a"), rig.find_route("z"));
     assert_eq!(before.1.as_ref().and_then(|it| it.leader), Some(peer(6, 2)));
     rig.restart().expect("restart should succeed");
-    assert_eq!((rig.route("a"), rig.route("z")), before);
-    // The region from before the split does not come back.
+    assert_eq!((rig.find_route("a"), rig.find_route("z")), before);
+    // A stale heartbeat from before the split does not change the routes.
     let old = region(1, ("", ""), epoch(1, 1), &first_region().peers);
-    rig.region_heartbeat(&heartbeat(&old));
-    assert_eq!((rig.route("a"), rig.route("z")), before);
+    rig.send_heartbeat(&heartbeat(&old));
+    assert_eq!((rig.find_route("a"), rig.find_route("z")), before);
 }

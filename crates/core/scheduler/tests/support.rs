@@ -67,8 +67,8 @@ pub(crate) fn options() -> SchedulerOptions {
     SchedulerOptions::default()
 }
 
-/// Options without repair and balancing.
-pub(crate) fn passive() -> SchedulerOptions {
+/// Returns options that disable repair and balancing.
+pub(crate) fn passive_options() -> SchedulerOptions {
     SchedulerOptions {
         balance_region: false,
         balance_leader: false,
@@ -208,14 +208,17 @@ impl Harness {
         self.deliver(vec![Input::Wake]).from_scheduler
     }
 
-    pub(crate) fn region_heartbeat(
+    pub(crate) fn send_heartbeat(
         &mut self,
         message: &RegionHeartbeat,
     ) -> Vec<(StoreId, FromScheduler)> {
         self.deliver(vec![heartbeat_input(message)]).from_scheduler
     }
 
-    pub(crate) fn store_heartbeats(&mut self, stores: &[u64]) -> Vec<(StoreId, FromScheduler)> {
+    pub(crate) fn send_store_heartbeats(
+        &mut self,
+        stores: &[u64],
+    ) -> Vec<(StoreId, FromScheduler)> {
         let messages = stores.iter().map(|id| Input::ToScheduler {
             from: store(*id),
             message: ToScheduler::Store(StoreHeartbeat {
@@ -243,7 +246,7 @@ impl Harness {
             .map(|(_, message)| message)
     }
 
-    pub(crate) fn route(&mut self, key: &str) -> Option<Route> {
+    pub(crate) fn find_route(&mut self, key: &str) -> Option<Route> {
         let id = RequestId {
             client: ClientId::new(1),
             seq: 1,
@@ -275,7 +278,7 @@ pub(crate) fn ask_split_input(region: &Region, key: &str) -> Input {
 }
 
 /// Asserts that there is exactly one message, a step, and returns it with its destination store.
-pub(crate) fn only_step(messages: &[(StoreId, FromScheduler)]) -> (StoreId, OperatorStep) {
+pub(crate) fn expect_single_step(messages: &[(StoreId, FromScheduler)]) -> (StoreId, OperatorStep) {
     match messages {
         [(store, FromScheduler::Step { step, .. })] => (*store, step.clone()),
         other => panic!("expected exactly one step: {other:?}"),

@@ -14,7 +14,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::support::{EVENT, Harness, SECOND_US, config, passive, store};
+use crate::support::{EVENT, Harness, SECOND_US, config, passive_options, store};
 
 /// Stores, the scheduler, and the messages between them.
 struct TestCluster {
@@ -118,7 +118,7 @@ impl TestCluster {
     fn call(&mut self, command: &Command) -> CommandResult {
         for _ in 0..60 {
             let key = String::from_utf8(command.key().to_vec()).expect("key should be UTF-8");
-            let route = self.rig.route(&key);
+            let route = self.rig.find_route(&key);
             if let Some((region, leader)) = route.and_then(|it| Some((it.region, it.leader?))) {
                 self.last_seq += 1;
                 let id = RequestId {
@@ -143,16 +143,16 @@ impl TestCluster {
         panic!("{command:?} did not succeed within 60 s");
     }
 
-    fn fill(&mut self, count: u64) {
+    fn put_keys(&mut self, count: u64) {
         for at in 0..count {
-            let (key, value) = pair(at);
+            let (key, value) = key_value_pair(at);
             assert_eq!(self.call(&Command::put(key, value)), CommandResult::Put);
         }
     }
 
-    fn check_data(&mut self, count: u64) {
+    fn assert_keys_readable(&mut self, count: u64) {
         for at in 0..count {
-            let (key, value) = pair(at);
+            let (key, value) = key_value_pair(at);
             let value = Some(value);
             assert_eq!(self.call(&Command::get(key)), CommandResult::Get { value });
         }
@@ -182,19 +182,19 @@ impl TestCluster {
     }
 }
 
-fn pair(at: u64) -> (bytes::Bytes, bytes::Bytes) {
+fn key_value_pair(at: u64) -> (bytes::Bytes, bytes::Bytes) {
     (format!("k{at:03}").into(), format!("value {at:014}").into())
 }
 
 #[test]
-fn large_regions_split_with_scheduler_ids() {
-    let mut cluster = TestCluster::new(3, passive());
-    cluster.fill(60);
+fn large_regions_split_using_scheduler_allocated_ids() {
+    let mut cluster = TestCluster::new(3, passive_options());
+    cluster.put_keys(60);
     cluster.run_seconds(3);
     let region_stores = cluster.region_stores();
     assert!(region_stores.len() >= 5, "{} regions", region_stores.len());
     assert!(region_stores.iter().all(|it| it.iter().eq(&[1, 2, 3])));
-    cluster.check_data(60);
+    cluster.assert_keys_readable(60);
 }
 
 #[test]
@@ -204,11 +204,14 @@ fn manual_move_preserves_data() {
             4,
             SchedulerOptions {
                 via_learner,
-                ..passive()
+                ..passive_options()
             },
         );
-        cluster.fill(30);
-        let route = cluster.rig.route("k020").expect("region should be known");
+        cluster.put_keys(30);
+        let route = cluster
+            .rig
+            .find_route("k020")
+            .expect("region should be known");
         let from = route.leader.expect("region should have a leader").store;
         let (region, to) = (route.region.id, store(4));
         cluster
@@ -234,7 +237,7 @@ fn manual_move_preserves_data() {
             .filter(|it| it.contains(&4))
             .count();
         assert_eq!(others, 1);
-        cluster.check_data(30);
+        cluster.assert_keys_readable(30);
     }
 }
 
@@ -246,10 +249,10 @@ fn down_store_replicas_are_replaced_without_data_loss() {
             repair: true,
             disconnected_us: 2 * SECOND_US,
             store_down_us: 5 * SECOND_US,
-            ..passive()
+            ..passive_options()
         },
     );
-    cluster.fill(40);
+    cluster.put_keys(40);
     cluster.stores.remove(&store(2));
     cluster.run_seconds(2);
     // The scheduler also crashes and restarts while store 2 is down.
@@ -261,7 +264,7 @@ fn down_store_replicas_are_replaced_without_data_loss() {
         region_stores.iter().all(|it| it.iter().eq(&[1, 3, 4])),
         "{region_stores:?}"
     );
-    cluster.check_data(40);
+    cluster.assert_keys_readable(40);
 }
 
 #[test]
@@ -270,10 +273,10 @@ fn regions_are_rebalanced_onto_new_store() {
         3,
         SchedulerOptions {
             balance_region: true,
-            ..passive()
+            ..passive_options()
         },
     );
-    cluster.fill(80);
+    cluster.put_keys(80);
     cluster.start_store(store(4));
     cluster.run_seconds(60);
     let region_stores = cluster.region_stores();
@@ -289,5 +292,5 @@ fn regions_are_rebalanced_onto_new_store() {
     );
     let moved = cluster.rig.scheduler.operators().running().count();
     assert_eq!(moved, 0, "balancing did not converge");
-    cluster.check_data(80);
+    cluster.assert_keys_readable(80);
 }

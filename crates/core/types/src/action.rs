@@ -17,7 +17,8 @@ use crate::{
 use std::fmt;
 
 number! {
-    /// Identifies an operation of the page's client: one command, including all its retries.
+    /// Identifies an operation of the UI's key-value client: one command, including all its
+    /// retries.
     OperationId, "op "
 }
 
@@ -32,13 +33,13 @@ pub enum Action {
     /// Partitions the network so that messages are delivered only within a group. Replaces any
     /// existing partition.
     Partition {
-        /// The groups; each store is in exactly one.
+        /// The groups of stores that can reach each other. Each store must be in exactly one group.
         groups: Vec<Vec<StoreId>>,
     },
-    /// Removes the partition and all blocks, and unclogs all links. Per-link latency and loss are
-    /// unchanged, and messages held by the user stay held.
+    /// Removes the network partition, and unblocks and unclogs all links. Per-link latency and loss
+    /// are unchanged, and messages held by the user stay held.
     Heal,
-    /// Submits a command through the page's client.
+    /// Submits a command through the UI's key-value client.
     Submit {
         command: Command,
         /// Send the command only to this store. If `None`, the client locates the leader.
@@ -50,8 +51,8 @@ pub enum Action {
         name: String,
         value: u64,
     },
-    /// Drops all messages on the given directed links, replacing any existing blocks. An empty list
-    /// or [`Action::Heal`] removes all blocks.
+    /// Blocks the given directed links, so that they drop all messages, and unblocks all others. An
+    /// empty list or [`Action::Heal`] unblocks all links.
     Block {
         /// Sender and receiver of each link.
         ways: Vec<(StoreId, StoreId)>,
@@ -65,7 +66,7 @@ pub enum Action {
     /// Sends a request to the scheduler. [`Frame::admin`](crate::frame::Frame::admin) reports the
     /// outcome.
     Operator {
-        /// For example, to move a replica or to split a region.
+        /// The request, such as moving a replica or splitting a region.
         request: OperatorRequest,
     },
     /// Sets the latency, loss and bandwidth of one directed link, or resets them. A clogged link
@@ -99,7 +100,8 @@ pub enum Action {
     /// and stays down until its disk is wiped.
     CorruptRow {
         store: StoreId,
-        /// The row's position in key order, modulo the number of rows. Also selects the bit.
+        /// The row's position in key order, modulo the number of rows. This value also selects the
+        /// bit to flip.
         nth: u64,
     },
     /// Wipes a crashed store's disk and restarts the store.
@@ -116,7 +118,8 @@ pub enum Action {
     /// Removes a store and its disk, even if it is running. To avoid data loss, first have the
     /// scheduler move its replicas away ([`OperatorRequest::TakeOffline`]).
     RemoveStore { store: StoreId },
-    /// Clears the region cache of the page's client, so that it queries the scheduler again.
+    /// Clears the region cache of the UI's key-value client, so that the client queries the
+    /// scheduler again.
     ForgetRoutes,
     /// Stalls a store's disk for [`DISK_STALL_MS`] to simulate slow hardware. During the stall, no
     /// write completes and messages that depend on one are not sent.
@@ -128,8 +131,8 @@ pub enum Action {
         /// When to crash, or `None` to cancel the scheduled crash.
         moment: Option<CrashMoment>,
     },
-    /// Starts clients that read and write, replacing the running workload. `None` stops them. With
-    /// real disks, reloading the page also stops them.
+    /// Starts a workload of reading and writing clients, replacing any running workload. `None`
+    /// stops the workload. If the disks are persistent, reloading the page also stops it.
     Workload(Option<Workload>),
 }
 
@@ -148,7 +151,7 @@ pub enum CrashMoment {
 pub const DISK_STALL_MS: u64 = 3_000;
 
 impl Action {
-    /// The store that this action targets, or `None` unless it targets exactly one.
+    /// The store that this action targets, or `None` if it does not target exactly one store.
     #[must_use]
     pub const fn store(&self) -> Option<StoreId> {
         match self {
@@ -240,7 +243,7 @@ pub enum MessageAction {
         /// The delay in milliseconds, from 1 to [`MAX_DELAY_MS`].
         ms: u64,
     },
-    /// Sends a second copy with the same latency.
+    /// Duplicates the message. The copy has the same latency as the original.
     Double,
 }
 
@@ -250,9 +253,11 @@ pub const MAX_DELAY_MS: u64 = 600_000;
 /// The ID that a store gets after its disk is wiped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Identity {
-    /// A new ID. The cluster treats it as a different store, and the old one never returns.
+    /// The store gets a new ID, so the cluster treats it as a different store. The old ID is never
+    /// used again.
     New,
-    /// The same ID. This is unsafe, because the store has lost its votes and acknowledged entries.
+    /// The store keeps its ID. This is unsafe, because the store has lost its votes and
+    /// acknowledged entries.
     Kept,
 }
 
@@ -275,7 +280,7 @@ pub enum Misuse {
     NotRunning { store: StoreId },
     #[error("{store} is already running")]
     AlreadyRunning { store: StoreId },
-    /// The action needs a crashed store.
+    /// The action requires the store to be down, but it is not.
     #[error("{store} is running; crash it first")]
     NotDown { store: StoreId },
     #[error("{store} is already paused")]
@@ -327,10 +332,10 @@ pub enum Misuse {
     #[error(transparent)]
     Setting(#[from] SettingError),
     /// The `fixed_membership` setting is enabled.
-    #[error("this cluster's membership is fixed; open one with fixed_membership off")]
+    #[error("membership is fixed; create a cluster with fixed_membership off")]
     FixedMembership,
     /// The setting cannot change while leases are in use.
-    #[error("{name} cannot change with lease reads; open a cluster with another read_mode")]
+    #[error("{name} cannot change with lease reads; create a cluster with another read_mode")]
     UnderLease {
         /// The setting's name.
         name: String,
@@ -338,7 +343,7 @@ pub enum Misuse {
     /// The cluster runs the user's own Raft implementation, which does not support this action.
     #[error("not supported for your own Raft")]
     OwnServers,
-    /// The run of the user's own Raft implementation has ended.
+    /// The cluster runs the user's own Raft implementation, and that run has already ended.
     #[error("this run has ended; rewind or start over")]
     RunEnded,
     #[error("workload {name} must be {min} to {max}")]
@@ -349,7 +354,8 @@ pub enum Misuse {
         /// The setting's name.
         name: String,
     },
-    /// See [`AdminCommand::supplies_new_ids`].
+    /// The command specifies the ID of a new peer or region, but these IDs are allocated
+    /// automatically. See [`AdminCommand::supplies_new_ids`].
     #[error("new peer and region IDs are assigned automatically; specify only the stores")]
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]

@@ -17,7 +17,8 @@ number! {
     AdminId, "admin "
 }
 
-/// Virtual milliseconds until a pending request is reported as [`AdminError::TimedOut`].
+/// The time after which a pending request fails with [`AdminError::TimedOut`], in milliseconds of
+/// virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
 
 /// An [`Action::Admin`] or [`Action::Operator`] and its outcome.
@@ -26,7 +27,7 @@ pub struct AdminOperation {
     pub id: AdminId,
     pub action: Action,
     pub state: AdminState,
-    /// When the request was submitted or, once it has ended, when it ended.
+    /// The time at which the request ended, or at which it was submitted if it is still pending.
     pub updated_at: VirtualTime,
 }
 
@@ -79,12 +80,13 @@ pub enum AdminError {
     Busy,
     #[error("too few healthy voters would remain; restart or reconnect their stores")]
     UnsafeChange,
-    /// The leader of a region with two peers transfers leadership instead of removing itself.
+    /// The leader of a two-peer region was asked to remove itself, and transferred leadership
+    /// instead.
     #[error("leadership is moving to {0} first; send the request there")]
     TransferredFirst(StoreId),
     #[error("no other voter can take over as leader; add or restart one")]
     NoSuccessor,
-    #[error("the key is outside of the region or is its first key; choose another key")]
+    #[error("the key is outside the region or is its start key; choose another key")]
     BadSplitKey,
     #[error("the region has too few keys to split in half; choose a split key")]
     TooFewKeys,

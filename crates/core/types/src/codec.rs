@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
     /// The bytes are not a valid encoding of the expected type.
-    #[error("not a {what}: {reason}")]
+    #[error("invalid {what}: {reason}")]
     Malformed {
         /// The expected type.
         what: String,
@@ -16,7 +16,7 @@ pub enum DecodeError {
         reason: String,
     },
     /// The input has extra bytes after the value.
-    #[error("a {what} followed by {left} bytes that do not belong to it")]
+    #[error("{left} trailing bytes after {what}")]
     TrailingBytes {
         /// The expected type.
         what: String,
@@ -68,7 +68,7 @@ const STACK_BUFFER_BYTES: usize = 96;
 /// of one to five bytes.
 const MAX_BYTEWISE_COPY_LEN: usize = 10;
 
-/// Appends to a vector.
+/// A postcard output that appends to a vector.
 struct VecFlavor<'a>(&'a mut Vec<u8>);
 
 impl Flavor for VecFlavor<'_> {
@@ -97,7 +97,7 @@ impl Flavor for VecFlavor<'_> {
     }
 }
 
-/// Writes into a fixed buffer, and fails if it is full.
+/// A postcard output that writes into a fixed-size buffer and fails when the buffer is full.
 struct SliceFlavor<'a> {
     bytes: &'a mut [u8],
     len: usize,

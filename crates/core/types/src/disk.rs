@@ -48,7 +48,7 @@ impl Table {
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("same length");
 
-    /// The name of the object store.
+    /// The name of the table's IndexedDB object store.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -78,21 +78,21 @@ pub enum RowKey {
         /// The index of the first entry.
         first: LogIndex,
     },
-    /// In [`Table::RaftState`].
+    /// In [`Table::RaftState`]: a region's term, vote, commit index and last log position.
     RaftState { region: RegionId },
-    /// In [`Table::ApplyState`].
+    /// In [`Table::ApplyState`]: a region's applied index and truncated index.
     ApplyState { region: RegionId },
-    /// In [`Table::RegionState`].
+    /// In [`Table::RegionState`]: a region's key range, peers and state.
     RegionState { region: RegionId },
     /// In [`Table::Sessions`]: a client's last operation in a region.
     Session { region: RegionId, client: ClientId },
-    /// In [`Table::Data`].
+    /// In [`Table::Data`]: one key-value pair of user data.
     Data {
         cf: ColumnFamily,
         /// The user's key.
         key: Bytes,
     },
-    /// In [`Table::Scheduler`].
+    /// In [`Table::Scheduler`]: a row of the scheduler's state.
     Scheduler(SchedulerKey),
     /// In [`Table::Snapshots`]: one part of a region's snapshot. Part 0 is the metadata, and the
     /// rest are chunks.
@@ -102,7 +102,7 @@ pub enum RowKey {
 /// The key of a scheduler row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum SchedulerKey {
-    /// The last reserved ID.
+    /// The end of the ID range that the allocator has reserved.
     Ids,
     /// A store known to the scheduler.
     Store { store: StoreId },
@@ -130,7 +130,7 @@ impl RowKey {
 /// A decoded field of a row, for display in the inspector and the browser's developer tools.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Field {
-    /// The name that TinyKV uses, if it has this field.
+    /// The field's name. Fields that also exist in TinyKV have the same name as there.
     pub name: Cow<'static, str>,
     pub value: FieldValue,
 }

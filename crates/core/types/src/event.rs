@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct EventId {
-    /// The number of times the conductor has started, beginning at 1.
+    /// The number of times the conductor (the cluster's event loop) has started, beginning at 1.
     pub segment: u32,
-    /// The event's sequence number within the segment, beginning at 1. Zero denotes the start
-    /// itself.
+    /// The event's sequence number within the segment, beginning at 1. Zero denotes the start of
+    /// the segment.
     pub seq: u64,
 }
 
@@ -39,7 +39,8 @@ impl fmt::Display for EventId {
 )]
 pub struct OutputId {
     pub event: EventId,
-    /// The zero-based position among everything the event produced, ordered by store and output.
+    /// The zero-based index among all outputs of the event, ordered by store and then by the order
+    /// in which the store produced them.
     pub nth: u32,
 }
 

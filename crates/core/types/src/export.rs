@@ -24,7 +24,7 @@ pub enum ExportError {
     #[error("this is not a disk export file")]
     NotAnExport,
     /// The file was written by a different version of the playground.
-    #[error("the file has layout {found}, but this build reads {VERSION}; use a matching build")]
+    #[error("the file has format {found}, but this build reads {VERSION}; use a matching build")]
     OtherVersion {
         /// The version in the file.
         found: u32,
@@ -64,13 +64,16 @@ pub fn decode(bytes: &[u8]) -> Result<Vec<(StoreId, DiskImage)>, ExportError> {
 mod tests {
     use super::*;
 
-    fn one_disk() -> Vec<(StoreId, DiskImage)> {
+    fn single_disk_export() -> Vec<(StoreId, DiskImage)> {
         vec![(StoreId::new(3), DiskImage::default())]
     }
 
     #[test]
     fn export_round_trips() {
-        assert_eq!(decode(&encode(&one_disk())), Ok(one_disk()));
+        assert_eq!(
+            decode(&encode(&single_disk_export())),
+            Ok(single_disk_export())
+        );
         assert_eq!(decode(&encode(&[])), Ok(Vec::new()));
     }
 
@@ -78,11 +81,11 @@ mod tests {
     fn invalid_export_is_rejected() {
         assert_eq!(decode(b"RPDISK"), Err(ExportError::NotAnExport));
         assert_eq!(decode(&MAGIC), Err(ExportError::NotAnExport));
-        let mut newer = encode(&one_disk());
+        let mut newer = encode(&single_disk_export());
         newer[MAGIC.len()] += 1;
         let found = VERSION + 1;
         assert_eq!(decode(&newer), Err(ExportError::OtherVersion { found }));
-        let encoded = encode(&one_disk());
+        let encoded = encode(&single_disk_export());
         let truncated = &encoded[..encoded.len() - 1];
         assert!(matches!(decode(truncated), Err(ExportError::Damaged(_))));
     }

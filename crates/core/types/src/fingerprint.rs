@@ -256,7 +256,7 @@ impl Serializer for &mut Hasher {
     }
 }
 
-/// Containers are hashed as their elements, in order.
+/// Implements serde's compound serializer traits by hashing the elements in order.
 macro_rules! impl_compound {
     ($($compound:ident: $method:ident $(, $name:ty)?);* $(;)?) => {
         $(

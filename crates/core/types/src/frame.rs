@@ -1,7 +1,8 @@
 //! Frames: the cluster state that the page renders at one instant.
 //!
-//! The conductor builds store state from the stores' facts and messages from its own queue. The
-//! page must not render anything later than the newest frame.
+//! The conductor (the cluster's event loop) derives each store's state from the facts that the
+//! store reports, and the in-flight messages from its event queue. The UI must not render any time
+//! later than the newest frame.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +29,7 @@ pub struct Frame {
     /// The last event before this instant.
     pub event: EventId,
     pub now: VirtualTime,
-    /// The hash of the run so far.
+    /// The running hash of all events and outputs so far.
     pub run_hash: u64,
     pub pace: Pace,
     pub settings: Settings,
@@ -44,7 +45,7 @@ pub struct Frame {
     pub messages: Vec<MessageFrame>,
     /// Messages that were lost in the last [`LOST_RETENTION_US`] of virtual time.
     pub lost: Vec<LostMessage>,
-    /// The groups of a partition; empty if there is none.
+    /// The groups of stores in the current network partition, or empty if there is no partition.
     pub cut: Vec<Vec<StoreId>>,
     /// The blocked links, as (sender, receiver) pairs.
     pub blocked: Vec<(StoreId, StoreId)>,
@@ -62,7 +63,8 @@ pub struct Frame {
     pub facts: Vec<FactFrame>,
     /// The number of facts since the previous frame that did not fit into `facts`.
     pub facts_skipped: u64,
-    /// The checkers' verdicts so far. The conductor's caller fills in `history`.
+    /// The results of the correctness checks so far. The conductor does not set the `history`
+    /// result; its caller does.
     pub checks: Checks,
     /// The most recent messages delivered since the previous frame, in arrival order; at most
     /// [`MAX_FRAME_ARRIVALS`]. Many messages are sent and delivered between two frames.
@@ -80,10 +82,11 @@ pub const MAX_FRAME_FACTS: usize = 256;
 /// The maximum length of [`StoreFrame::entries`].
 pub const MAX_FRAME_ENTRIES: usize = 32;
 
-/// How fast virtual time passes. The conductor has no real clock, so its caller fills this in.
+/// How fast virtual time advances relative to real time. The conductor has no wall clock, so its
+/// caller sets these values.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pace {
-    /// `false` while the cluster is paused.
+    /// Whether the cluster is running, as opposed to paused.
     pub running: bool,
     /// The requested speed, in thousandths of real time, from 10 to 10,000.
     pub requested_permille: u32,
@@ -98,11 +101,11 @@ pub struct Pace {
 /// A host operation that must complete before virtual time can advance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum PendingIo {
-    /// A store's response to an envelope.
+    /// A store is still processing its inputs and has not returned its output.
     Output { store: StoreId },
-    /// A store's disk write.
+    /// A store's disk write has not completed.
     Disk { store: StoreId, cycle: Cycle },
-    /// A store loading its disk at startup.
+    /// A store is loading its disk at startup.
     Load { store: StoreId },
 }
 
@@ -143,7 +146,8 @@ pub struct RegionFrame {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreFrame {
     pub id: StoreId,
-    /// While the store is down, the fields below show its last known state.
+    /// The state of the store's process. While the store is down, the fields below hold their last
+    /// known values.
     pub life: ProcessStatus,
     pub incarnation: Incarnation,
     /// The name of the injected bug, or `None` for the correct rules.
@@ -155,9 +159,10 @@ pub struct StoreFrame {
     pub peer: Option<PeerId>,
     /// The number of regions with a peer on this store.
     pub regions: u64,
-    /// Those regions, sorted by ID, with the local peer's role in each.
+    /// The regions with a peer on this store, sorted by ID, each with that peer's role.
     pub roles: Vec<(RegionId, Role)>,
-    /// The membership that its peer has applied, or `None` if the peer has not reported one.
+    /// The membership that the store's peer has applied, or `None` if the peer has not reported
+    /// one.
     pub members: Option<Members>,
     pub role: Role,
     pub term: Term,
@@ -196,7 +201,7 @@ pub struct StoreFrame {
     pub crashes_at: Option<CrashMoment>,
 }
 
-/// The membership of a region as one peer has applied it. It may be older than the region's.
+/// A region's membership as applied by one peer. It may lag behind the region's latest membership.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Members {
     /// The stores of all old and new voters, sorted by ID.
@@ -222,7 +227,7 @@ pub struct MessageFrame {
     pub due: VirtualTime,
     /// Whether this is the second copy of a duplicated message.
     pub duplicate: bool,
-    /// Set while the message is held.
+    /// When and why the message was held, or `None` if it is not held.
     pub held: Option<Held>,
 }
 
@@ -298,9 +303,9 @@ pub enum TimelineItem {
 /// The subject of a *Why?* query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WhyTopic {
-    /// The role of a store, or why it is down or has no replica.
+    /// Why a store has its current role, is down, or has no replica.
     Role(StoreId),
-    /// The vote of a store in its term, or why it has none.
+    /// Why a store voted as it did in its current term, or why it has not voted.
     Vote(StoreId),
     /// A fact that a store reported in response to this event: it became leader or candidate,
     /// voted, rejected a message, or destroyed its peer.
@@ -309,13 +314,13 @@ pub enum WhyTopic {
     NoLeader,
     /// Why a store cannot reach others.
     Cut(StoreId),
-    /// An entry in the log of a store.
+    /// Why an entry in a store's log is in its current state.
     Entry(StoreId, LogIndex),
-    /// An operation of the page's client.
+    /// An operation of the UI's key-value client.
     Operation(OperationId),
 }
 
-/// An operation of the page's client.
+/// An operation of the UI's key-value client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationFrame {
     pub id: OperationId,
@@ -366,7 +371,7 @@ pub enum OperationState {
     },
 }
 
-/// A fact with its store and time.
+/// A fact (a recorded state change), with the store that reported it and the time of the report.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FactFrame {
     pub store: StoreId,

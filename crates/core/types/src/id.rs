@@ -9,7 +9,7 @@ pub const MAX_SAFE: u64 = (1 << 53) - 1;
 
 /// The error returned when a number exceeds `MAX_SAFE`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("{value} is above {MAX_SAFE}, the largest number that this field can hold")]
+#[error("{value} exceeds the maximum of {MAX_SAFE}")]
 pub struct OutOfRange {
     /// The rejected value.
     pub value: u64,
@@ -110,7 +110,7 @@ number! {
     StoreId, "S"
 }
 impl StoreId {
-    /// The scheduler's node. It is not a store, but it also has a disk and a clock.
+    /// The ID reserved for the scheduler, which is not a store but also has a disk and a clock.
     pub const SCHEDULER: Self = Self::ZERO;
 }
 number! {
@@ -130,7 +130,8 @@ number! {
     Incarnation, ""
 }
 number! {
-    /// The sequence number of a store's disk transaction, starting at 1. Zero means none.
+    /// The sequence number of a store's disk transaction, starting at 1. Zero means that nothing
+    /// has been written yet.
     Cycle, ""
 }
 

@@ -1,4 +1,4 @@
-//! The input and output of a store: an [`Envelope`] goes in, an [`Output`] comes out.
+//! The interface of a store, which receives an [`Envelope`] of inputs and produces an [`Output`].
 
 use std::sync::Arc;
 
@@ -70,12 +70,12 @@ pub struct StoreOptions {
     pub snapshot_chunk_bytes: u32,
 }
 
-/// All inputs of one store at one instant.
+/// A batch of inputs that are delivered to one store at the same time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
     /// The store's local time, from which it derives the number of elapsed ticks.
     pub now: StoreTime,
-    /// Empty if only time has passed.
+    /// The inputs to process. Empty if the envelope only advances the store's clock.
     pub inputs: Vec<Delivered>,
 }
 
@@ -93,7 +93,7 @@ pub enum Input {
     Wake,
     Message(StoreMessage),
     Request(Request),
-    /// The write of this cycle is durable.
+    /// The disk write with this sequence number is durable.
     Durable(Cycle),
     Admin(AdminRequest),
     /// New options for a store. Options that cannot change at runtime are ignored.
@@ -132,7 +132,8 @@ pub struct Output {
     /// The scheduler's responses to route requests.
     pub routes: Vec<RouteReply>,
     pub admin_replies: Vec<AdminReply>,
-    /// Facts, in the order in which they occurred.
+    /// The state changes that the store reports to the checkers and the UI, in the order in which
+    /// they occurred.
     pub facts: Vec<Fact>,
     /// When to send [`Input::Wake`] if no other input arrives first. Replaces the deadline from the
     /// previous output.
@@ -161,19 +162,19 @@ impl Output {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Stop {
     /// A row's checksum does not match.
-    #[error("a row of {} is corrupt: {reason}", table.name())]
+    #[error("corrupt row in table {}: {reason}", table.name())]
     CorruptRow { table: Table, reason: String },
     /// A region's rows are inconsistent with each other.
     #[error("the disk state of {region} is inconsistent: {reason}")]
     InconsistentDisk { region: RegionId, reason: String },
     /// The disk was written by a newer version of the playground.
-    #[error("the disk has layout {found}; this version supports up to {known}")]
+    #[error("the disk has format {found}; this version supports up to {known}")]
     NewerDisk { found: u32, known: u32 },
     /// The disk belongs to another store.
     #[error("the disk belongs to {found}, not to {expected}")]
     ForeignDisk { found: StoreId, expected: StoreId },
     /// A leader sent an entry that conflicts with a committed one.
-    #[error("{region}: entry {index} of term {term} would overwrite a committed one")]
+    #[error("{region}: entry {index} of term {term} would overwrite a committed entry")]
     CommittedOverwritten {
         region: RegionId,
         index: LogIndex,

@@ -17,7 +17,8 @@ pub struct JointVoters {
 }
 
 impl JointVoters {
-    /// Returns `None` unless `members` is a joint configuration.
+    /// Returns the stores of the old and new voters, or `None` if `members` is not a joint
+    /// configuration.
     #[must_use]
     pub fn new(members: &ConfState, region: &Region) -> Option<Self> {
         let stores = |peers: &[PeerId]| {

@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn validate_uses_setting_ranges() {
+    fn link_plan_is_validated_against_setting_ranges() {
         let plan = LinkPlan::from_settings(&Settings::default());
         assert_eq!(plan.validate(), Ok(()));
         let mutations: [fn(&mut LinkPlan); 7] = [
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn plan_inherits_cluster_settings() {
+    fn link_plan_inherits_cluster_settings() {
         let mut settings = Settings::default();
         for (name, text) in [
             ("latency_shape", "long-tail"),

@@ -33,7 +33,8 @@ pub enum Permission {
     Bugs,
 }
 
-/// All permissions with their names in `allow`. Where possible, a name is a scenario keyword.
+/// All permissions, each with its name in the `allow` parameter. Where possible, the name matches
+/// the corresponding keyword in scenario files.
 pub const PERMISSIONS: [(&str, Permission); 13] = [
     ("crash", Permission::Crash),
     ("restart", Permission::Restart),

@@ -36,8 +36,8 @@ pub enum EntryKind {
     /// A state machine command.
     Normal,
     /// An empty entry. A leader appends one at the start of its term (paper, section 8), when the
-    /// user forces a snapshot (so that it covers an entry the follower does not have), and when a
-    /// client's epoch is newer than the leader's.
+    /// user forces a snapshot (so that the snapshot includes an entry that the follower lacks), and
+    /// when a client's region epoch is newer than the leader's.
     NoOp,
     /// A membership change.
     ConfChange,
@@ -46,7 +46,7 @@ pub enum EntryKind {
 /// A log entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// The term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: Term,
     pub index: LogIndex,
     pub kind: EntryKind,
@@ -99,7 +99,8 @@ pub struct HardState {
 pub enum Role {
     #[default]
     Follower,
-    /// Checks whether it could win an election before incrementing its term (thesis, section 9.6).
+    /// A peer that is checking whether it could win an election before incrementing its term
+    /// (thesis, section 9.6).
     PreCandidate,
     Candidate,
     Leader,

@@ -34,8 +34,8 @@ pub struct SchedulerOptions {
     pub patrol_us: u64,
     /// The timeout for a leadership transfer or split step of an operator.
     pub leader_operator_us: u64,
-    /// The timeout for a whole operator (the steps that change one region), unless it only
-    /// transfers leadership.
+    /// The timeout for a whole operator (the steps that change one region). Operators that only
+    /// transfer leadership use `leader_operator_us` instead.
     pub region_operator_us: u64,
 }
 
@@ -61,7 +61,7 @@ impl Default for SchedulerOptions {
 /// A heartbeat from a region's leader to the scheduler.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionHeartbeat {
-    /// The region, as the leader has applied it.
+    /// The region's metadata in the leader's applied state.
     pub region: Region,
     pub leader: PeerMeta,
     /// The leader's term. If two peers claim leadership, the higher term wins.
@@ -91,7 +91,7 @@ pub enum ToScheduler {
     Store(StoreHeartbeat),
     /// Requests region and peer IDs for a split.
     AskSplit {
-        /// The region to split, as its leader has applied it.
+        /// The metadata of the region to split, from its leader's applied state.
         region: Region,
         /// The first key of the new region.
         key: Bytes,
@@ -101,7 +101,7 @@ pub enum ToScheduler {
     /// respond otherwise.
     ValidatePeer {
         region: RegionId,
-        /// The epoch that the peer has applied.
+        /// The region epoch in the peer's applied state.
         epoch: RegionEpoch,
         peer: PeerMeta,
     },
@@ -204,7 +204,7 @@ impl OperatorStep {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {
     pub region: Region,
-    /// The leader at the region's last heartbeat.
+    /// The region's leader according to its last heartbeat.
     pub leader: Option<PeerMeta>,
 }
 
@@ -225,7 +225,7 @@ pub struct RouteReply {
 }
 
 /// A user's request to the scheduler, which responds with an
-/// [`AdminReply`](crate::admin::AdminReply) when the request has ended.
+/// [`AdminReply`](crate::admin::AdminReply) once the request has succeeded or failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorRequest {
     /// Adds a replica of a region on another store.
@@ -233,8 +233,8 @@ pub enum OperatorRequest {
         region: RegionId,
         store: StoreId,
     },
-    /// Removes a region's replica from a store. If it is the leader, another peer becomes leader
-    /// first.
+    /// Removes a region's replica from a store. If that replica is the leader, leadership is
+    /// transferred first.
     RemovePeer {
         region: RegionId,
         store: StoreId,
@@ -330,18 +330,18 @@ pub struct StoreStatus {
     pub regions: u64,
     /// The number of regions that this store leads.
     pub leaders: u64,
-    /// The number of its peers that need a snapshot.
+    /// The number of peers on this store that need a snapshot.
     pub pending: u64,
-    /// The total size of its regions, in bytes.
+    /// The total size of the regions on this store, in bytes.
     pub region_size: u64,
-    /// The total size of the regions that it leads, in bytes.
+    /// The total size of the regions that this store leads, in bytes.
     pub leader_size: u64,
 }
 
 /// Why the scheduler created an operator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum OperatorReason {
-    /// The user requested it.
+    /// The user requested the operator.
     Manual,
     /// Some stores have much more data than others.
     BalanceRegion,
@@ -365,7 +365,7 @@ pub enum OperatorEnd {
     /// All steps are done.
     Finished,
     TimedOut,
-    /// The store that should get a replica or the leadership is disconnected.
+    /// The target store of a new replica or a leadership transfer is disconnected.
     Unreachable,
     /// A concurrent change modified the region's membership.
     Superseded,
@@ -386,7 +386,7 @@ pub struct OperatorView {
     pub made_at: StoreTime,
     /// The operator's deadline.
     pub ends_at: StoreTime,
-    /// `None` while the operator is running.
+    /// How the operator ended, or `None` while it is running.
     pub end: Option<OperatorEnd>,
 }
 
@@ -423,14 +423,15 @@ pub struct KnownRegion {
 pub struct SchedulerView {
     /// The scheduler's local time.
     pub now: StoreTime,
-    /// The last write that was started.
+    /// The sequence number of the last disk write that was started.
     pub written: Cycle,
-    /// The last write that is durable.
+    /// The sequence number of the last disk write that is durable.
     pub durable: Cycle,
     pub options: SchedulerOptions,
-    /// The name of the injected bug, or `None` for the correct rules.
+    /// The name of the injected bug, or `None` if no bug is injected.
     pub rules: Option<String>,
-    /// Whether repair and balancing may run: enough regions have reported, or enough time passed.
+    /// Whether repair and balancing may run. They start once enough regions have sent a heartbeat,
+    /// or after a timeout.
     pub is_prepared: bool,
     /// The next ID to allocate.
     pub next_id: u64,

@@ -21,9 +21,9 @@ use crate::{
 /// When a changed setting takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Scope {
-    /// Immediately.
+    /// The change applies immediately to the running cluster.
     Live,
-    /// Only in a new cluster.
+    /// The change applies only when a new cluster is created.
     NewCluster,
 }
 
@@ -49,7 +49,7 @@ macro_rules! settings {
             name: stringify!($name),
             scope: Scope::$scope,
             domain: $domain,
-            get: |settings| settings.$name.number(),
+            get: |settings| settings.$name.to_number(),
             set: |settings, number| {
                 if let Some(value) = Value::from_number(number) {
                     settings.$name = value;
@@ -92,14 +92,16 @@ settings! {
     disk_ms_max: u64 = 6, Live, range(0, 10_000, "ms");
     /// The client timeout, in milliseconds. The outcome of an operation that times out is unknown.
     client_timeout_ms: u64 = 3_000, Live, range(100, 600_000, "ms");
-    /// Whether there is a scheduler.
+    /// Whether the cluster has a scheduler (TinyKV's placement driver).
     scheduler: bool = false, NewCluster, choice::<bool>();
     /// The number of replicas per region. The first region is placed on the first stores.
     replicas: u64 = 9, NewCluster, range(1, 9, "");
     /// The number of applied entries above which the leader proposes log compaction. Zero disables
-    /// it. TinyKV uses 128,000, but here one browser tab holds all logs and their rewind copies.
+    /// compaction. The default is far below TinyKV's 128,000, because one browser tab holds the
+    /// logs of all stores, plus the copies kept for rewinding.
     log_gc_entries: u64 = 1_000, Live, range(0, 1_000_000_000, "entries");
-    /// With `own_compaction`, the log size above which a peer compacts its log. Zero disables it.
+    /// The log size above which a peer compacts its log, if `own_compaction` is on. Zero disables
+    /// compaction.
     max_raft_state_bytes: u64 = 1_000, Live, range(0, 1_000_000_000, "bytes");
     /// The size of keys and values above which a region is split. Zero disables automatic splits.
     region_max_bytes: u64 = 150_994_944, Live, range(0, 1_000_000_000, "bytes");
@@ -111,7 +113,8 @@ settings! {
     region_heartbeat_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
     /// The interval between store heartbeats to the scheduler, in ticks.
     store_heartbeat_ticks: u64 = 10, Live, range(1, 100_000, "ticks");
-    /// The number of peers on a store above which idle regions hibernate. Zero disables it.
+    /// The number of peers on a store above which idle regions hibernate. Zero disables
+    /// hibernation.
     hibernate_above: u64 = 64, Live, range(0, 1_000_000, "");
     /// How reads are served.
     read_mode: ReadMode = ReadMode::Log, NewCluster, choice::<ReadMode>();
@@ -133,7 +136,8 @@ settings! {
     step_down_on_removal: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether membership changes are rejected.
     fixed_membership: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether each peer decides when to compact its log. Otherwise the leader decides for all.
+    /// Whether each peer decides when to compact its log. Otherwise the leader proposes compaction
+    /// for all peers.
     own_compaction: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether the scheduler moves replicas until all stores have a similar amount of data.
     balance_region: bool = false, Live, choice::<bool>();
@@ -176,7 +180,7 @@ impl SettingSpec {
         row.ok_or_else(unknown)
     }
 
-    /// The unit, such as `ms`. May be empty.
+    /// The unit of the value, such as `ms`, or an empty string if it has none.
     #[must_use]
     pub const fn unit(&self) -> &'static str {
         self.domain.unit
@@ -194,13 +198,13 @@ impl SettingSpec {
         self.domain.max
     }
 
-    /// For a choice, the option names, indexed by value. Otherwise empty.
+    /// The names of the setting's options, indexed by value. Empty for a numeric setting.
     #[must_use]
-    pub const fn names(&self) -> &'static [&'static str] {
+    pub const fn option_names(&self) -> &'static [&'static str] {
         self.domain.names
     }
 
-    /// The value in `settings`.
+    /// Returns this setting's value in `settings`.
     #[must_use]
     pub fn get(&self, settings: &Settings) -> u64 {
         (self.get)(settings)
@@ -236,19 +240,19 @@ impl SettingSpec {
     /// Returns [`SettingError::NotANumber`], or [`SettingError::NoSuchChoice`] for a choice.
     pub fn parse(&self, text: &str) -> Result<u64, SettingError> {
         let trimmed = match text.trim() {
-            "" if self.names().contains(&"on") => "on",
+            "" if self.option_names().contains(&"on") => "on",
             trimmed => trimmed,
         };
-        let choices = (0..).zip(self.names());
+        let choices = (0..).zip(self.option_names());
         if let Some((value, _)) = choices.into_iter().find(|(_, name)| **name == trimmed) {
             return Ok(value);
         }
         trimmed.parse().map_err(|_| {
             let (name, text) = (self.name.to_owned(), text.to_owned());
-            if self.names().is_empty() {
+            if self.option_names().is_empty() {
                 return SettingError::NotANumber { name, text };
             }
-            let choices = self.names().join(", ");
+            let choices = self.option_names().join(", ");
             SettingError::NoSuchChoice {
                 name,
                 text,
@@ -260,7 +264,7 @@ impl SettingSpec {
     /// Formats `value` for forms and links, as an option name or a number.
     #[must_use]
     pub fn format(&self, value: u64) -> String {
-        let mut choices = (0..).zip(self.names());
+        let mut choices = (0..).zip(self.option_names());
         match choices.find(|(choice, _)| *choice == value) {
             Some((_, name)) => (*name).to_owned(),
             None => value.to_string(),
@@ -285,10 +289,10 @@ pub enum SettingError {
         /// The setting's name.
         name: String,
         text: String,
-        /// The valid names.
+        /// The valid option names.
         choices: String,
     },
-    #[error("{name}: {value} must be from {min} to {max}")]
+    #[error("{name}: {value} is out of range ({min} to {max})")]
     OutOfRange {
         /// The setting's name.
         name: String,
@@ -374,7 +378,8 @@ impl Settings {
         self.sessions.or(self.preset == Preset::Mit6824)
     }
 
-    /// The stores' options. Without a scheduler, automatic splits and store heartbeats are off.
+    /// Returns the options for the stores. Automatic splits and store heartbeats are disabled if
+    /// there is no scheduler.
     #[must_use]
     pub fn store_options(&self) -> StoreOptions {
         let ticks = |value: u64| u32::try_from(value).unwrap_or(u32::MAX);
@@ -405,12 +410,13 @@ impl Settings {
         }
     }
 
-    /// The scheduler's options. A timeout that waits for a heartbeat is raised, if necessary, so
-    /// that a healthy store with the slowest clock meets it.
+    /// Returns the options for the scheduler. Timeouts that depend on heartbeats are increased if
+    /// necessary, so that a healthy store does not time out even with the slowest allowed clock.
     #[must_use]
     pub fn scheduler_options(&self) -> SchedulerOptions {
         let defaults = SchedulerOptions::default();
-        let wait_us = |ticks: u64| (ClockRate::MAX_DRIFT + 1) * ticks * self.tick_ms * US_PER_MS;
+        let wait_us =
+            |ticks: u64| (ClockRate::MAX_DRIFT_FACTOR + 1) * ticks * self.tick_ms * US_PER_MS;
         let store_us = wait_us(self.store_heartbeat_ticks);
         let region_us = wait_us(self.region_heartbeat_ticks);
         SchedulerOptions {
@@ -500,11 +506,11 @@ mod tests {
 
     #[test]
     fn every_value_of_a_choice_has_a_name() {
-        let choices = TABLE.iter().filter(|spec| !spec.names().is_empty());
+        let choices = TABLE.iter().filter(|spec| !spec.option_names().is_empty());
         for spec in choices {
             assert_eq!(
                 (spec.min()..=spec.max()).count(),
-                spec.names().len(),
+                spec.option_names().len(),
                 "{}",
                 spec.name
             );

@@ -122,7 +122,7 @@ impl<K, V> SortedMap<K, V> {
 }
 
 impl<K: Ord, V> SortedMap<K, V> {
-    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    fn binary_search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
@@ -134,7 +134,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.find(key).ok()?;
+        let at = self.binary_search(key).ok()?;
         Some(&self.0[at].1)
     }
 
@@ -142,7 +142,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.find(key).ok()?;
+        let at = self.binary_search(key).ok()?;
         Some(&mut self.0[at].1)
     }
 
@@ -150,7 +150,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).is_ok()
+        self.binary_search(key).is_ok()
     }
 
     /// Iterates over the entries whose keys are within `bounds`, in key order.
@@ -175,7 +175,7 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     /// Inserts a value and returns the key's previous value, if any.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.find(&key) {
+        match self.binary_search(&key) {
             Ok(at) => Some(std::mem::replace(&mut self.0[at].1, value)),
             Err(at) => {
                 self.0.insert(at, (key, value));
@@ -188,12 +188,12 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.find(key).ok()?;
+        let at = self.binary_search(key).ok()?;
         Some(self.0.remove(at).1)
     }
 
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let found = self.find(&key);
+        let found = self.binary_search(&key);
         Entry {
             map: self,
             key,

@@ -40,7 +40,7 @@ impl fmt::Display for RegionEpoch {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Region {
     pub id: RegionId,
-    /// The first key.
+    /// The inclusive start key.
     pub start: Bytes,
     /// The exclusive end key. Empty means unbounded.
     pub end: Bytes,
@@ -74,12 +74,12 @@ impl Region {
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub enum ColumnFamily {
-    /// Values.
+    /// Holds user values.
     #[default]
     Default,
-    /// Transaction locks.
+    /// Holds transaction locks.
     Lock,
-    /// Transaction commit records.
+    /// Holds transaction commit records.
     Write,
 }
 
@@ -149,11 +149,11 @@ pub enum Command {
         cf: ColumnFamily,
         key: Bytes,
     },
-    /// Reads keys in order.
+    /// Reads a range of keys in ascending order.
     Scan {
         #[serde(default)]
         cf: ColumnFamily,
-        /// The first key.
+        /// The inclusive start key.
         start: Bytes,
         /// The exclusive end key. Empty means unbounded.
         end: Bytes,
@@ -198,7 +198,7 @@ pub struct Change {
 impl Change {
     /// The combined size of the key and value, in bytes.
     #[must_use]
-    pub fn bytes(&self) -> usize {
+    pub fn size_bytes(&self) -> usize {
         self.key.len() + self.value.as_ref().map_or(0, Bytes::len)
     }
 }
@@ -260,7 +260,7 @@ impl Command {
         single.into_iter().chain(changed)
     }
 
-    /// The key that determines the region.
+    /// The key that is used to route the command to a region.
     #[must_use]
     pub fn key(&self) -> &Bytes {
         static NONE: Bytes = Bytes::new();
@@ -287,10 +287,10 @@ pub enum CommandResult {
     Put,
     Delete,
     Get {
-        /// `None` if the key does not exist.
+        /// The key's value, or `None` if the key does not exist.
         value: Option<Bytes>,
     },
-    /// Keys and values, in order.
+    /// The scanned key-value pairs, in key order.
     Scan {
         pairs: Vec<(Bytes, Bytes)>,
     },
@@ -322,9 +322,9 @@ impl fmt::Display for RequestId {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     pub id: RequestId,
-    /// The region that contains the key, as far as the client knows.
+    /// The region that contains the key, according to the client's cache.
     pub region: RegionId,
-    /// That region's epoch, as far as the client knows.
+    /// The region's epoch, according to the client's cache.
     pub epoch: RegionEpoch,
     pub command: Command,
     /// The operation's sequence number in the client's session, or `None` without sessions. Retries
@@ -334,9 +334,9 @@ pub struct Request {
 }
 
 impl Request {
-    /// Whether the request only asks who leads the region that contains its key. A probe has the
-    /// zero epoch, which no region has. The leader responds with [`ReplyError::EpochNotMatch`],
-    /// other peers with [`ReplyError::NotLeader`].
+    /// Whether the request is a probe, which only looks up the leader of its key's region. A probe
+    /// has the zero epoch, which no region has. The leader responds with
+    /// [`ReplyError::EpochNotMatch`], other peers with [`ReplyError::NotLeader`].
     #[must_use]
     pub fn is_probe(&self) -> bool {
         self.epoch == RegionEpoch::default()
@@ -482,7 +482,7 @@ pub enum ReplyError {
     /// A key is outside the region.
     #[error("key is not in {region}")]
     KeyNotInRegion { region: RegionId },
-    /// No such region on this store.
+    /// This store has no peer of the region.
     #[error("{region} is not on this store")]
     RegionNotFound { region: RegionId },
     /// Another leader overwrote the command in the log.
@@ -557,7 +557,7 @@ pub enum HibernateMessage {
         /// The leader's last entry. It is committed.
         last: LogPosition,
     },
-    /// The follower agrees.
+    /// The follower agrees to hibernate.
     Agree {
         /// The leader's term.
         term: Term,
@@ -576,7 +576,7 @@ pub enum TransferMessage {
     Want {
         /// The zero-based chunk index.
         nth: u32,
-        /// The number of copies of this chunk that were lost.
+        /// The number of times that this chunk has been lost in transit.
         lost: u32,
     },
     Chunk {
@@ -586,8 +586,8 @@ pub enum TransferMessage {
         /// CRC-32 (IEEE) over `bytes`.
         crc: u32,
     },
-    /// The sender has already sent this copy of the chunk on the same link. If the receiver does
-    /// not have it by now, it was lost.
+    /// The sender has already answered this request on the same link. If the chunk has not arrived
+    /// before this message, the receiver treats it as lost.
     Sent {
         /// Echoed from the request.
         nth: u32,

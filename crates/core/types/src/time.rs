@@ -1,5 +1,5 @@
-//! Timestamps in microseconds: virtual time, which only the conductor sees, and each store's local
-//! time, which can drift.
+//! Timestamps in microseconds: the simulation's global virtual time, which stores cannot read, and
+//! each store's local time, which can drift.
 
 use std::fmt;
 
@@ -37,18 +37,18 @@ impl ClockRate {
     pub const DOUBLE: Self = Self { numer: 2, denom: 1 };
     /// The ratio of the fastest to the slowest clock rate. A timeout that depends on another node's
     /// timer must be at least this many times as long as that timer.
-    pub const MAX_DRIFT: u64 = 4;
-    /// The maximum value of either field.
-    pub const MAX_PART: u32 = 1_000_000;
+    pub const MAX_DRIFT_FACTOR: u64 = 4;
+    /// The maximum value of `numer` and `denom`.
+    pub const MAX_COMPONENT: u32 = 1_000_000;
 
-    /// Whether both fields are between 1 and [`ClockRate::MAX_PART`], and the rate is between 0.5
-    /// and 2.
+    /// Whether `numer` and `denom` are between 1 and [`ClockRate::MAX_COMPONENT`], and the rate is
+    /// between 0.5 and 2.
     #[must_use]
     pub const fn is_valid(self) -> bool {
         self.numer >= 1
             && self.denom >= 1
-            && self.numer <= Self::MAX_PART
-            && self.denom <= Self::MAX_PART
+            && self.numer <= Self::MAX_COMPONENT
+            && self.denom <= Self::MAX_COMPONENT
             && self.numer <= 2 * self.denom
             && self.denom <= 2 * self.numer
     }
@@ -79,7 +79,8 @@ impl StoreClock {
         self.rate
     }
 
-    /// The larger of its two stored instants, in microseconds. Used to validate saved clocks.
+    /// The virtual time or the clock's reading at the last rate change, whichever is larger, in
+    /// microseconds. Used to validate saved clocks.
     #[must_use]
     pub fn max_timestamp_us(&self) -> u64 {
         self.since.get().max(self.reading.get())
@@ -87,7 +88,7 @@ impl StoreClock {
 
     /// The clock's reading at `now`, which must not be before the last change of rate.
     #[must_use]
-    pub fn at(&self, now: VirtualTime) -> StoreTime {
+    pub fn reading_at(&self, now: VirtualTime) -> StoreTime {
         let elapsed = now.get().saturating_sub(self.since.get());
         StoreTime::new(self.reading.get() + scale(elapsed, self.rate.numer, self.rate.denom, false))
     }
@@ -105,7 +106,7 @@ impl StoreClock {
     pub fn set_rate(&mut self, rate: ClockRate, now: VirtualTime) {
         *self = Self {
             since: now,
-            reading: self.at(now),
+            reading: self.reading_at(now),
             rate,
         };
     }
@@ -134,16 +135,16 @@ mod tests {
         let mut clock = StoreClock::default();
         let rate = |numer, denom| ClockRate { numer, denom };
         clock.set_rate(rate(11, 10), VirtualTime::new(1_000));
-        assert_eq!(clock.at(VirtualTime::new(1_000)).get(), 1_000);
-        assert_eq!(clock.at(VirtualTime::new(2_000)).get(), 2_100);
+        assert_eq!(clock.reading_at(VirtualTime::new(1_000)).get(), 1_000);
+        assert_eq!(clock.reading_at(VirtualTime::new(2_000)).get(), 2_100);
         clock.set_rate(rate(1, 2), VirtualTime::new(2_000));
-        assert_eq!(clock.at(VirtualTime::new(2_001)).get(), 2_100);
-        assert_eq!(clock.at(VirtualTime::new(2_002)).get(), 2_101);
+        assert_eq!(clock.reading_at(VirtualTime::new(2_001)).get(), 2_100);
+        assert_eq!(clock.reading_at(VirtualTime::new(2_002)).get(), 2_101);
         for target in 2_100..2_200 {
             let at = clock.virtual_time_at(StoreTime::new(target));
-            assert!(clock.at(at).get() >= target);
+            assert!(clock.reading_at(at).get() >= target);
             let before = VirtualTime::new(at.get() - 1);
-            assert!(at.get() == 2_000 || clock.at(before).get() < target);
+            assert!(at.get() == 2_000 || clock.reading_at(before).get() < target);
         }
     }
 

@@ -46,9 +46,11 @@ pub enum UntilEvent {
     Sent(MessageKind),
     /// A store receives a message of this kind.
     Received(MessageKind),
-    /// An operation of the page's client ends. It is attributed to the last store contacted.
+    /// A client operation submitted from the page completes. The event is attributed to the last
+    /// store that the client contacted.
     Operation,
-    /// An invariant is violated. A live run always pauses there; a replay checks no invariants.
+    /// An invariant is violated. A live run always pauses at a violation. Replays do not check
+    /// invariants.
     Violation,
 }
 
@@ -62,12 +64,13 @@ pub enum Occurrence<'a> {
         /// only its peer is considered.
         before: (Term, LogIndex),
     },
-    /// An event that is not reported as a fact. It may have no store or region.
+    /// An event that stores do not report as a fact, such as a message delivery. Its store and
+    /// region are optional.
     Other(Until),
 }
 
 impl UntilEvent {
-    /// Matches this event on any store and in any region.
+    /// Returns a condition that matches this event on any store and in any region.
     #[must_use]
     pub const fn anywhere(self) -> Until {
         Until {
@@ -138,7 +141,7 @@ mod tests {
     const S2: StoreId = StoreId::new(2);
     const R1: RegionId = RegionId::new(1);
 
-    fn fact(store: StoreId, body: RaftFact) -> FactFrame {
+    fn raft_fact(store: StoreId, body: RaftFact) -> FactFrame {
         FactFrame {
             store,
             at: VirtualTime::ZERO,
@@ -151,13 +154,13 @@ mod tests {
         }
     }
 
-    fn committed(store: StoreId, to: u64) -> FactFrame {
+    fn commit_fact(store: StoreId, to: u64) -> FactFrame {
         let to = LogIndex::new(to);
         let evidence = CommitEvidence::Leader {
             leader_commit: to,
             matched: to,
         };
-        fact(
+        raft_fact(
             store,
             RaftFact::Committed {
                 to,
@@ -167,12 +170,12 @@ mod tests {
         )
     }
 
-    fn term(store: StoreId, from: u64, to: u64) -> FactFrame {
+    fn term_change_fact(store: StoreId, from: u64, to: u64) -> FactFrame {
         let (from, to) = (Term::new(from), Term::new(to));
-        fact(store, RaftFact::TermChanged { from, to })
+        raft_fact(store, RaftFact::TermChanged { from, to })
     }
 
-    const fn message(event: UntilEvent, store: StoreId) -> Occurrence<'static> {
+    const fn message_event(event: UntilEvent, store: StoreId) -> Occurrence<'static> {
         Occurrence::Other(Until {
             event,
             store: Some(store),
@@ -180,8 +183,8 @@ mod tests {
         })
     }
 
-    /// The first and the last position where `until` is met. A run pauses at the first, and a
-    /// backward search finds the last.
+    /// Returns the indexes of the first and the last occurrence that match `until`. A run pauses at
+    /// the first, and a backward search finds the last.
     fn first_and_last_match(
         until: Until,
         run: &[Occurrence<'_>],
@@ -193,12 +196,12 @@ mod tests {
     #[test]
     fn term_and_index_match_only_when_first_reached() {
         let facts = [
-            term(S1, 6, 7),
-            term(S1, 7, 9),
-            committed(S1, 4),
-            committed(S1, 6),
-            term(S1, 9, 10),
-            committed(S1, 7),
+            term_change_fact(S1, 6, 7),
+            term_change_fact(S1, 7, 9),
+            commit_fact(S1, 4),
+            commit_fact(S1, 6),
+            term_change_fact(S1, 9, 10),
+            commit_fact(S1, 7),
         ];
         let before = [(6, 3), (7, 3), (9, 3), (9, 4), (9, 6), (10, 6)];
         let run: Vec<Occurrence<'_>> = facts
@@ -226,12 +229,12 @@ mod tests {
     fn message_event_filters_by_kind_store_and_region() {
         let (append, heartbeat) = (MessageKind::Append, MessageKind::Heartbeat);
         let run = [
-            message(UntilEvent::Sent(append), S1),
-            message(UntilEvent::Received(heartbeat), S2),
-            message(UntilEvent::Received(append), S2),
-            message(UntilEvent::Received(append), S1),
-            message(UntilEvent::Received(append), S2),
-            message(UntilEvent::Received(append), S1),
+            message_event(UntilEvent::Sent(append), S1),
+            message_event(UntilEvent::Received(heartbeat), S2),
+            message_event(UntilEvent::Received(append), S2),
+            message_event(UntilEvent::Received(append), S1),
+            message_event(UntilEvent::Received(append), S2),
+            message_event(UntilEvent::Received(append), S1),
         ];
         let anywhere = UntilEvent::Received(append).anywhere();
         assert_eq!(first_and_last_match(anywhere, &run), (Some(2), Some(5)));

@@ -15,7 +15,7 @@ use crate::{
     time::VirtualTime,
 };
 
-/// The time of an observation.
+/// A point in a run, identified by its virtual time and event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Moment {
     pub at: VirtualTime,
@@ -99,7 +99,8 @@ pub enum Invariant {
     DataInRange,
     /// M12: a peer that was removed from its group is destroyed eventually.
     PeerCleanup,
-    /// M13: the scheduler never returns an older version of a region than before.
+    /// M13: the scheduler never returns a region version older than one that it has already
+    /// returned.
     MonotonicRoutes,
     /// M14: a disk transaction that spans several groups is atomic across all of them.
     AtomicBatch,
@@ -143,7 +144,7 @@ impl Invariant {
 
     /// `R` for a single-group invariant, `M` for a multi-region one.
     #[must_use]
-    pub const fn letter(self) -> char {
+    pub const fn label_prefix(self) -> char {
         if self.multi_region_number().is_some() {
             'M'
         } else {
@@ -192,7 +193,13 @@ impl Invariant {
 
 impl fmt::Display for Invariant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{} {}", self.letter(), self.number(), self.name())
+        write!(
+            f,
+            "{}{} {}",
+            self.label_prefix(),
+            self.number(),
+            self.name()
+        )
     }
 }
 
@@ -206,12 +213,12 @@ pub struct Violation {
     pub region: RegionId,
     /// The term that the violation concerns; by default the store's own term.
     pub term: Term,
-    /// The index in question; zero if there is none.
+    /// The log index that the violation concerns, or zero if there is none.
     pub index: LogIndex,
     pub moment: Moment,
     /// What happened and what was expected, in one line.
     pub message: String,
-    /// The last steps of the group, oldest first. The last one violated the invariant.
+    /// The Raft group's most recent steps, oldest first. The last one violated the invariant.
     pub trace: Vec<TraceStep>,
 }
 
@@ -245,9 +252,9 @@ pub enum TraceEvent {
     Started(Term, LogPosition),
     /// The store's process exited.
     Down,
-    /// The peer entered a term.
+    /// The peer advanced to this term.
     Term(Term),
-    /// The peer took a role in a term.
+    /// The peer changed to this role in this term.
     Role(Role, Term),
     /// The peer voted for a candidate in a term.
     Voted(PeerId, Term),
@@ -269,7 +276,8 @@ pub enum TraceEvent {
     Flushed(LogIndex),
     /// The leader updated a follower's match index and next index.
     Progressed(PeerId, LogIndex, LogIndex),
-    /// The peer applied a membership: the number of voters, and whether it is joint.
+    /// The peer applied a new configuration. The fields are the number of voters and whether the
+    /// configuration is joint.
     Membership(u32, bool),
     /// The leader generated a snapshot for a follower.
     SnapshotMade(PeerId, LogPosition),
@@ -279,11 +287,11 @@ pub enum TraceEvent {
     Compacted(LogPosition),
     /// The leader started a leadership transfer.
     TransferStarted(PeerId),
-    /// The transfer ended.
+    /// The leadership transfer ended.
     TransferEnded(PeerId),
-    /// The leader received a read.
+    /// The leader received a read request.
     ReadAsked(PeerId, ReadId),
-    /// The leader confirmed a read.
+    /// The leader confirmed the read index of a read request.
     ReadConfirmed(PeerId, ReadId, LogIndex),
     /// The peer persisted a term, a vote and the log up to this index.
     Disk(Option<Term>, Option<PeerId>, Option<LogIndex>),
@@ -299,7 +307,7 @@ impl fmt::Display for TraceEvent {
             Self::Term(term) => write!(f, "entered {term}"),
             Self::Role(role, term) => write!(f, "became {role:?} in {term}"),
             Self::Voted(peer, term) => write!(f, "voted for {peer} in {term}"),
-            Self::Refused(peer, term) => write!(f, "denied {peer} its vote in {term}"),
+            Self::Refused(peer, term) => write!(f, "refused to vote for {peer} in {term}"),
             Self::Counted(peer, true) => write!(f, "got a vote from {peer}"),
             Self::Counted(peer, false) => write!(f, "was rejected by {peer}"),
             Self::Appended(last) => write!(f, "appended up to {last}"),
@@ -313,8 +321,8 @@ impl fmt::Display for TraceEvent {
             }
             Self::Membership(voters, false) => write!(f, "has {voters} voters"),
             Self::Membership(voters, true) => write!(f, "has {voters} voters (joint)"),
-            Self::SnapshotMade(peer, last) => write!(f, "made a snapshot {last} for {peer}"),
-            Self::SnapshotRestored(last) => write!(f, "restored a snapshot {last}"),
+            Self::SnapshotMade(peer, last) => write!(f, "created snapshot {last} for {peer}"),
+            Self::SnapshotRestored(last) => write!(f, "restored snapshot {last}"),
             Self::Compacted(to) => write!(f, "compacted its log up to {to}"),
             Self::TransferStarted(to) => write!(f, "started a transfer to {to}"),
             Self::TransferEnded(to) => write!(f, "ended the transfer to {to}"),
@@ -352,8 +360,8 @@ fn fmt_disk_write(
 /// The checker results so far for a live run.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Checks {
-    /// The number of facts, messages and disk changes that were checked since the conductor
-    /// started.
+    /// The number of facts, messages and disk changes that were checked since the cluster was
+    /// opened.
     pub checked: u64,
     /// The first violation. Nothing is checked after it.
     pub broken: Option<Broken>,
@@ -372,7 +380,7 @@ pub struct Broken {
 impl Violation {
     /// Returns the invariant, store and time, without the message and the trace.
     #[must_use]
-    pub const fn brief(&self) -> Broken {
+    pub const fn summary(&self) -> Broken {
         Broken {
             invariant: self.invariant,
             store: self.store,
@@ -418,9 +426,9 @@ pub struct NonLinearizable {
     pub cf: ColumnFamily,
     pub key: Bytes,
     pub operation: HistoryOp,
-    /// The last operations of an order that is consistent with all earlier responses.
+    /// The last few operations of a sequential order that is consistent with all earlier responses.
     pub prefix: Vec<HistoryOp>,
-    /// The number of operations in that order before `prefix`.
+    /// The number of operations that precede `prefix` in the sequential order.
     pub earlier: u64,
 }
 
@@ -430,7 +438,7 @@ pub struct HistoryOp {
     pub client: ClientId,
     pub operation: OperationId,
     pub command: Command,
-    /// `None` if the result is unknown.
+    /// The operation's result, or `None` if it is unknown.
     pub result: Option<CommandResult>,
 }
 
@@ -442,10 +450,12 @@ mod tests {
     fn invariant_numbers_match_specification() {
         let single_group = Invariant::ALL
             .into_iter()
-            .filter(|invariant| invariant.letter() == 'R');
+            .filter(|invariant| invariant.label_prefix() == 'R');
         let numbers: Vec<u8> = single_group.map(Invariant::number).collect();
         assert_eq!(numbers, (1..=17).collect::<Vec<u8>>());
-        let multi_region = Invariant::ALL.into_iter().filter(|it| it.letter() == 'M');
+        let multi_region = Invariant::ALL
+            .into_iter()
+            .filter(|it| it.label_prefix() == 'M');
         let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();
         numbers.sort_unstable();
         // M11 covers region merges, which are not implemented.

@@ -84,10 +84,10 @@ pub enum FactBody {
     PeerRemoved {
         peer: PeerId,
     },
-    /// A bug was injected into the peer, or removed. A peer that starts without a bug does not
-    /// report this.
+    /// A bug was injected into the peer or removed from it. A peer that starts without a bug does
+    /// not report this.
     RulesChanged {
-        /// The name of the injected bug, or `None` for the correct rules.
+        /// The name of the injected bug, or `None` if no bug is injected.
         name: Option<String>,
     },
     /// The store reached its scheduled crash point. The conductor reports this on the store's
@@ -130,18 +130,18 @@ pub struct StoreView {
     pub incarnation: Incarnation,
     /// The time on the store's clock when it last handled inputs.
     pub now: StoreTime,
-    /// The last write that was started.
+    /// The sequence number of the last disk write that was started.
     pub written: Cycle,
-    /// The last write that is durable.
+    /// The sequence number of the last disk write that is durable.
     pub durable: Cycle,
-    /// Sorted by region.
+    /// The store's peers, sorted by region.
     pub peers: Vec<PeerView>,
 }
 
 /// The state of a peer, for the inspector.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerView {
-    /// The region as this peer has applied it.
+    /// The region's metadata in this peer's applied state.
     pub region: Region,
     pub peer: PeerId,
     pub role: Role,
@@ -167,9 +167,9 @@ pub struct PeerView {
     pub progress: Vec<ProgressView>,
     /// For a candidate: the peers that responded, and whether each granted its vote.
     pub votes: Vec<(PeerId, bool)>,
-    /// The newest entries, oldest first; at most 1,024.
+    /// Up to 1,024 of the most recent log entries, in index order.
     pub log: Vec<LogEntryView>,
-    /// The first keys and values, by column family and key; at most 1,024.
+    /// Up to 1,024 key-value pairs from the start of the region, sorted by column family and key.
     pub data: Vec<(ColumnFamily, Bytes, Bytes)>,
     /// The total number of keys.
     pub data_len: u64,
@@ -241,11 +241,11 @@ pub struct RowsView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowView {
     pub row: Row,
-    /// The key that TinyKV would use.
+    /// The key under which TinyKV would store this row.
     pub key: Bytes,
-    /// Empty if the row is corrupt.
+    /// The row's decoded fields. Empty if the row is corrupt.
     pub fields: Vec<Field>,
 }
 
-/// The term of the first election in a TinyKV region. Its log starts after index 5 with term 5.
+/// The term of the first election in a TinyKV region. A new region starts at term 5 and index 5.
 pub const FIRST_TERM: Term = Term::new(6);

@@ -12,7 +12,8 @@ pub struct Workload {
     pub write_percent: u32,
     /// The number of keys, named `k000`, `k001` and so on. Keys are chosen uniformly at random.
     pub keys: u32,
-    /// The size that values are padded to. A value starts with `client@event`, which can be longer.
+    /// The size in bytes that values are padded to. A value can be longer, because its
+    /// `client@event` prefix is never truncated.
     pub value_bytes: u32,
 }
 
@@ -82,7 +83,7 @@ impl WorkloadParameter {
 }
 
 impl Workload {
-    /// The first parameter that is out of range.
+    /// Returns the first parameter that is out of range, if any.
     #[must_use]
     pub fn invalid_parameter(self) -> Option<&'static WorkloadParameter> {
         WORKLOAD_PARAMETERS.iter().find(|parameter| {
@@ -93,18 +94,19 @@ impl Workload {
 }
 
 /// The length of a [`LoadSample`], in virtual microseconds.
-pub const SAMPLE_US: u64 = 500_000;
-/// The number of samples per frame. They cover 16 s, so none are missed at low frame rates.
+pub const SAMPLE_INTERVAL_US: u64 = 500_000;
+/// The maximum number of samples in a frame. They cover 16 s, so none are missed at low frame
+/// rates.
 pub const MAX_FRAME_SAMPLES: usize = 32;
 
 /// The throughput and latency of a workload over one sampling interval.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadSample {
-    /// The sample begins at virtual time `number` * [`SAMPLE_US`].
+    /// The sample begins at virtual time `number` * [`SAMPLE_INTERVAL_US`].
     pub number: u64,
     /// The number of operations acknowledged during the sample.
     pub done: u32,
-    /// Their mean latency in microseconds; 0 if there were none.
+    /// The mean latency of the acknowledged operations in microseconds, or 0 if there were none.
     pub latency_us: u64,
 }
 

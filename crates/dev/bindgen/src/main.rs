@@ -1,7 +1,8 @@
-//! The options of `wasm-bindgen` that Trunk and our benchmark use.
+//! A minimal `wasm-bindgen` CLI with only the options that Trunk and our benchmark use.
 //!
 //! `cargo xtask serve` compiles this only if no prebuilt `wasm-bindgen` is available. The official
-//! package also contains the test runner, whose HTTP server and client would delay the first page.
+//! package also contains the test runner, whose HTTP server and client would slow down the first
+//! build.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -25,8 +26,8 @@ struct Options {
 }
 
 impl Options {
-    /// A hash of the options, the input and the generated module. Including the output detects that
-    /// it was deleted, or overwritten by another `wasm-bindgen`.
+    /// A hash of the options, the input and the generated module. The output is included so that
+    /// the hash changes if it is deleted, or overwritten by another `wasm-bindgen`.
     fn fingerprint(&self, name: &str) -> String {
         let output = self.out_dir.join(format!("{name}_bg.wasm"));
         let modules = [&self.input, &output].map(|path| fs::read(path).ok());
@@ -44,7 +45,7 @@ fn main() -> anyhow::Result<()> {
         .unwrap_or_default()
         .to_string_lossy();
     let name = options.out_name.as_deref().unwrap_or(&stem);
-    // Trunk calls this for all five programs after every change, but most modules are the same.
+    // Skip unchanged modules, because Trunk runs this for all five programs after every edit.
     let stamp = options.out_dir.join(format!("{name}.stamp"));
     if fs::read_to_string(&stamp).is_ok_and(|last| last == options.fingerprint(name)) {
         return Ok(());
@@ -55,7 +56,7 @@ fn main() -> anyhow::Result<()> {
     bindgen.web(options.target == "web")?;
     bindgen.nodejs(options.target == "nodejs")?;
     bindgen.typescript(!options.no_typescript);
-    // The default of the official program, but not of its library.
+    // Match the official CLI, whose default differs from the library's.
     bindgen.omit_default_module_path(false);
     bindgen.generate(&options.out_dir)?;
     Ok(fs::write(stamp, options.fingerprint(name))?)

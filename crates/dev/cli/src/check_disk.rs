@@ -19,19 +19,19 @@ pub(crate) struct CheckDisk {
 
 /// Audits the disks and fails if there are any findings.
 pub(crate) fn run(options: &CheckDisk) -> Result<()> {
-    let report = check(options)?;
+    let report = audit_file(options)?;
     print_report(&report);
     if report.is_clean() {
         return Ok(());
     }
     bail!(
-        "{} has {} findings",
+        "{} has {} problems",
         options.file.display(),
         report.findings.len()
     );
 }
 
-fn check(options: &CheckDisk) -> Result<Report> {
+fn audit_file(options: &CheckDisk) -> Result<Report> {
     let read_error = || format!("cannot read {}", options.file.display());
     let bytes = std::fs::read(&options.file).with_context(read_error)?;
     let disks = types::export::decode(&bytes).with_context(read_error)?;
@@ -53,7 +53,7 @@ fn print_report(report: &Report) {
         );
     }
     for finding in &report.findings {
-        println!("finding: {finding}");
+        println!("problem: {finding}");
     }
 }
 
@@ -75,7 +75,7 @@ fn print_store(summary: &StoreSummary) {
         pairs,
         ..
     } = summary;
-    println!("  {store}: {rows} rows after cycle {cycle}, {pairs} pairs");
+    println!("  {store}: {rows} rows after cycle {cycle}, {pairs} keys");
     for region in &summary.regions {
         let (hard, last) = (&region.hard_state, &region.last);
         println!(
@@ -164,7 +164,7 @@ mod tests {
         };
         let disks = [(StoreId::new(1), DiskImage { rows: vec![row] })];
         let error = check_bytes("damaged", &types::export::encode(&disks)).expect_err("must fail");
-        assert!(error.to_string().contains("findings"), "{error:#}");
+        assert!(error.to_string().contains("problems"), "{error:#}");
     }
 
     #[test]

@@ -43,7 +43,7 @@ pub(crate) struct CheckLinks {
 /// Checks the links and prints the table.
 pub(crate) fn run(options: &CheckLinks) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
-    match check_all(options, &report::locale(lang)) {
+    match check_submissions(options, &report::load_locale(lang)) {
         Ok(report) => {
             // Ignore a broken pipe, so that the exit code still reports the verdict.
             let _ = write!(io::stdout(), "{}", report.table);
@@ -70,7 +70,7 @@ fn read_file(path: &Path) -> Result<File> {
     Ok(File { name, bytes })
 }
 
-fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
+fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let exercise = Exercise::open(&Task {
         embed: options.embed.clone().unwrap_or_default(),
         file: options.scenario.as_deref().map(read_file).transpose()?,
@@ -84,7 +84,7 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let next = AtomicUsize::new(0);
     let work = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        let row = |index| Some((index, check(&exercise, list.get(index)?, locale)));
+        let row = |index| Some((index, check_submission(&exercise, list.get(index)?, locale)));
         indexes.map_while(row).collect::<Vec<(usize, Row)>>()
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -96,13 +96,13 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     });
     rows.sort_by_key(|(index, _)| *index);
     let rows = rows.into_iter().map(|(_, row)| row).collect();
-    Ok(report::report(&exercise, rows, locale))
+    Ok(report::build_report(&exercise, rows, locale))
 }
 
-fn check(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
+fn check_submission(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
     let start = Instant::now();
     let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
     let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
     let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
-    report::row(submission, &outcome, locale)
+    report::result_row(submission, &outcome, locale)
 }

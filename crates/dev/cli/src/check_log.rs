@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_exit_code_and_quotes_both_lines() {
+    fn violation_sets_exit_code_and_quotes_conflicting_lines() {
         let vote = |term: u32, vote: u32| {
             format!("{{\"id\":2,\"life\":1,\"term\":{term},\"vote\":{vote}}}\n")
         };

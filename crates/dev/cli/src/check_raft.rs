@@ -84,7 +84,7 @@ fn verdict_label(verdict: Verdict, locale: &Locale) -> String {
 struct JsonReport<'a> {
     verdict: Verdict,
     tests: &'a [String],
-    /// Parallel to `tests`.
+    /// The verdict of each test, in the same order as `tests`.
     verdicts: Vec<Verdict>,
     progress: &'a Progress,
     bugs: Vec<BugSummary>,
@@ -210,7 +210,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
     Ok(verdict)
 }
 
-/// Runs many schedules.
+/// Searches for failures by running the selected tests under many schedules.
 fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let (first, mut program) = open_program(options)?;
     if let Some(filter) = &options.test {
@@ -226,7 +226,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         .tests
         .clone();
     let search = Mutex::new(Search::new(&program, None));
-    lock(&search).plan(options.schedules);
+    lock(&search).set_planned_runs(options.schedules);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let jobs = options.jobs.unwrap_or(cores).max(1);
     let bar = indicatif::ProgressBar::new(options.schedules.into());
@@ -315,7 +315,7 @@ fn print_results(
     Ok(())
 }
 
-/// One line per test with its verdict and its runs by outcome, then the totals.
+/// Formats one line per test with its verdict and run counts by outcome, followed by the totals.
 fn format_table(program: &Program, progress: &Progress, locale: &Locale) -> String {
     use Verdict::{Failed, Inconclusive, NotRun, Passed};
     let mut text = String::new();

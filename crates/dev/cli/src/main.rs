@@ -22,15 +22,15 @@ use clap::Parser;
 #[derive(Debug, Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask", about)]
 enum Command {
-    /// Replay a recording and compare every hash.
+    /// Replay a recording and verify that it reproduces the recorded hashes.
     Replay(replay::Replay),
     /// Check exported disks offline.
     CheckDisk(check_disk::CheckDisk),
-    /// Check which submissions reach the goal of an exercise. Exit codes: 0 all, 1 not all, 2 a
-    /// link, the list or the exercise cannot be checked.
+    /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
+    /// not, and 2 if a link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
-    /// Check a log for violations of Raft's invariants. Exit codes: 0 none, 1 violation,
-    /// 2 inconclusive.
+    /// Check a log for violations of Raft's invariants. Exit codes: 0 no violation, 1 violation, 2
+    /// inconclusive.
     CheckLog(check_log::CheckLog),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
     /// 2 inconclusive, 3 not every test has run.

@@ -54,7 +54,7 @@ mod tests {
 
     use super::*;
 
-    fn with_file<T>(name: &str, bytes: &[u8], f: impl FnOnce(Replay) -> T) -> T {
+    fn with_temp_file<T>(name: &str, bytes: &[u8], f: impl FnOnce(Replay) -> T) -> T {
         let file = std::env::temp_dir().join(format!("xtask-{}-{name}", std::process::id()));
         std::fs::write(&file, bytes).expect("failed to write temp file");
         let result = f(Replay { file: file.clone() });
@@ -62,7 +62,7 @@ mod tests {
         result
     }
 
-    fn simulate() -> Simulation<Server> {
+    fn simulate_run_with_reload() -> Simulation<Server> {
         let until = VirtualTime::new(8_000_000);
         let mut sim = Simulation::new(simulator::random_config(11, until));
         sim.run_ms(5_000);
@@ -73,10 +73,10 @@ mod tests {
 
     #[test]
     fn replays_run_with_faults_and_reload() {
-        let mut sim = simulate();
-        let end = sim.end();
+        let mut sim = simulate_run_with_reload();
+        let end = sim.segment_end();
         let bytes = sim.recording().to_vec();
-        let replayed = with_file("recording", &bytes, |options| replay_file(&options))
+        let replayed = with_temp_file("recording", &bytes, |options| replay_file(&options))
             .expect("replay should match");
         assert_eq!(replayed.segments.len(), 2);
         assert_eq!(replayed.segments.last(), Some(&end));
@@ -84,16 +84,16 @@ mod tests {
 
     #[test]
     fn detects_corrupted_recording() {
-        let mut bytes = simulate().recording().to_vec();
+        let mut bytes = simulate_run_with_reload().recording().to_vec();
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;
-        let result = with_file("changed", &bytes, |options| run(&options));
+        let result = with_temp_file("changed", &bytes, |options| run(&options));
         assert!(result.is_err());
     }
 
     #[test]
     fn rejects_invalid_file() {
-        let result = with_file("other", b"not one", |options| run(&options));
+        let result = with_temp_file("other", b"not one", |options| run(&options));
         let error = result.expect_err("must fail");
         assert!(
             format!("{error:#}").contains("not a recording"),

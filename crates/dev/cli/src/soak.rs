@@ -45,7 +45,8 @@ pub(crate) struct Soak {
     rule: Option<&'static str>,
 }
 
-/// Fails if an invariant was violated or a coverage threshold was missed.
+/// Runs the soak and saves its totals. Fails if an invariant was violated or a coverage threshold
+/// was missed.
 pub(crate) fn run(options: &Soak) -> Result<()> {
     if let Some(name) = options.rule {
         ensure_profile_supports(options.profile, &injected_bug(name))?;
@@ -60,7 +61,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
 }
 
 fn default_output_path() -> Result<PathBuf> {
-    // Read at run time, because clones may share a target directory.
+    // Read the variable at run time, because clones may share a target directory.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     let dir = package.join("../../../target");
@@ -75,15 +76,15 @@ fn parse_profile(name: &str) -> Result<Profile> {
 }
 
 fn check_totals(totals: &Totals) -> Result<()> {
-    let missed = coverage::missed(totals);
+    let missed = coverage::find_gaps(totals);
     for miss in &missed {
-        println!("threshold missed: {miss}");
+        println!("threshold not met: {miss}");
     }
     if !totals.failures.is_empty() {
         bail!("{} runs failed", totals.failures.len());
     }
     if !missed.is_empty() {
-        bail!("{} thresholds were missed", missed.len());
+        bail!("{} thresholds were not met", missed.len());
     }
     Ok(())
 }
@@ -104,7 +105,7 @@ fn parse_range(text: &str) -> Result<Range<u64>> {
 }
 
 fn find_rule(name: &str) -> Result<&'static str> {
-    mutants::name(name).ok_or_else(|| {
+    mutants::static_bug_name(name).ok_or_else(|| {
         anyhow!(
             "unknown injected bug `{name}`; see docs/reference/injected-bugs.md for Raft bugs and \
              docs/reference/pitfalls.md for store and scheduler bugs"
@@ -114,10 +115,10 @@ fn find_rule(name: &str) -> Result<&'static str> {
 
 /// Fails if the profile cannot exercise the bug.
 fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
-    if bug.runs_in(profile) {
+    if bug.can_run_in(profile) {
         return Ok(());
     }
-    let supported = Profile::VARIANTS.iter().filter(|it| bug.runs_in(**it));
+    let supported = Profile::VARIANTS.iter().filter(|it| bug.can_run_in(**it));
     let supported: Vec<String> = supported.map(Profile::to_string).collect();
     let (name, supported) = (bug.name, supported.join(", "));
     bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {supported}")
@@ -125,7 +126,7 @@ fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
 
 /// Returns the injected bug with this name. Raft bugs also apply to stores.
 fn injected_bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find(name).map(|mutant| InjectedRaftBug {
+    let raft = mutants::find_raft_bug(name).map(|mutant| InjectedRaftBug {
         preset: mutant.preset,
         rules: mutant.rules,
     });

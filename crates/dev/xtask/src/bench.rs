@@ -13,7 +13,7 @@ use crate::steps::Steps;
 /// Options of `bench`.
 #[derive(Debug, Args)]
 pub(crate) struct Bench {
-    /// Rounds of each case. The result is their median.
+    /// The number of rounds per benchmark case. The median is reported.
     #[arg(long, default_value_t = 7, value_parser = clap::value_parser!(u32).range(5..))]
     rounds: u32,
 }
@@ -21,7 +21,7 @@ pub(crate) struct Bench {
 /// Runs the benchmarks, then prints and saves the results.
 pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
     let figures = core::run(options, steps)?;
-    let path = figures::write("core", &figures)?;
+    let path = figures::save_figures("core", &figures)?;
     println!("\n{}", format_table(&figures));
     println!("written to {}", path.display());
     Ok(())

@@ -27,7 +27,9 @@ pub(crate) struct Arguments {
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
 /// which is the verdict for `check-log` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
-    let build_status = cargo_build().status().context("cannot start cargo")?;
+    let build_status = cargo_build_command()
+        .status()
+        .context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
     // Keep the working directory, because file arguments are relative to it.
     let mut program = Command::new(binary_path());
@@ -37,7 +39,7 @@ pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// Builds the page, and runs `check-raft` with its lab worker in Node.
+/// Builds the page, then runs `check-raft`, which executes the page's test runner in Node.
 pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
     let runner = exec::report_dir("page/quick")?;
     Trunk::prepare(Profile::Quick, steps)?.build(&runner, steps)?;
@@ -49,11 +51,11 @@ pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<
 
 /// Builds the CLI, reusing the crates compiled for the native tests.
 pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
-    steps.run_command(PACKAGE, &mut cargo_build())?;
+    steps.run_command(PACKAGE, &mut cargo_build_command())?;
     Ok(binary_path())
 }
 
-fn cargo_build() -> Command {
+fn cargo_build_command() -> Command {
     let mut cargo = exec::cargo();
     cargo.args(["build", "--workspace", "--bin", PACKAGE]);
     cargo

@@ -9,7 +9,7 @@ use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::InstalledTools;
 
-/// The playground's URL in the examples. The tests replace it with that of their server.
+/// The playground's URL in the examples. The tests replace it with the test server's URL.
 const PLAYGROUND_URL: &str = "https://your.host/playground/";
 /// The slides load reveal.js from here. The tests have no network, so the site gets a copy.
 const REVEAL_CDN: &str = "https://cdn.jsdelivr.net/npm/reveal.js@6.0.2/dist/";
@@ -33,12 +33,12 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
     }
     let reveal = tools.program("reveal.js")?.with_file_name("");
     for name in REVEAL_FILES {
-        site.read(&format!("reveal/{name}"), &reveal.join(name))?;
+        site.add_from_disk(&format!("reveal/{name}"), &reveal.join(name))?;
     }
     site.write(&dir.join("site"))?;
     // Only `--all` installs mdBook, because it may have to be compiled.
     if let Ok(mdbook) = tools.program("mdbook") {
-        book.copy_file(&dist.join("embed.js"))?;
+        book.add_by_base_name(&dist.join("embed.js"))?;
         book.write(&dir.join("book"))?;
         let mut command = exec::command(mdbook);
         command.arg("build").arg(dir.join("book"));

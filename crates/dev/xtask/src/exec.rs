@@ -20,7 +20,7 @@ const MAX_LOG_LINES: usize = 60;
 
 /// Returns the workspace root.
 pub(crate) fn root() -> PathBuf {
-    // Read at run time, because several clones may share a target directory.
+    // Read the variable at run time, because several clones may share a target directory.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     package
@@ -96,7 +96,7 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress)
             .and_then(|()| file.write_all(b"\n"))
             .context("cannot write log")?;
         let text = String::from_utf8_lossy(&line).trim_end().to_owned();
-        progress.detail(&text);
+        progress.set_detail(&text);
         if last_heartbeat.elapsed() > HEARTBEAT_INTERVAL {
             last_heartbeat = Instant::now();
             progress.println(&format!("  … {}", text.trim()));
@@ -132,7 +132,7 @@ pub(crate) fn remove_dir(dir: &Path) -> Result<()> {
 }
 
 /// Returns the trimmed stdout of a command, or `None` if the program is missing or fails.
-pub(crate) fn output(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<String> {
+pub(crate) fn capture_stdout(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<String> {
     let output = command(program)
         .args(arguments)
         .stderr(Stdio::null())

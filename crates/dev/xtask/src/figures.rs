@@ -39,11 +39,11 @@ const fn goal_with_limit(name: &'static str, goal: f64, limit: f64) -> Goal {
     Goal { name, goal, limit }
 }
 
-/// The targets, in display order.
+/// The target values of all measurements, in display order.
 const GOALS: [Goal; 39] = [
-    goal_with_limit(SIZE_UNTIL_STAGE, 480.0, 480.0),
-    goal_with_limit(SIZE_AFTER_STAGE, 378.0, 378.0),
-    goal(REQUESTS, 40.0),
+    goal_with_limit(INITIAL_DOWNLOAD_SIZE, 480.0, 480.0),
+    goal_with_limit(DEFERRED_DOWNLOAD_SIZE, 378.0, 378.0),
+    goal(REQUEST_COUNT, 40.0),
     goal("stage drawn", 350.0),
     goal("cluster open", 700.0),
     goal("leader seen", 1_400.0),
@@ -82,9 +82,9 @@ const GOALS: [Goal; 39] = [
     goal("a log of 100 MB", 10_000.0),
 ];
 
-const SIZE_AFTER_STAGE: &str = "fetched afterward, with Brotli";
-const SIZE_UNTIL_STAGE: &str = "fetched until the stage is drawn, with Brotli";
-const REQUESTS: &str = "requests";
+const DEFERRED_DOWNLOAD_SIZE: &str = "fetched afterward, with Brotli";
+const INITIAL_DOWNLOAD_SIZE: &str = "fetched until the stage is drawn, with Brotli";
+const REQUEST_COUNT: &str = "requests";
 
 /// Options of `figures`.
 #[derive(Debug, Args)]
@@ -97,7 +97,7 @@ pub(crate) struct Figures {
     check: bool,
 }
 
-/// A measurement.
+/// A named measurement with its unit.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Figure {
     pub(crate) name: String,
@@ -120,19 +120,21 @@ struct FetchedPaths {
 /// them.
 pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
-        measure(options, steps)?;
+        run_benchmarks(options, steps)?;
     }
-    let mut figures = steps.run("sizes", |_| measure_sizes(&page::dist()))?;
-    // A normal test run records no timings.
+    let mut figures = steps.run("sizes", |_| measure_sizes(&page::dist_dir()))?;
+    // `--check` uses the results of a normal test run, which include no timings.
     if !options.check {
         for suffix in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
-            figures.extend(read::<Vec<Figure>>(&format!("chromium{suffix}"))?);
+            figures.extend(load_saved_json::<Vec<Figure>>(&format!(
+                "chromium{suffix}"
+            ))?);
         }
     }
     for figure in &mut figures {
         figure.reference = find_goal(&figure.name).map(|goal| goal.goal);
     }
-    let path = write("figures", &figures)?;
+    let path = save_figures("figures", &figures)?;
     println!(
         "\n{}\nwritten to {}",
         format_table(&figures),
@@ -149,7 +151,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
+fn run_benchmarks(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.no_build {
         page::build_release(steps)?;
     }
@@ -170,7 +172,7 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
 }
 
 /// Saves measurements to `target/bench/NAME.json` and returns the path.
-pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
+pub(crate) fn save_figures(name: &str, figures: &[Figure]) -> Result<PathBuf> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text =
         serde_json::to_string_pretty(figures).context("cannot serialize the measurements")?;
@@ -178,8 +180,8 @@ pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// Reads previously saved measurements.
-fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
+/// Reads the measurements saved in `target/bench/NAME.json`.
+fn load_saved_json<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text = std::fs::read_to_string(&path).with_context(|| {
         format!(
@@ -192,7 +194,7 @@ fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
 
 /// Measures the download sizes of a first visit.
 fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
-    let fetched: FetchedPaths = read("fetched")?;
+    let fetched: FetchedPaths = load_saved_json("fetched")?;
     let size = |paths: &BTreeSet<String>| -> Result<f64> {
         let files: Vec<PathBuf> = paths.iter().map(|path| dist_file(dist, path)).collect();
         let files: Vec<PathBuf> = files.into_iter().filter(|file| file.is_file()).collect();
@@ -205,9 +207,9 @@ fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
         bail!("no browser requests were recorded");
     }
     Ok(vec![
-        Figure::new(SIZE_AFTER_STAGE, size(&(&all - &until_stage))?, "KB"),
-        Figure::new(SIZE_UNTIL_STAGE, size(&until_stage)?, "KB"),
-        Figure::new(REQUESTS, fetched.all.len() as f64, "in 30 s"),
+        Figure::new(DEFERRED_DOWNLOAD_SIZE, size(&(&all - &until_stage))?, "KB"),
+        Figure::new(INITIAL_DOWNLOAD_SIZE, size(&until_stage)?, "KB"),
+        Figure::new(REQUEST_COUNT, fetched.all.len() as f64, "in 30 s"),
     ])
 }
 
@@ -280,13 +282,16 @@ mod tests {
     #[test]
     fn only_sizes_over_limit_fail() {
         let figures = [
-            Figure::new(SIZE_AFTER_STAGE, 9_999.0, "KB"),
-            Figure::new(SIZE_UNTIL_STAGE, 1.0, "KB"),
+            Figure::new(DEFERRED_DOWNLOAD_SIZE, 9_999.0, "KB"),
+            Figure::new(INITIAL_DOWNLOAD_SIZE, 1.0, "KB"),
             Figure::new("stage drawn", 9_999.0, "ms"),
         ];
         let exceeded = exceeded_limits(&figures);
         assert_eq!(exceeded.len(), 1, "{exceeded:?}");
-        assert!(exceeded[0].starts_with(SIZE_AFTER_STAGE), "{exceeded:?}");
+        assert!(
+            exceeded[0].starts_with(DEFERRED_DOWNLOAD_SIZE),
+            "{exceeded:?}"
+        );
     }
 
     #[test]

@@ -38,9 +38,9 @@ impl Files {
     }
 
     /// Adds the file at `path` under its base name.
-    pub(crate) fn copy_file(&mut self, path: &Path) -> Result<()> {
+    pub(crate) fn add_by_base_name(&mut self, path: &Path) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        self.read(&name, path)
+        self.add_from_disk(&name, path)
     }
 
     /// Writes all files to `dir`, creating directories as needed.
@@ -63,14 +63,14 @@ impl Files {
             if entry.path().is_dir() {
                 self.add_dir(&format!("{name}/"), &entry.path())?;
             } else {
-                self.read(&name, &entry.path())?;
+                self.add_from_disk(&name, &entry.path())?;
             }
         }
         Ok(())
     }
 
     /// Adds the file at `path` as `name`.
-    pub(crate) fn read(&mut self, name: &str, path: &Path) -> Result<()> {
+    pub(crate) fn add_from_disk(&mut self, name: &str, path: &Path) -> Result<()> {
         let bytes =
             std::fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
         self.add(name, bytes);

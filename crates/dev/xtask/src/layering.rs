@@ -1,8 +1,8 @@
 //! Checks the direction of dependencies between workspace crates.
 //!
 //! A crate may depend only on crates listed above it in `ARCHITECTURE.md`. Some crates are
-//! restricted further, and only a few may depend on browser crates. `check` is a pure function of
-//! the graph, so tests can pass it invalid dependencies.
+//! restricted further, and only a few may depend on browser crates. `check_graph` is a pure
+//! function of the graph, so tests can pass it invalid dependencies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -75,7 +75,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates that may depend on browser crates.
-const MAY_USE_BROWSER_CRATES: [&str; 9] = [
+const BROWSER_DEPENDENT_CRATES: [&str; 9] = [
     "wasm-test",
     "port",
     "wasi-host",
@@ -102,13 +102,13 @@ const BROWSER_CRATE_PREFIXES: [&str; 7] = [
 type Graph = BTreeMap<String, BTreeSet<String>>;
 
 /// Returns the layering violations in this workspace.
-pub(crate) fn problems() -> Result<Vec<String>> {
-    Ok(check(&read_layers()?, &read_workspace_graph()?))
+pub(crate) fn find_problems() -> Result<Vec<String>> {
+    Ok(check_graph(&read_layers()?, &read_workspace_graph()?))
 }
 
 /// Returns all forbidden dependencies in `graph`. `layers` lists the workspace crates in table
 /// order.
-fn check(layers: &[String], graph: &Graph) -> Vec<String> {
+fn check_graph(layers: &[String], graph: &Graph) -> Vec<String> {
     let layer = |name: &str| layers.iter().position(|layer| layer == name);
     let mut violations = Vec::new();
     for (from, targets) in graph {
@@ -119,7 +119,7 @@ fn check(layers: &[String], graph: &Graph) -> Vec<String> {
         for to in targets {
             let reason = match layer(to) {
                 None if is_browser_crate(to)
-                    && !MAY_USE_BROWSER_CRATES.contains(&from.as_str()) =>
+                    && !BROWSER_DEPENDENT_CRATES.contains(&from.as_str()) =>
                 {
                     "this crate must not depend on browser crates"
                 }
@@ -207,7 +207,7 @@ mod tests {
             ("newcomer", "serde", false),
         ] {
             let graph = [(from.to_owned(), [to.to_owned()].into())].into();
-            let violations = check(&layers, &graph);
+            let violations = check_graph(&layers, &graph);
             assert_eq!(
                 violations.is_empty(),
                 is_allowed,

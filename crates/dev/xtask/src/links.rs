@@ -10,10 +10,10 @@ const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
 
 /// An inline link or image.
 pub(crate) struct Link<'a> {
-    /// The bytes from `[` to `)`.
+    /// The link's byte range in the source, from `[` to `)`.
     pub(crate) span: Range<usize>,
     pub(crate) text: &'a str,
-    /// Empty for a link within the same file.
+    /// The target path, which is empty for a link within the same file.
     pub(crate) path: &'a str,
     pub(crate) anchor: &'a str,
 }
@@ -61,7 +61,7 @@ fn markdown_files(directory: &Path) -> Result<Vec<PathBuf>> {
 }
 
 /// Returns the broken links below `root`, and the pages that `docs/SUMMARY.md` omits.
-pub(crate) fn problems(root: &Path) -> Result<Vec<String>> {
+pub(crate) fn find_problems(root: &Path) -> Result<Vec<String>> {
     let summary = std::fs::read_to_string(root.join("docs/SUMMARY.md"))?;
     let mut problems = Vec::new();
     for file in markdown_files(root)? {
@@ -112,7 +112,7 @@ mod tests {
             "docs/a.md: broken link [anchor](b.md#comment)",
             "docs/b.md: not in docs/SUMMARY.md",
         ];
-        assert_eq!(problems(&root)?, expected);
+        assert_eq!(find_problems(&root)?, expected);
         Ok(())
     }
 }

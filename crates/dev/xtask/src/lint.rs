@@ -23,7 +23,7 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     if options.fix && run_cargo("format", &["fmt", "--all"], steps).is_err() {
         failed.push("format");
     }
-    for (name, arguments) in CHECKS {
+    for (name, arguments) in CARGO_CHECKS {
         let arguments: Vec<&str> = arguments.split_whitespace().collect();
         if run_cargo(name, &arguments, steps).is_err() {
             failed.push(name);
@@ -40,14 +40,15 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
 }
 
 /// The Cargo invocations, by name. All native ones select the whole workspace so that they share
-/// build artifacts. The only default feature adds the `wasm-bindgen` test runner.
-const CHECKS: [(&str, &str); 5] = [
+/// build artifacts. `--no-default-features` only leaves out the `wasm-bindgen` test runner.
+const CARGO_CHECKS: [(&str, &str); 5] = [
     ("fmt", "fmt --all --check"),
     (
         "clippy",
         "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
     ),
-    // `--all-targets` skips targets with `test = false`.
+    // These targets are checked separately, because `--all-targets` skips those with `test =
+    // false`.
     (
         "clippy-e2e",
         "clippy --workspace --no-default-features --test e2e --test shots --bench page \

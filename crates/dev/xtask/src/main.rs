@@ -64,15 +64,15 @@ enum Command {
     Release(release::Release),
     /// Check formatting, clippy, documentation and the repository's style rules.
     Lint(lint::Lint),
-    /// Replay a recording and compare every hash.
+    /// Replay a recording and verify that it reproduces the recorded hashes.
     Replay(engine_tools::Arguments),
     /// Check exported disks offline.
     CheckDisk(engine_tools::Arguments),
-    /// Check which submissions reach the goal of an exercise. Exit codes: 0 all, 1 not all, 2 a
-    /// link, the list or the exercise cannot be checked.
+    /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
+    /// not, and 2 if a link, the list or the exercise cannot be checked.
     CheckLinks(engine_tools::Arguments),
-    /// Check a log for violations of Raft's invariants. Exit codes: 0 none, 1 violation,
-    /// 2 inconclusive.
+    /// Check a log for violations of Raft's invariants. Exit codes: 0 no violation, 1 violation, 2
+    /// inconclusive.
     CheckLog(engine_tools::Arguments),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
     /// 2 inconclusive, 3 not every test has run.
@@ -123,7 +123,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
         Command::WasmRunner(command) => return wasm_runner::run(&command, steps),
-        Command::FinishPage => page::finish(),
+        Command::FinishPage => page::post_process(),
         Command::AddTarget => tools::add_wasm_target(),
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),

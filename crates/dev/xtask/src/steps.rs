@@ -19,7 +19,8 @@ pub(crate) struct Steps {
 }
 
 impl Steps {
-    /// Starts the clock. A terminal shows a spinner; other outputs get plain lines.
+    /// Starts timing the command. Progress is shown as a spinner on a terminal, and as plain lines
+    /// otherwise.
     pub(crate) fn new() -> Self {
         let is_terminal = std::io::stderr().is_terminal();
         Self {
@@ -135,7 +136,7 @@ impl Progress {
     }
 
     /// Shows a line of output next to the spinner. Does nothing without a terminal.
-    pub(crate) fn detail(&self, line: &str) {
+    pub(crate) fn set_detail(&self, line: &str) {
         if let Some(bar) = &self.bar {
             bar.set_message(line.trim().to_owned());
         }

@@ -32,7 +32,7 @@ const CORE_CRATES: [&str; 9] = [
 ];
 /// Each core crate must have this attribute in its root file.
 const DENY_FLOATS_ATTRIBUTE: &str = "#![deny(clippy::float_arithmetic)]";
-/// The `clippy.toml` of each core crate must ban at least these.
+/// The `clippy.toml` of each core crate must ban at least these types.
 const BANNED_TYPES: [&str; 6] = [
     "f32",
     "f64",
@@ -42,7 +42,7 @@ const BANNED_TYPES: [&str; 6] = [
     "std::time::SystemTime",
 ];
 
-/// The UI languages. The first is the reference for the others.
+/// The UI languages. The keys of the others are compared against the first.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the locale files. Each must exist in every language.
 const LOCALE_FILE_PREFIXES: [&str; 7] = [
@@ -57,7 +57,7 @@ const LOCALE_FILE_PREFIXES: [&str; 7] = [
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &Progress) -> Result<()> {
-    let problems = problems(&exec::root())?;
+    let problems = find_problems(&exec::root())?;
     for problem in &problems {
         progress.println(&format!("  {problem}"));
     }
@@ -69,7 +69,7 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
 }
 
 /// Returns all violations in a working tree.
-fn problems(root: &Path) -> Result<Vec<String>> {
+fn find_problems(root: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
     for file in rust_sources(root)? {
         let name = file
@@ -77,14 +77,14 @@ fn problems(root: &Path) -> Result<Vec<String>> {
             .unwrap_or(&file)
             .display()
             .to_string();
-        let text = read(&file)?;
+        let text = read_file(&file)?;
         problems.extend(
             check_lengths(&text)
                 .into_iter()
                 .map(|problem| format!("{name}:{problem}")),
         );
     }
-    problems.extend(layering::problems()?);
+    problems.extend(layering::find_problems()?);
     for name in CORE_CRATES {
         let dir = root.join("crates").join(name);
         let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
@@ -103,7 +103,7 @@ fn problems(root: &Path) -> Result<Vec<String>> {
     }
     problems.extend(check_locales(&root.join("www/locales"))?);
     problems.extend(check_css_classes(root)?);
-    problems.extend(crate::links::problems(root)?);
+    problems.extend(crate::links::find_problems(root)?);
     Ok(problems)
 }
 
@@ -129,7 +129,7 @@ fn rust_sources(root: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-fn read(path: &Path) -> Result<String> {
+fn read_file(path: &Path) -> Result<String> {
     std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
@@ -164,9 +164,9 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
             problems.push(format!("www/locales/{name} is missing"));
             continue;
         }
-        let known = parse_fluent_keys(&read(&dir.join(&first))?);
+        let known = parse_fluent_keys(&read_file(&dir.join(&first))?);
         for name in &others {
-            let other = parse_fluent_keys(&read(&dir.join(name))?);
+            let other = parse_fluent_keys(&read_file(&dir.join(name))?);
             let missing = known.difference(&other);
             problems.extend(missing.map(|key| format!("{name} is missing the key `{key}`")));
             let extra = other.difference(&known);
@@ -178,7 +178,8 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
 
 /// Reports CSS classes that neither the page nor its scripts use.
 fn check_css_classes(root: &Path) -> Result<Vec<String>> {
-    let mut usages = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
+    let mut usages =
+        read_file(&root.join("index.html"))? + &read_file(&root.join("www/icons.svg"))?;
     for file in rust_sources(root)? {
         let dirs = [
             "crates/web/app",
@@ -186,7 +187,7 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
             "crates/lab/lab-worker",
         ];
         if dirs.iter().any(|dir| file.starts_with(root.join(dir))) {
-            usages.push_str(&read(&file)?);
+            usages.push_str(&read_file(&file)?);
         }
     }
     let mut sheets = String::new();
@@ -197,7 +198,7 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
                 .extension()
                 .is_some_and(|extension| extension == "js" || extension == "css")
             {
-                text.push_str(&read(&path)?);
+                text.push_str(&read_file(&path)?);
             }
         }
     }
@@ -245,7 +246,7 @@ mod tests {
 
     #[test]
     fn working_tree_passes_style_checks() {
-        let problems = problems(&exec::root()).expect("failed to read the working tree");
+        let problems = find_problems(&exec::root()).expect("failed to read the working tree");
         assert!(problems.is_empty(), "{}", problems.join("\n"));
     }
 

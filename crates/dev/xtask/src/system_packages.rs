@@ -13,7 +13,7 @@ use crate::steps::{Progress, Steps};
 /// A required program and the packages that provide it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SystemPackage {
-    /// Alternative names. The first one found on `PATH` is used.
+    /// Alternative names of the program. The first one found on `PATH` is used.
     pub(crate) programs: &'static [&'static str],
     pub(crate) packages: &'static [&'static str],
 }
@@ -46,8 +46,8 @@ pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec
 fn install(packages: &[&str], progress: &Progress) -> Result<()> {
     let names = packages.join(" ");
     let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
-    let is_root = exec::output("id", &["-u"]).is_some_and(|id| id == "0");
-    let may_install = is_root || exec::output("sudo", &["-n", "true"]).is_some();
+    let is_root = exec::capture_stdout("id", &["-u"]).is_some_and(|id| id == "0");
+    let may_install = is_root || exec::capture_stdout("sudo", &["-n", "true"]).is_some();
     if exec::find_program("apt-get").is_none() || !may_install {
         bail!(
             "required packages are missing: install them with `{manual_command}` or with \

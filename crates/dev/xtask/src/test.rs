@@ -63,7 +63,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "screens::scenes_fit",
     "store_state::",
     "time::step_delivers_exactly",
-    "time::paused_dots_match",
+    "time::drawn_messages_match",
     "trunk_serve::",
     "commands::",
     "browser_faults::invalid_url_shows",
@@ -73,7 +73,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also test the release page in Firefox, and run the ignored tests: more seeds, and those that
+    /// Also test the release page in Firefox, and run the ignored tests, which use more seeds or
     /// need additional tools.
     #[arg(long)]
     all: bool,
@@ -162,7 +162,7 @@ impl Outcome {
 struct TestEnvironment {
     tools: InstalledTools,
     browsers: Vec<InstalledBrowser>,
-    /// `None` if no end-to-end tests were selected.
+    /// The site for the end-to-end tests, or `None` if none were selected.
     site: Option<TestSite>,
     /// The Go directory, which end-to-end tests need to build student programs. `None` if Go is on
     /// `PATH`.
@@ -198,7 +198,7 @@ impl TestSite {
         Ok(Self {
             page,
             asset_paths,
-            trunk_path: trunk.path()?,
+            trunk_path: trunk.search_path()?,
         })
     }
 }
@@ -224,12 +224,12 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let go = go.as_deref();
     let has = |group| groups.contains(&group);
     let ((), (go_outcome, environment)) = steps.run_concurrently(
-        |steps| compile(&groups, steps),
+        |steps| compile_native_tests(&groups, steps),
         |steps| {
             // A name filter selects Rust tests only.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
             let go_outcome = is_wanted.then(|| (Group::Go, run_go_tests(go, steps)));
-            (go_outcome, prepare(options, &groups, go, steps))
+            (go_outcome, prepare_environment(options, &groups, go, steps))
         },
     )?;
     let run = |batch: &[Group], steps: &mut Steps| {
@@ -256,7 +256,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
 }
 
 /// Precompiles the native tests. Errors are reported later, when the group runs.
-fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
+fn compile_native_tests(groups: &BTreeSet<Group>, steps: &mut Steps) {
     if groups.contains(&Group::Native) {
         let mut command = workspace_test_command();
         command.args(["--no-run", "--tests"]);
@@ -281,7 +281,7 @@ fn run_groups(
 }
 
 /// Builds the page and installs the tools that the groups need.
-fn prepare(
+fn prepare_environment(
     options: &Test,
     groups: &BTreeSet<Group>,
     go: Option<&Path>,
@@ -304,12 +304,13 @@ fn prepare(
             browsers.push(browser.prepare(&tools, steps)?);
         }
     }
-    // These can run beside the native build. The later steps wait for its lock on `target/debug`.
+    // Compile the page first, because that can run in parallel with the native build. The later
+    // steps block on that build's lock on `target/debug`.
     if needs_page {
-        page::compile(Profile::Quick, steps)?;
+        page::compile_programs(Profile::Quick, steps)?;
     }
     if has(&[Group::E2eFirefox]) {
-        page::compile(Profile::Release, steps)?;
+        page::compile_programs(Profile::Release, steps)?;
     }
     if has(&[Group::Chromium, Group::Core, Group::Firefox]) {
         tools = tools.with_test_runner(steps)?;
@@ -336,7 +337,7 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
         command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
     }
     command.args(["--no-fail-fast", "--"]);
-    run_stage("native", command.args(options.arguments()), steps)
+    run_stage("native", command.args(options.test_binary_args()), steps)
 }
 
 /// Runs the Go tests.
@@ -360,7 +361,7 @@ impl TestEnvironment {
             Group::Go => run_go_tests(self.go.as_deref(), steps),
             Group::Chromium | Group::Firefox => {
                 if options.all {
-                    // This test writes the native hashes that the browser's are compared against.
+                    // This test writes the native hashes that the browser tests compare against.
                     run_stage(
                         "fresh",
                         workspace_test_command().args(["--test", "fresh"]),
@@ -368,9 +369,13 @@ impl TestEnvironment {
                     )?;
                 }
                 let mut command = self.wasm_test_command(group, "--package tests --tests")?;
-                run_stage(&group.name(), command.args(options.arguments()), steps)
+                run_stage(
+                    &group.name(),
+                    command.args(options.test_binary_args()),
+                    steps,
+                )
             }
-            // The ignored tests only add seeds, which the native run covers.
+            // Skip the ignored tests. They only add seeds, which the native run covers.
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
                 let mut outcome = run_stage("core", core.args(&options.rest), steps)?;
@@ -403,7 +408,7 @@ impl TestEnvironment {
     fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = match group {
-            Group::E2eFirefox => page::dist(),
+            Group::E2eFirefox => page::dist_dir(),
             _ => site.page.clone(),
         };
         let cli = engine_tools::build(steps)?;
@@ -415,7 +420,7 @@ impl TestEnvironment {
         go_tests::add_to_path(self.go.as_deref(), &mut command)?;
         // `--show-output` puts each test's duration in the log.
         command.args(["--", "--show-output"]);
-        command.args(options.arguments());
+        command.args(options.test_binary_args());
         if group == Group::E2eFirefox && options.rest.is_empty() {
             command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
@@ -425,7 +430,7 @@ impl TestEnvironment {
 
 impl Test {
     /// Returns the arguments passed to every test binary.
-    fn arguments(&self) -> impl Iterator<Item = &str> {
+    fn test_binary_args(&self) -> impl Iterator<Item = &str> {
         let ignored = self.all.then_some("--include-ignored");
         ignored
             .into_iter()
@@ -448,14 +453,14 @@ pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
     command
         // Start all tests at once. The suite does its own scheduling.
         .env("RUST_TEST_THREADS", "200")
-        .env("E2E_DIST", page::dist());
+        .env("E2E_DIST", page::dist_dir());
     command
 }
 
 /// Runs a test command and parses its results, even if it fails.
 fn run_stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
     let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-    // Without this, the end of the log would be a stack trace instead of the message.
+    // Disable backtraces, so that the log ends with the failure message.
     command.env("RUST_BACKTRACE", "0");
     let result = steps.run(name, |progress| exec::run_logged(command, &log, progress));
     let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;

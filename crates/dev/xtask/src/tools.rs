@@ -27,17 +27,17 @@ enum Source {
     /// Tries the official release, then conda-forge (if micromamba is installed), then `cargo
     /// install`, which takes minutes. The URL uses the placeholders of [`release_url`].
     Cargo(Option<&'static str>),
-    /// Only the official release.
+    /// Downloads the official release from this URL, with no fallback.
     Release(&'static str),
-    /// conda-forge, with micromamba.
+    /// Installs from conda-forge with micromamba.
     Conda,
-    /// `npm install`, with the subdirectory that contains the program.
+    /// Installs with `npm install`. The field is the subdirectory that contains the program.
     Npm(&'static str),
-    /// `pip install`, with the subdirectory that contains the program.
+    /// Installs with `pip install`. The field is the subdirectory that contains the program.
     Pip(&'static str),
 }
 
-/// One pinned tool.
+/// An external tool with a pinned version.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Tool {
     name: &'static str,
@@ -57,7 +57,7 @@ pub(crate) const TRUNK: Tool = Tool {
     program: "trunk",
 };
 
-/// The version must match the `wasm-bindgen` crate.
+/// The `wasm-bindgen` CLI. Its version must match that of the `wasm-bindgen` crate.
 const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen",
     version: "0.2.126",
@@ -210,14 +210,14 @@ impl Tool {
         Ok(bin_dir)
     }
 
-    /// The name without its npm scope.
+    /// The tool's name without its npm scope, for use in file names.
     fn file_name(&self) -> &str {
         self.name.rsplit('/').next().unwrap_or(self.name)
     }
 
     fn install(&self, dir: &Path, progress: &Progress) -> Result<()> {
         let Self { name, version, .. } = self;
-        progress.detail(&format!("installing {name} {version}"));
+        progress.set_detail(&format!("installing {name} {version}"));
         let partial = dir.with_extension("partial");
         for stale in [&partial, dir] {
             exec::remove_dir(stale)?;
@@ -229,19 +229,18 @@ impl Tool {
                 let downloaded = release.and_then(|url| self.download(url, &partial).ok());
                 let is_prebuilt = downloaded.is_some() || {
                     exec::remove_dir(&partial)?;
-                    has_micromamba() && run(self.conda_install(&partial)).is_ok()
+                    has_micromamba() && run(self.conda_install_command(&partial)).is_ok()
                 };
                 match is_prebuilt {
                     true => Ok(()),
-                    false => {
-                        exec::remove_dir(&partial).and_then(|()| run(self.cargo_install(&partial)))
-                    }
+                    false => exec::remove_dir(&partial)
+                        .and_then(|()| run(self.cargo_install_command(&partial))),
                 }
             }
             Source::Release(url) => self.download(url, &partial),
-            Source::Conda => run(self.conda_install(&partial)),
-            Source::Npm(_) => run(self.npm_install(&partial)?),
-            Source::Pip(_) => run(self.pip_install(&partial)?),
+            Source::Conda => run(self.conda_install_command(&partial)),
+            Source::Npm(_) => run(self.npm_install_command(&partial)?),
+            Source::Pip(_) => run(self.pip_install_command(&partial)?),
         };
         installed.with_context(|| format!("cannot install {name} {version}"))?;
         std::fs::rename(&partial, dir)
@@ -300,13 +299,13 @@ impl Tool {
 
     /// Whether `program` runs and has the pinned version.
     fn has_pinned_version(&self, program: &Path) -> bool {
-        exec::output(program, &["--version"])
+        exec::capture_stdout(program, &["--version"])
             .is_some_and(|text| contains_version(&text, self.version))
     }
 
-    /// Builds without default features, which add downloads, update checks and servers that we do
-    /// not need.
-    fn cargo_install(&self, dir: &Path) -> Command {
+    /// Returns the `cargo install` command. Default features are disabled, because they add
+    /// downloads, update checks and servers that we do not need.
+    fn cargo_install_command(&self, dir: &Path) -> Command {
         let mut command = exec::cargo();
         command.args(["install", self.name, "--version", self.version, "--locked"]);
         command.args(["--force", "--no-default-features", "--root"]);
@@ -323,7 +322,7 @@ impl Tool {
         command
     }
 
-    fn conda_install(&self, dir: &Path) -> Command {
+    fn conda_install_command(&self, dir: &Path) -> Command {
         let mut command = exec::command(MICROMAMBA);
         command.args(["create", "--yes", "--quiet", "--override-channels"]);
         command.args(["--channel", "conda-forge", "--prefix"]);
@@ -332,15 +331,15 @@ impl Tool {
         command
     }
 
-    fn npm_install(&self, dir: &Path) -> Result<Command> {
-        let mut command = npm(self.name)?;
+    fn npm_install_command(&self, dir: &Path) -> Result<Command> {
+        let mut command = npm_command(self.name)?;
         command.args(["install", "--no-audit", "--no-fund", "--no-save"]);
         command.args(["--ignore-scripts", "--prefix"]).arg(dir);
         command.arg(format!("{}@{}", self.name, self.version));
         Ok(command)
     }
 
-    fn pip_install(&self, dir: &Path) -> Result<Command> {
+    fn pip_install_command(&self, dir: &Path) -> Result<Command> {
         let python = exec::find_program("python3").or_else(|| exec::find_program("python"));
         let python = python.with_context(|| {
             format!(
@@ -365,7 +364,7 @@ impl Tool {
 }
 
 /// Creates an npm command. `purpose` appears in the error message if npm is missing.
-pub(crate) fn npm(purpose: &str) -> Result<Command> {
+pub(crate) fn npm_command(purpose: &str) -> Result<Command> {
     let npm = exec::find_program("npm").ok_or_else(|| {
         anyhow!(
             "Node with npm is needed for {purpose} and is not on PATH: install Node 20 or later \
@@ -383,7 +382,7 @@ fn contains_version(text: &str, version: &str) -> bool {
 
 /// Installs the WebAssembly target if it is missing, as in a fresh Rust installation.
 pub(crate) fn add_wasm_target() -> Result<()> {
-    let sysroot = exec::output("rustc", &["--print", "sysroot"])
+    let sysroot = exec::capture_stdout("rustc", &["--print", "sysroot"])
         .context("cannot run `rustc`: install Rust from https://rustup.rs and try again")?;
     let library = Path::new(&sysroot).join("lib/rustlib").join(WASM_TARGET);
     if library.exists() {
@@ -402,7 +401,7 @@ pub(crate) fn add_wasm_target() -> Result<()> {
 }
 
 impl InstalledTools {
-    /// Adds `wasm-bindgen`. If no prebuilt one is available, compiles ours in `crates/dev/bindgen`.
+    /// Adds `wasm-bindgen`. If no prebuilt one is available, compiles `crates/dev/bindgen` instead.
     pub(crate) fn with_wasm_bindgen(self, steps: &mut Steps) -> Result<Self> {
         let selection = ["--package", "bindgen", "--no-default-features"];
         self.with_bindgen_program("wasm-bindgen", &selection, steps)
@@ -447,7 +446,7 @@ impl InstalledTools {
     }
 
     /// Returns `PATH` with the tool directories prepended.
-    pub(crate) fn path(&self) -> Result<OsString> {
+    pub(crate) fn search_path(&self) -> Result<OsString> {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let dirs = self.dirs.iter().cloned();
         std::env::join_paths(dirs.chain(std::env::split_paths(&path)))
@@ -491,7 +490,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn download_handles_layouts_and_checks_version() {
+    fn download_unpacks_archives_and_rejects_wrong_version() {
         use std::os::unix::fs::PermissionsExt;
 
         let dir = exec::report_dir("tool-tests").expect("failed to create directory");

@@ -54,7 +54,7 @@ pub(crate) fn configure(
     let capabilities = exec::root().join("tests/webdriver.json");
     command
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)
-        // The default for suites that do not need a DOM.
+        // Run tests in a worker by default. Suites that need a DOM override this.
         .env("WASM_BINDGEN_USE_DEDICATED_WORKER", "1")
         .env("WASM_BINDGEN_TEST_TIMEOUT", SUITE_TIMEOUT_SECS)
         .env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_TIMEOUT_SECS)

@@ -1,9 +1,9 @@
 //! Messages between the page and the worker behind *Run your own Raft*.
 //!
 //! The worker owns the student's program, the search and the trace of the open run. The page sends
-//! [`ToLab`] requests, and a chosen file as a value. The worker replies with batches of
-//! [`FromLab`]. The page applies a batch at once, so the stage and the [`view::View`] show the same
-//! moment.
+//! [`ToLab`] requests, and passes a file that the user has chosen as a JavaScript value. The worker
+//! replies with batches of [`FromLab`]. The page applies a batch at once, so the stage and the
+//! [`view::View`] show the same moment.
 
 pub mod view;
 
@@ -14,22 +14,24 @@ use types::{id::StoreId, time::VirtualTime};
 /// The index of a test in the program, and the number of one of its schedules.
 pub type ScheduleId = (u16, u32);
 
-/// A request of the page.
+/// A request from the page to the worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToLab {
     Command(Command),
     /// Opens the run that the log reader reconstructed: an encoded `log_check::LoggedRun`.
     OpenLog(Vec<u8>),
-    /// The user entered or left the route. The search pauses while the cluster is shown.
+    /// The user opened (`true`) or left the *Run your own Raft* page. The search pauses while that
+    /// page is hidden.
     Visible(bool),
     /// A request about the run with this [`Watch::run`]. Ignored if that run has been closed.
     Stage(u32, StageRequest),
 }
 
-/// A request about the run on the stage.
+/// A request about the run that is shown on the stage (the cluster diagram).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StageRequest {
-    /// Seeks or acts. The worker answers in place of the conductor.
+    /// A conductor message, such as a seek or a user action. The worker handles it instead of the
+    /// conductor.
     Conductor(Box<ToConductor>),
     /// The user selected a server.
     Select(Option<StoreId>),
@@ -44,7 +46,7 @@ pub enum Command {
     Stop,
     /// Resumes the search.
     Resume,
-    /// Plans more runs.
+    /// Extends the search with more runs.
     More,
     /// Runs a schedule again and shows it.
     Show(ScheduleId),
@@ -54,19 +56,20 @@ pub enum Command {
     Example,
     /// Opens the lesson *Find the line*.
     Lesson,
-    /// Chooses a line number in the lesson.
+    /// Submits a line number as the user's answer in the lesson.
     Guess(u32),
-    /// Starts servers without a test, which the user controls.
+    /// Starts an interactive cluster that the user controls instead of a test.
     StartServers,
     /// Closes the open run.
     Back,
-    /// Saves the open run, with or without what the program printed.
+    /// Saves the open run, optionally including the program's output.
     Save { with_output: bool },
-    /// Asks about the selected server at the shown moment. `None` closes the answer.
+    /// Requests an explanation of the selected server's state at the current playback time. `None`
+    /// closes the explanation.
     Why(Option<Topic>),
-    /// Expands a list.
+    /// Expands a collapsed list in a bug report.
     Unfold(Fold),
-    /// Scrolls the rows of the selected store: the index of the first row to render.
+    /// Scrolls the selected store's database rows, so that this row is the first one rendered.
     Scroll(u32),
 }
 
@@ -78,19 +81,19 @@ pub enum Topic {
     Commit,
 }
 
-/// A collapsed list of a bug. The bug is identified by its first schedule.
+/// A collapsible list in a bug report. The bug is identified by its first schedule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Fold {
-    /// The tests that show the bug.
+    /// The tests that trigger the bug.
     Tests(ScheduleId),
-    /// The schedules in which the test with this index shows the bug.
+    /// The schedules in which the test with this index triggers the bug.
     Schedules(ScheduleId, u16),
 }
 
-/// A message of the worker.
+/// A message from the worker to the page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromLab {
-    /// Replaces the view.
+    /// Replaces the view model that the page renders.
     View(Box<view::View>),
     /// Opens a run on the stage, with its timeline and first frame.
     Watch(Watch, Box<Result<ReplayResult, ReplayError>>),
@@ -98,22 +101,22 @@ pub enum FromLab {
     Conductor(Box<FromConductor>),
     /// Closes the stage.
     Close,
-    /// Returns to the dialog with the user's log.
+    /// Reopens the dialog in which the user loaded their log.
     BackToLog,
     /// Downloads a file.
     Save { name: String, bytes: Vec<u8> },
 }
 
-/// How a run opens on the stage.
+/// Parameters for showing a run on the stage.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Watch {
     /// Identifies the run in [`ToLab::Stage`].
     pub run: u32,
-    /// The moments that explain the run, in chronological order.
+    /// The key moments that explain the run's outcome, in chronological order.
     pub moments: Vec<WatchedMoment>,
-    /// The moment to show first.
+    /// The virtual time to show first.
     pub at: VirtualTime,
-    /// The server that acted at that moment.
+    /// The server that acted at time `at`.
     pub server: Option<StoreId>,
     /// The index of the log entry that the moments are about, or 0.
     pub entry: u64,

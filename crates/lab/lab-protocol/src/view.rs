@@ -1,4 +1,4 @@
-//! What the route shows, ready to be drawn. Times are virtual microseconds.
+//! The view model of the *Run your own Raft* page. Times are in virtual microseconds.
 
 use std::borrow::Cow;
 
@@ -7,8 +7,8 @@ use types::action::Action;
 
 use crate::Command;
 
-/// Rows of a store's databases that are rendered at once.
-pub const DISK_ROWS: usize = 48;
+/// Maximum number of a store's database rows that are rendered at once.
+pub const MAX_DISK_ROWS: usize = 48;
 
 /// A message to translate, or verbatim text.
 pub type Text = i18n::Arg;
@@ -17,7 +17,7 @@ pub type Name = Cow<'static, str>;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct View {
-    /// The state of the most recently chosen file, unless it has opened.
+    /// The status of the most recently chosen file, or `None` once it has opened successfully.
     pub file: Option<FileStatus>,
     pub page: Page,
 }
@@ -32,7 +32,7 @@ pub enum FileStatus {
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Page {
-    /// How to build the program.
+    /// The start page, which explains how to build the program.
     #[default]
     Start,
     Tests(Box<Tests>),
@@ -50,7 +50,7 @@ pub struct Button {
 /// A result with an icon: a test, a group of tests, or a bug of the previous build.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
-    /// The CSS class without `is-`.
+    /// The CSS state class, without its `is-` prefix.
     pub state: Name,
     pub icon: Name,
     pub name: Text,
@@ -63,16 +63,16 @@ pub struct Tests {
     pub title: Text,
     /// How long `go test` would have taken.
     pub subtitle: Option<Text>,
-    /// Finished and planned runs.
+    /// The number of finished runs and the number of planned runs.
     pub progress: (u32, u32),
     pub time_left: Text,
-    /// Stops, resumes or extends the search.
+    /// The button that stops, resumes or extends the search.
     pub control: Button,
     pub is_memory_full: bool,
     /// The bugs of the previous build.
     pub earlier: Vec<Status>,
     pub bugs: Vec<Bug>,
-    /// The heading and the notes above the parts.
+    /// The heading above the list of lab parts. `notes` is shown with it.
     pub heading: Text,
     pub notes: Vec<Text>,
     pub parts: Vec<Part>,
@@ -83,19 +83,19 @@ pub struct Tests {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bug {
-    /// Stable while the search adds and reorders bugs.
+    /// Identifies the bug. The key stays the same while the search adds and reorders bugs.
     pub key: String,
     pub title: Text,
     pub watch: Command,
     pub quotes: Vec<Quote>,
     pub detail: Option<Text>,
-    /// The test's own message.
+    /// The failure message that the test printed.
     pub reason: Option<Remark>,
     pub tests: Vec<BugTest>,
     pub more: Option<Button>,
 }
 
-/// How often a test shows a bug, and in which schedules.
+/// How often a test exposes a bug, and in which schedules.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BugTest {
     pub test: u16,
@@ -117,12 +117,12 @@ pub struct Part {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Test {
     pub status: Status,
-    /// Whether the summary only repeats the icon.
+    /// Whether the icon alone conveys the result, so that the summary text is redundant.
     pub icon_suffices: bool,
     pub passed: u32,
 }
 
-/// A sentence, followed by output of the program.
+/// An explanatory sentence, followed by an excerpt of the program's output.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remark {
     pub text: Option<Text>,
@@ -132,7 +132,7 @@ pub struct Remark {
 /// A location in the student's code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quote {
-    /// For example `raft.go:138`, or `None` if only the function is known.
+    /// The file and line, such as `raft.go:138`, or `None` if only the function is known.
     pub location: Option<String>,
     pub label: Text,
     pub lines: Vec<SourceLine>,
@@ -140,9 +140,9 @@ pub struct Quote {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceLine {
-    /// Counts from 1.
+    /// The 1-based line number.
     pub number: u32,
-    /// Without the indentation that all quoted lines share.
+    /// The text of the line, without the indentation that all quoted lines share.
     pub text: String,
     pub is_marked: bool,
 }
@@ -151,7 +151,7 @@ pub struct SourceLine {
 pub enum RunKind {
     /// A run of a test, from the search or from a file.
     Test,
-    /// Servers without a test.
+    /// An interactive session in which the servers run without a test.
     Servers,
     /// A run that was reconstructed from a log.
     Log,
@@ -162,13 +162,13 @@ pub enum RunKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Run {
     pub kind: RunKind,
-    /// The moment that this view describes, or `None` if the run is not on the stage.
+    /// The time that this view describes, or `None` if the run is not being played back.
     pub now_us: Option<u64>,
-    /// The state of the search, next to the back button.
+    /// The search status that is shown next to the back button.
     pub search: Vec<Text>,
     pub card: Card,
     pub panels: Vec<Panel>,
-    /// The server that *Why?* asks about.
+    /// The server that the *Why?* questions refer to.
     pub why_server: Option<u32>,
     /// For each server, the persisted values that differ from those in memory.
     pub unsaved: Vec<(u32, Vec<Span>)>,
@@ -197,7 +197,7 @@ pub struct Step {
     pub title: Text,
     pub us: Option<u64>,
     pub server: Option<u32>,
-    /// Whether it is one of the events that together violate a rule.
+    /// Whether this is one of the events that together prove an invariant violation.
     pub is_proof: bool,
     pub is_selected: bool,
     pub evidence: Option<Evidence>,
@@ -211,7 +211,7 @@ pub struct Step {
 pub struct Evidence {
     /// The server's term, and its role if that is known.
     pub role: Option<(u64, Option<Text>)>,
-    /// The main fact in a few words.
+    /// A short summary of the main fact.
     pub label: Option<Text>,
     pub facts: Vec<Fact>,
 }
@@ -219,7 +219,7 @@ pub struct Evidence {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
     pub name: Text,
-    /// Whether the step is about this fact.
+    /// Whether this is the main fact of the step.
     pub is_subject: bool,
     pub spans: Vec<Span>,
 }
@@ -237,11 +237,12 @@ pub enum Span {
         value: String,
         is_persisted: bool,
     },
-    /// What precedes the shown entries, and each range of indexes with its term.
+    /// A label for what precedes the shown entries, such as a snapshot, and each index range with
+    /// its term.
     Entries(Option<Text>, Vec<(String, u64)>),
 }
 
-/// A section next to the card.
+/// A section of the run page that is shown next to the [`Card`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Panel {
     Answer(Answer),
@@ -267,7 +268,7 @@ pub struct Answer {
     pub reasons: Vec<Step>,
 }
 
-/// The client of a TinyKV.
+/// The panel in which the user sends client requests to a TinyKV cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Client {
     /// The Go panic that ended the program.
@@ -275,14 +276,14 @@ pub struct Client {
     pub stores: Vec<u32>,
     /// The maximum length of a key or value.
     pub max_input_len: u32,
-    /// Newest first.
+    /// The user's operations, newest first.
     pub operations: Vec<Operation>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
     pub action: Action,
-    /// `open`, `done`, `unknown` or `failed`.
+    /// The state of the operation: `open`, `done`, `unknown` or `failed`.
     pub state: Name,
     pub state_label: Text,
     /// What was read, or why the operation failed.
@@ -298,7 +299,7 @@ pub struct Disk {
     pub title: Text,
     /// The name and the fields of each raft, apply and region state.
     pub states: Vec<(String, Vec<(String, String)>)>,
-    /// The number of all rows, and the index of the first one in `rows`.
+    /// The total number of rows. `rows` holds only those starting at index `first`.
     pub count: u32,
     pub first: u32,
     pub rows: Vec<DiskRow>,
@@ -319,7 +320,7 @@ pub struct DiskRow {
 pub struct Fields {
     pub server: u32,
     pub fields: Vec<Field>,
-    /// The index and term, and the command, of the newest log entries.
+    /// The newest log entries. Each has a label with its index and term, and its command.
     pub entries: Vec<(String, String)>,
 }
 
@@ -327,7 +328,7 @@ pub struct Fields {
 pub struct Field {
     pub name: String,
     pub value: String,
-    /// The line that set the field.
+    /// The source location that last set the field.
     pub location: Option<String>,
     pub since_us: u64,
 }
@@ -343,15 +344,15 @@ pub struct Listing {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Guess {
     pub status: Status,
-    /// The corrected line, once the wrong one is found.
+    /// The corrected line, or `None` until the user has found the buggy one.
     pub correction: Option<String>,
     pub button: Option<Button>,
 }
 
-/// What the program printed around a moment.
+/// The program's output around a point in time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Output {
-    /// The moment, or `None` for the end of the run.
+    /// The point in time, or `None` for the end of the run.
     pub us: Option<u64>,
     /// Each line with its time, or `None` while the run is loading.
     pub lines: Option<Vec<(u64, String)>>,
@@ -360,7 +361,7 @@ pub struct Output {
 /// A step of the example on the start page.
 #[derive(Debug)]
 pub struct ExampleStep {
-    /// The locale key of what happens.
+    /// The locale key of the step's description.
     pub title: &'static str,
     pub at: &'static str,
     pub line: u32,
@@ -368,16 +369,16 @@ pub struct ExampleStep {
     pub code: &'static str,
 }
 
-const VOTES: ExampleStep = ExampleStep {
+const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
     title: "example-first",
     at: "0.419",
     line: 138,
     function: "RequestVote",
     code: "rf.votedFor = args.CandidateId",
 };
-/// The run in `www/own-raft.example.run`.
+/// The steps of the run that is recorded in `www/own-raft.example.run`.
 pub const EXAMPLE: [ExampleStep; 3] = [
-    VOTES,
+    FIRST_VOTE_STEP,
     ExampleStep {
         title: "example-clear",
         at: "0.441",
@@ -388,6 +389,6 @@ pub const EXAMPLE: [ExampleStep; 3] = [
     ExampleStep {
         title: "example-second",
         at: "0.641",
-        ..VOTES
+        ..FIRST_VOTE_STEP
     },
 ];

@@ -19,7 +19,7 @@ impl TraceRun {
         let mut started = SortedSet::new();
         for place in 0..self.end() {
             let action = match self.line(place) {
-                // A store has several peers, and a split starts new ones.
+                // In TinyKV, these lines refer to peers. `store_actions` reports the stores.
                 Some(Line::Crash { .. } | Line::Start { .. }) if self.has_stores() => continue,
                 Some(Line::Crash { server, .. }) => Action::Crash {
                     store: store_id(server),
@@ -38,8 +38,8 @@ impl TraceRun {
                     if !is_new {
                         continue;
                     }
-                    // A test cuts all links of a server at once.
-                    if self.is_same_cut(place, actions.last()) {
+                    // A test cuts all links of a server at once, so merge the cuts into one action.
+                    if self.is_simultaneous_cut(place, actions.last()) {
                         actions.pop();
                     }
                     Action::Block {
@@ -49,7 +49,7 @@ impl TraceRun {
                 _ => continue,
             };
             let event = event_id(place);
-            let at = self.moment(place + 1).now;
+            let at = self.moment_at(place + 1).now;
             actions.push(TimelineItem::Act { at, event, action });
         }
         actions.extend(self.store_actions());
@@ -61,8 +61,8 @@ impl TraceRun {
         actions.split_off(surplus)
     }
 
-    fn is_same_cut(&self, place: Place, last: Option<&TimelineItem>) -> bool {
-        let now = self.moment(place + 1).now;
+    fn is_simultaneous_cut(&self, place: Place, last: Option<&TimelineItem>) -> bool {
+        let now = self.moment_at(place + 1).now;
         matches!(
             last,
             Some(TimelineItem::Act { at, action: Action::Block { .. }, .. }) if *at == now

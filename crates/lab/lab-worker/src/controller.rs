@@ -13,26 +13,28 @@ use crate::{
     view::view,
 };
 
-/// Servers started without a test.
+/// The cluster configuration for an interactive session without a test.
 const INTERACTIVE_SERVERS: OtherRun = OtherRun::Servers {
     servers: 5,
-    // Long enough to see a message travel.
+    // This delay is long enough for the user to see a message in flight.
     delay_us: 20_000,
     seed: 1,
 };
 
-/// The lab worker without its browser APIs.
+/// The logic of the lab worker, independent of browser APIs.
 pub struct Controller {
     state: State,
     player: Player,
-    /// Changes whenever a run opens or closes on the stage.
+    /// The ID of the open run. It is incremented whenever a run opens or closes, so that stale
+    /// requests can be ignored.
     run: u32,
     replies: Vec<FromLab>,
     send: Box<dyn Fn(Vec<FromLab>)>,
 }
 
 impl Controller {
-    /// `send` receives each batch of replies. A batch always ends with the current view.
+    /// Creates a controller that passes each batch of replies to `send`. A batch always ends with
+    /// the current view.
     pub fn new(send: impl Fn(Vec<FromLab>) + 'static) -> Self {
         Self {
             state: State::default(),
@@ -51,9 +53,11 @@ impl Controller {
     /// Handles a request from the page and returns a task for the caller, if any.
     pub fn handle_request(&mut self, request: ToLab) -> Option<Task> {
         match request {
-            ToLab::Command(Command::Why(topic)) => self.state.explain(topic, self.player.trace()),
+            ToLab::Command(Command::Why(topic)) => {
+                self.state.answer_question(topic, self.player.trace());
+            }
             ToLab::Command(Command::Save { with_output }) => {
-                let file = self.state.save(with_output, self.player.trace());
+                let file = self.state.save_run(with_output, self.player.trace());
                 self.replies.extend(file);
             }
             ToLab::Command(command) => return self.handle(Event::Command(command)),
@@ -62,7 +66,7 @@ impl Controller {
                 let log = codec::decode(&bytes).map(Rc::new);
                 return self.handle(Event::Log(log.ok()));
             }
-            ToLab::Stage(run, request) if run == self.run => self.on_stage(request),
+            ToLab::Stage(run, request) if run == self.run => self.handle_stage_request(request),
             ToLab::Stage(..) => {}
         }
         self.flush();
@@ -96,7 +100,7 @@ impl Controller {
     fn open_run(&mut self, watch: Watch, lines: Vec<u8>) {
         self.run += 1;
         let run = if watch.is_live {
-            // The student's code may never return, so the page gets its back button first.
+            // The student's code may never return, so send the view with the back button first.
             self.flush();
             INTERACTIVE_SERVERS
         } else {
@@ -109,7 +113,7 @@ impl Controller {
             }
         };
         let result = self.player.open_run(run);
-        self.select(watch.server);
+        self.select_server(watch.server);
         if let Ok(result) = &result {
             self.sync_panels(result);
         }
@@ -118,14 +122,14 @@ impl Controller {
             ..watch
         };
         self.replies.push(FromLab::Watch(watch, Box::new(result)));
-        // The page draws the stage while a long trace is indexed for the panels.
+        // Reply now, so that the page can draw the run while a long trace is being indexed.
         self.flush();
-        if let Some(shown) = self.state.staged() {
+        if let Some(shown) = self.state.staged_run() {
             shown.index_trace(self.player.trace());
         }
     }
 
-    fn on_stage(&mut self, request: StageRequest) {
+    fn handle_stage_request(&mut self, request: StageRequest) {
         match request {
             StageRequest::Conductor(message) => {
                 let response = self.player.handle_message(*message);
@@ -135,20 +139,20 @@ impl Controller {
                 let response = response.map(Box::new).map(FromLab::Conductor);
                 self.replies.extend(response);
             }
-            StageRequest::Select(server) => self.select(server),
-            StageRequest::Close => self.state.leave_stage(),
+            StageRequest::Select(server) => self.select_server(server),
+            StageRequest::Close => self.state.on_stage_closed(),
         }
     }
 
-    fn select(&mut self, server: Option<StoreId>) {
-        if let Some(shown) = self.state.staged() {
-            shown.select(server.and_then(|server| server.get().try_into().ok()));
+    fn select_server(&mut self, server: Option<StoreId>) {
+        if let Some(shown) = self.state.staged_run() {
+            shown.select_server(server.and_then(|server| server.get().try_into().ok()));
         }
     }
 
-    /// Moves the panels to the frame of a result.
+    /// Updates the side panels to the time and region of the frame in `result`.
     fn sync_panels(&mut self, result: &ReplayResult) {
-        let (Some(shown), Some(frame)) = (self.state.staged(), &result.frame) else {
+        let (Some(shown), Some(frame)) = (self.state.staged_run(), &result.frame) else {
             return;
         };
         shown.stage_us = Some(frame.now.get());

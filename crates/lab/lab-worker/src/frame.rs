@@ -34,17 +34,17 @@ pub(crate) struct At {
 }
 
 impl TraceRun {
-    /// The moment right after a line.
-    pub(crate) fn moment(&self, place: Place) -> At {
+    /// Returns the moment at `place`, which has the time of the preceding line.
+    pub(crate) fn moment_at(&self, place: Place) -> At {
         At {
             place,
-            now: VirtualTime::new(clamp_safe(self.us(place))),
+            now: VirtualTime::new(clamp_safe(self.us_at(place))),
         }
     }
 
     /// The frame at `at`, including the messages that arrived after `since`.
     pub(crate) fn frame(&self, at: At, since: Place, group: u32) -> Frame {
-        let world = self.world(at.place);
+        let world = self.world_at(at.place);
         let mut frame = self.base_frame(&world, at, group);
         self.add_messages(&mut frame, &world, at, since);
         self.add_entries(&mut frame, &world, group);
@@ -66,8 +66,8 @@ impl TraceRun {
         frame.messages = ways
             .filter_map(|record| self.in_flight_frame(record, at))
             .collect();
-        frame.lost = self.recently_lost(at);
-        frame.arrived = self.arrived_between(since, at.place);
+        frame.lost = self.recent_losses(at);
+        frame.arrived = self.arrivals_between(since, at.place);
     }
 
     fn add_entries(&self, frame: &mut Frame, world: &World, group: u32) {
@@ -144,7 +144,7 @@ impl TraceRun {
     }
 
     /// The messages that arrived or were lost between two positions, in order.
-    fn ended_between(
+    fn messages_ended_between(
         &self,
         from: Place,
         to: Place,
@@ -155,9 +155,9 @@ impl TraceRun {
         ends.map(|(_, record)| &self.records[*record])
     }
 
-    fn arrived_between(&self, from: Place, to: Place) -> Vec<MessageFrame> {
+    fn arrivals_between(&self, from: Place, to: Place) -> Vec<MessageFrame> {
         let arrived = self
-            .ended_between(from, to)
+            .messages_ended_between(from, to)
             .filter(|record| record.loss.is_none());
         let newest = arrived.rev().take(MAX_FRAME_ARRIVALS);
         let mut newest: Vec<_> = newest
@@ -167,12 +167,12 @@ impl TraceRun {
         newest
     }
 
-    fn recently_lost(&self, at: At) -> Vec<LostMessage> {
+    fn recent_losses(&self, at: At) -> Vec<LostMessage> {
         let first = at.now.get().saturating_sub(LOST_RETENTION_US);
-        let lost = self.ended_between(0, at.place).rev();
-        // Trace order is chronological.
+        let lost = self.messages_ended_between(0, at.place).rev();
+        // The trace is in chronological order, so stop at the first message that is too old.
         let lost = lost.take_while(|record| record.end.is_some_and(|(_, us)| us >= first));
-        // Multiple losses on one link would overlap on screen.
+        // Keep only the latest loss per link, because several would overlap on screen.
         let mut links = SortedSet::new();
         let lost =
             lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));

@@ -1,14 +1,15 @@
-//! The lesson *Find the line*: the recorded run of a Raft with one wrong line.
+//! The lesson *Find the line*, in which the user looks for the one buggy line behind a recorded
+//! run.
 
 use lab::Program;
 use lab_protocol::view::SourceLine;
 
 use crate::source::method_lines;
 
-/// The recorded run. `docs/internals/own-raft.md` explains how to regenerate it.
+/// The file name of the recorded run. `docs/internals/own-raft.md` explains how to regenerate it.
 pub(crate) const RUN_FILE: &str = "own-raft.lesson.run";
-/// The functions that the reader searches for the bug.
-const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
+/// The functions in which the user looks for the bug.
+const LISTED_FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
 /// The prefix of the buggy line, and the line that the trace points to.
 const BUGGY_LINE_PREFIX: &str = "isUpToDate :=";
 const BLAMED_LINE: &str = "rf.votedFor = args.CandidateId";
@@ -17,10 +18,10 @@ pub(crate) const CORRECTED_LINE: &str = "isUpToDate := args.LastLogTerm > rf.las
     args.LastLogTerm == rf.lastTerm() &&
     args.LastLogIndex >= rf.lastIndex()";
 
-/// The reader's progress.
+/// The user's progress in the lesson.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Lesson {
-    /// The line numbers that the reader has chosen, oldest first.
+    /// The line numbers that the user has chosen, oldest first.
     pub guesses: Vec<u32>,
 }
 
@@ -37,7 +38,9 @@ pub(crate) enum Guess {
 
 /// The source lines to show, grouped by function.
 pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
-    FUNCTIONS.map(|name| method_lines(program, name)).into()
+    LISTED_FUNCTIONS
+        .map(|name| method_lines(program, name))
+        .into()
 }
 
 /// The line number of the bug.
@@ -49,7 +52,7 @@ pub(crate) fn buggy_line(program: &Program) -> Option<u32> {
 
 impl Lesson {
     /// The most recently chosen line and how close it is.
-    pub(crate) fn guess(&self, program: &Program) -> Option<(u32, Guess)> {
+    pub(crate) fn last_guess(&self, program: &Program) -> Option<(u32, Guess)> {
         let number = *self.guesses.last()?;
         let mut lines = listing(program).into_iter().flatten();
         let line = lines.find(|line| line.number == number)?;
@@ -81,7 +84,9 @@ mod tests {
         };
         let guess = |number| {
             let guesses = vec![number];
-            Lesson { guesses }.guess(&program).map(|(_, guess)| guess)
+            Lesson { guesses }
+                .last_guess(&program)
+                .map(|(_, guess)| guess)
         };
         let lines = listing(&program).into_iter().flatten();
         let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));

@@ -1,8 +1,8 @@
 //! The web workers of *Run your own Raft* and of the log checker. `start` runs one of them.
 //!
-//! The worker behind the route owns the student's program, the search and the open trace. Its entry
-//! point is [`Controller`]: `update` changes the `state`, and `view` derives what the page draws.
-//! [`Player`] turns the trace into frames for the stage, as the conductor does for the cluster.
+//! The lab worker owns the student's program, the search and the open trace. Its entry point is
+//! [`Controller`]: `update` changes the `state`, and `view` derives what the page draws. [`Player`]
+//! turns the trace into frames for playback, as the conductor does for the simulated cluster.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,4 +1,4 @@
-//! Interactive control of the user's servers: translates UI actions into orders for the program.
+//! Interactive control of the user's servers. Translates UI actions into [`Order`]s.
 
 use lab::{
     Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, OrderError, Program, Stopped,
@@ -25,7 +25,7 @@ const LOSS_SETTING: &str = "loss_permille";
 
 /// How long the servers run after an action, so that its first effects are visible.
 const SETTLE_US: u64 = 1_000;
-/// Maximum duration of a step in which nothing happens.
+/// Maximum time that a single step waits for a visible event.
 const MAX_STEP_US: u64 = 2_000_000;
 /// Timeout for a TinyKV store to start or stop.
 const STORE_TIMEOUT_US: u64 = 5_000_000;
@@ -59,7 +59,7 @@ impl Session {
             commands: 0,
         };
         *run = TraceRun::default();
-        session.run(run, VirtualTime::new(SETTLE_US));
+        session.run_until(run, VirtualTime::new(SETTLE_US));
         session.await_stores(run, |run| run.history.status_changes.len() < stores);
         session
     }
@@ -68,12 +68,12 @@ impl Session {
     fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
         let until = self.now().plus(STORE_TIMEOUT_US);
         while is_changing(run) && self.now() < until && self.stopped().is_none() {
-            self.run(run, self.now().plus(SETTLE_US));
+            self.run_until(run, self.now().plus(SETTLE_US));
         }
     }
 
     /// Ends the session and returns the program for reuse.
-    pub(crate) fn end(self) -> UserProgram {
+    pub(crate) fn into_program(self) -> UserProgram {
         let (machine, program) = self.live.into_machine();
         UserProgram { machine, program }
     }
@@ -83,9 +83,10 @@ impl Session {
         VirtualTime::new(clamp_safe(self.live.now_us()))
     }
 
-    /// The latest moment. Some TinyKV trace lines are not indexed, so the clock is used as well.
+    /// Returns the latest moment of the run. Some TinyKV trace lines are not indexed, so the
+    /// servers' clock may be ahead of the last indexed line.
     pub(crate) fn latest_moment(&self, run: &TraceRun) -> At {
-        let mut at = run.moment(run.end());
+        let mut at = run.moment_at(run.end());
         if run.has_stores() {
             at.now = at.now.max(self.now());
         }
@@ -98,7 +99,7 @@ impl Session {
     }
 
     /// Runs the servers up to `until`, unless they stop earlier.
-    pub(crate) fn run(&mut self, run: &mut TraceRun, until: VirtualTime) {
+    pub(crate) fn run_until(&mut self, run: &mut TraceRun, until: VirtualTime) {
         while !(self.live.is_taken_over() && self.live.now_us() >= until.get()) && self.live.step()
         {
         }
@@ -110,7 +111,7 @@ impl Session {
         let (end, until) = (run.end(), self.now().plus(MAX_STEP_US));
         while self.now() < until && self.stopped().is_none() {
             let next = self.now().plus(1);
-            self.run(run, next);
+            self.run_until(run, next);
             if let Some(place) = run.next_step(end) {
                 return place;
             }
@@ -119,7 +120,7 @@ impl Session {
     }
 
     /// Executes an action at `now`, rewinding first if that is in the past.
-    pub(crate) fn act(
+    pub(crate) fn apply_action(
         &mut self,
         run: &mut TraceRun,
         now: VirtualTime,
@@ -128,13 +129,13 @@ impl Session {
         if now.plus(SETTLE_US) < self.now() {
             self.live.rewind(now.get());
             *run = TraceRun::default();
-            self.run(run, now);
+            self.run_until(run, now);
         }
         let order = to_order(run, action)?;
         let is_command = matches!(action, Action::Submit { .. });
-        self.live.order(order).map_err(to_misuse)?;
+        self.live.submit_order(order).map_err(to_misuse)?;
         self.live.ignore_violation();
-        self.run(run, self.now().plus(SETTLE_US));
+        self.run_until(run, self.now().plus(SETTLE_US));
         self.await_stores(run, |run| run.is_store_change_pending(action));
         if !is_command {
             return Ok(ActionOutcome::Done);
@@ -161,7 +162,7 @@ pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
             at: VirtualTime::new(clamp_safe(last.us)),
             event: EventId::default(),
         },
-        // The page formats the title from the cause itself.
+        // The message is unused, because the page derives its own title from the cause.
         message: String::new(),
         trace: Vec::new(),
     })

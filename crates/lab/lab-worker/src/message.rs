@@ -1,4 +1,4 @@
-//! Messages as the page draws them.
+//! Converts traced messages into the frame data that the page draws.
 
 use trace::{Fields, Kind, Line, Request, Step, store_of};
 use types::{
@@ -49,7 +49,7 @@ impl TraceRun {
         let latency_us = record.latency_us.unwrap_or(INSTANT_US);
         let due = record.end.map_or(record.sent.1 + latency_us, |(_, us)| us);
         Some(MessageFrame {
-            id: made_by(record.sent.0),
+            id: output_id(record.sent.0),
             from: store_id(record.from),
             to: store_id(record.to),
             region: region_id(self.group(record.request)),
@@ -67,7 +67,7 @@ impl TraceRun {
         })
     }
 
-    /// A message in flight, as it is drawn at a moment.
+    /// The frame data of a message at `at`, or `None` if the message is no longer in flight.
     pub(crate) fn in_flight_frame(&self, record: &MessageRecord, at: At) -> Option<MessageFrame> {
         let Some(since) = record.held_since(at.place) else {
             return self
@@ -162,7 +162,7 @@ pub(crate) const fn event_id(place: Place) -> EventId {
     }
 }
 
-const fn made_by(place: Place) -> OutputId {
+const fn output_id(place: Place) -> OutputId {
     OutputId {
         event: event_id(place),
         nth: 0,

@@ -3,7 +3,7 @@
 use lab::{Begin, Schedule};
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
-    watched::JUMP_US,
+    watched::MAX_PLAYBACK_STEP_US,
 };
 use trace::Line;
 use types::{
@@ -23,11 +23,12 @@ use crate::{
 
 const NO_TRACE_ERROR: &str = "no servers in the trace; rebuild with the latest raftkit.go";
 
-/// Replays one run at a time. If the user's program is loaded, they can also control the servers.
+/// Replays one run at a time. If the user's program is loaded, the user can also control the
+/// servers.
 #[derive(Debug, Default)]
 pub struct Player {
     run: Option<TraceRun>,
-    /// The shown moment.
+    /// The current playback position.
     at: At,
     /// The shown Raft group.
     group: u32,
@@ -61,7 +62,7 @@ impl Player {
             ToConductor::Watch { id, run } => (id, self.open_run(run)),
             ToConductor::Replay { id, job } => (id, self.run_job(&job)),
             ToConductor::Act { id, action } => {
-                let result = self.act(&action);
+                let result = self.apply_action(&action);
                 return Some(FromConductor::Acted { id, result });
             }
             _ => return None,
@@ -71,7 +72,7 @@ impl Player {
 
     /// Opens a run.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
-        let ended = self.session.take().map(Session::end);
+        let ended = self.session.take().map(Session::into_program);
         self.program = ended.or(self.program.take());
         match run {
             OtherRun::Trace {
@@ -89,7 +90,7 @@ impl Player {
                     return Err(replay_error(NO_TRACE_ERROR));
                 }
                 run.entry = entry;
-                self.at = run.after_step(at, server);
+                self.at = run.moment_after_step(at, server);
                 self.group = run.group_at(self.at.place);
                 Ok(initial_result(run, self.at, self.group))
             }
@@ -120,9 +121,9 @@ impl Player {
 
     /// Executes an action at the current moment. From then on, the test no longer drives the
     /// servers.
-    fn act(&mut self, action: &Action) -> Result<ActionOutcome, Misuse> {
+    fn apply_action(&mut self, action: &Action) -> Result<ActionOutcome, Misuse> {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
-        // Validate first, because replaying is slow. In-flight messages are known only afterward.
+        // Validate before the slow replay. Message IDs can be checked only after the replay.
         match live::to_order(run, action) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
@@ -137,7 +138,7 @@ impl Player {
                 none.insert(Session::new(program, Begin::Test { schedule, us }, run))
             }
         };
-        let result = session.act(run, now, action);
+        let result = session.apply_action(run, now, action);
         self.at = session.latest_moment(run);
         result
     }
@@ -178,7 +179,7 @@ impl Player {
         let known = session.now();
         match to {
             Goal::Time(now) | Goal::Toward(now) if now > known => {
-                session.run(run, now);
+                session.run_until(run, now);
                 let now = now.min(session.now());
                 match to {
                     Goal::Time(_) => Goal::Time(now),
@@ -199,28 +200,29 @@ impl Player {
         let run = run.ok_or_else(|| replay_error("no run is open"))?;
         let before = self.at;
         let end_of_instant = |now| At {
-            place: run.after(now),
+            place: run.place_after(now),
             now,
         };
         self.at = match to {
             Goal::Time(now) => end_of_instant(now),
-            Goal::AfterStep(now, server) => run.after_step(now, Some(server)),
+            Goal::AfterStep(now, server) => run.moment_after_step(now, Some(server)),
             Goal::Toward(now) => match run.next_instant_message(before.place, now) {
-                Some(place) => run.moment(place),
+                Some(place) => run.moment_at(place),
                 None => end_of_instant(now),
             },
             Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
-                run.moment(usize::try_from(event.seq).unwrap_or(run.end()))
+                run.moment_at(usize::try_from(event.seq).unwrap_or(run.end()))
             }
-            Goal::Forward => run.moment(run.next_step(before.place).unwrap_or(run.end())),
-            Goal::Back => run.moment(run.step_before(before.place)),
+            Goal::Forward => run.moment_at(run.next_step(before.place).unwrap_or(run.end())),
+            Goal::Back => run.moment_at(run.previous_step(before.place)),
             Goal::Search { until, is_later } => {
                 return Err(ReplayError::NotFound { until, is_later });
             }
         };
         self.at.place = self.at.place.min(run.end());
         // Show arrivals only during normal playback, not those skipped by a jump.
-        let is_jump = !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > JUMP_US;
+        let is_jump =
+            !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > MAX_PLAYBACK_STEP_US;
         let since = match self.at.place >= before.place && !is_jump {
             true => before.place,
             false => self.at.place,
@@ -248,8 +250,8 @@ fn initial_result(run: &TraceRun, at: At, group: u32) -> ReplayResult {
 impl TraceRun {
     /// The moment right after a server's last state change at time `at`, including the reply that
     /// it sends. If `server` is `None` or did nothing, returns the end of that instant.
-    fn after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
-        let end = self.after(at);
+    fn moment_after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
+        let end = self.place_after(at);
         let is_match = |place: &Place| {
             let state = match self.line(*place) {
                 Some(Line::State(state)) => Some(store_id(state.server)),
@@ -257,7 +259,7 @@ impl TraceRun {
             };
             state.is_some() && state == server
         };
-        let first = self.after(VirtualTime::new(at.get().saturating_sub(1)));
+        let first = self.place_after(VirtualTime::new(at.get().saturating_sub(1)));
         let state = (first..end).rev().find(is_match);
         let place = state.map_or(end, |state| {
             let sends_response = self.sends_message(state + 1);
@@ -295,7 +297,7 @@ impl TraceRun {
                 true
             }
             Some(Line::Progress { .. }) => self.sends_message(line),
-            // A test cuts many links at once.
+            // A test cuts many links at once, so only the last cut counts as a step.
             Some(Line::Link { .. }) => !matches!(self.line(line + 1), Some(Line::Link { .. })),
             _ => false,
         }
@@ -307,7 +309,7 @@ impl TraceRun {
         next.map(|line| line + 1)
     }
 
-    fn step_before(&self, place: Place) -> Place {
+    fn previous_step(&self, place: Place) -> Place {
         let lines = (0..place.saturating_sub(1)).rev();
         let last = lines.into_iter().find(|line| self.is_step(*line));
         last.map_or(0, |line| line + 1)

@@ -15,9 +15,9 @@ pub(crate) struct DecodedRow {
 /// The kind of a row, derived from its key. Most variants contain a region ID.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RowKind {
-    /// The ids of the cluster and of the store.
+    /// The cluster ID and the store ID.
     StoreIdent,
-    /// The entry of a region at an index.
+    /// A Raft log entry, identified by region ID and log index.
     RaftLog(u64, u64),
     /// Term, vote, commit index and last entry.
     RaftState(u64),
@@ -57,7 +57,7 @@ impl RowKind {
     }
 }
 
-/// The state of a peer that was removed.
+/// The `PeerState` value of a removed peer.
 const TOMBSTONE: u64 = 2;
 
 /// Decodes a row.
@@ -66,7 +66,7 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
     let (meaning, fields) = match RowKind::from_key(&row.key) {
         RowKind::StoreIdent => (
             "store ident".to_owned(),
-            value.numbers(&["cluster_id", "store_id"]),
+            value.named_integers(&["cluster_id", "store_id"]),
         ),
         RowKind::RaftLog(region, index) => {
             let meaning = format!("R{region} raft log {index}");
@@ -74,18 +74,18 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
             return DecodedRow { meaning, fields };
         }
         RowKind::RaftState(region) => {
-            let mut fields = value.message(1).numbers(&["term", "vote", "commit"]);
-            fields.push(("last_index", value.number(2).to_string()));
-            fields.push(("last_term", value.number(3).to_string()));
+            let mut fields = value.message(1).named_integers(&["term", "vote", "commit"]);
+            fields.push(("last_index", value.integer(2).to_string()));
+            fields.push(("last_term", value.integer(3).to_string()));
             (format!("R{region} raft state"), fields)
         }
         RowKind::ApplyState(region) => {
-            let mut fields = value.numbers(&["applied_index"]);
+            let mut fields = value.named_integers(&["applied_index"]);
             let truncated = ["truncated.index", "truncated.term"];
-            fields.extend(value.message(2).numbers(&truncated));
+            fields.extend(value.message(2).named_integers(&truncated));
             (format!("R{region} apply state"), fields)
         }
-        RowKind::RegionState(region) if value.number(1) == TOMBSTONE => {
+        RowKind::RegionState(region) if value.integer(1) == TOMBSTONE => {
             (format!("R{region} tombstone"), region_fields(&value))
         }
         RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
@@ -119,7 +119,7 @@ fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
     let region = state.message(2);
     let (start, end) = display_bounds(region.bytes(2), region.bytes(3));
     let mut fields = vec![("start_key", start), ("end_key", end)];
-    fields.extend(region.message(4).numbers(&["conf_ver", "version"]));
+    fields.extend(region.message(4).named_integers(&["conf_ver", "version"]));
     let peers: Vec<String> = region.messages(5).map(|one| format_peer(&one)).collect();
     fields.push(("peers", peers.join(" ")));
     fields
@@ -127,22 +127,22 @@ fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
 
 /// Formats a peer as its ID and its store.
 fn format_peer(peer: &Message<'_>) -> String {
-    format!("{}@S{}", peer.number(1), peer.number(2))
+    format!("{}@S{}", peer.integer(1), peer.integer(2))
 }
 
 /// The fields of a log entry. Students define the data format, and most use `RaftCmdRequest`.
 fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
-    let term = ("term", entry.number(2).to_string());
+    let term = ("term", entry.integer(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
-        // The term comes before the data.
-        return Vec::from_iter((entry.number(2) > 0 && !row.is_whole()).then_some(term));
+        // The term is encoded before the data, so a truncated value may still contain it.
+        return Vec::from_iter((entry.integer(2) > 0 && !row.is_whole()).then_some(term));
     }
     let (bytes, data) = (entry.bytes(4), entry.message(4));
-    let description = match entry.number(1) {
+    let description = match entry.integer(1) {
         _ if bytes.is_empty() => Some("no-op".to_owned()),
         _ if !data.is_whole => None,
         0 => describe_request(&data),
-        _ => Some(format!("{} peer {}", change_type(&data), data.number(2))),
+        _ => Some(format!("{} peer {}", change_type(&data), data.integer(2))),
     };
     let description = description.map_or_else(
         || ("data", display_bytes(bytes)),
@@ -151,9 +151,9 @@ fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String
     vec![term, description]
 }
 
-/// What a `ConfChange` or a `ChangePeerRequest` does.
+/// Returns `add` or `remove` for a `ConfChange` or a `ChangePeerRequest`.
 fn change_type(change: &Message<'_>) -> &'static str {
-    match change.number(1) {
+    match change.integer(1) {
         0 => "add",
         _ => "remove",
     }
@@ -164,19 +164,19 @@ fn describe_request(request: &Message<'_>) -> Option<String> {
     let command = |one: Message<'_>| {
         let key = |field| display_bytes(one.message(field).bytes(2));
         let value = || display_bytes(one.message(4).bytes(3));
-        Some(match one.number(1) {
-            1 if one.has(2) => format!("get {}", key(2)),
-            3 if one.has(4) => format!("put {} = {}", key(4), value()),
-            4 if one.has(5) => format!("delete {}", key(5)),
-            5 if one.has(6) => "snap".to_owned(),
+        Some(match one.integer(1) {
+            1 if one.has_field(2) => format!("get {}", key(2)),
+            3 if one.has_field(4) => format!("put {} = {}", key(4), value()),
+            4 if one.has_field(5) => format!("delete {}", key(5)),
+            5 if one.has_field(6) => "snap".to_owned(),
             _ => return None,
         })
     };
     let commands: Vec<String> = request.messages(2).map(command).collect::<Option<_>>()?;
     let admin = request.message(3);
-    Some(match admin.number(1) {
+    Some(match admin.integer(1) {
         _ if !commands.is_empty() => commands.join(", "),
-        1 if admin.has(2) => {
+        1 if admin.has_field(2) => {
             let change_peer = admin.message(2);
             format!(
                 "{} peer {}",
@@ -184,13 +184,13 @@ fn describe_request(request: &Message<'_>) -> Option<String> {
                 format_peer(&change_peer.message(2))
             )
         }
-        3 if admin.has(4) => format!("compact up to {}", admin.message(4).number(1)),
-        10 if admin.has(10) => {
+        3 if admin.has_field(4) => format!("compact up to {}", admin.message(4).integer(1)),
+        10 if admin.has_field(10) => {
             let split = admin.message(10);
             format!(
                 "split at {} → R{}",
                 display_bytes(split.bytes(1)),
-                split.number(2)
+                split.integer(2)
             )
         }
         _ => return None,
@@ -219,17 +219,17 @@ impl<'a> Message<'a> {
         self.fields.iter().find(|field| field.0 == number)
     }
 
-    fn has(&self, number: u64) -> bool {
+    fn has_field(&self, number: u64) -> bool {
         self.get(number).is_some()
     }
 
-    fn number(&self, number: u64) -> u64 {
+    fn integer(&self, number: u64) -> u64 {
         self.get(number).map_or(0, |field| field.1)
     }
 
     /// Reads consecutive integer fields, starting at field 1, and pairs them with `names`.
-    fn numbers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
-        let named = |(nth, name): (u64, &&'static str)| (*name, self.number(nth).to_string());
+    fn named_integers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
+        let named = |(nth, name): (u64, &&'static str)| (*name, self.integer(nth).to_string());
         (1..).zip(names).map(named).collect()
     }
 
@@ -247,7 +247,7 @@ impl<'a> Message<'a> {
     }
 }
 
-/// A field of a message: its number, its integer or length, and its bytes.
+/// A protobuf field: its number, its integer value and its bytes.
 type WireField<'a> = (u64, u64, &'a [u8]);
 
 /// The first field of a message, and the bytes after it.

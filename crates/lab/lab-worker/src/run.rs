@@ -2,7 +2,7 @@
 
 use lab::StoreHistory;
 use trace::{
-    Kind, Line, MAX_STORES, Request, Step, Timed, VoteEncoding, lines_with_ends, store_of,
+    Kind, Line, MAX_STORES, Request, Step, Timed, VoteEncoding, lines_inclusive, store_of,
 };
 use types::{
     frame::LossReason,
@@ -38,19 +38,19 @@ pub(crate) struct MessageRecord {
     pub(crate) is_response: bool,
     pub(crate) from: u32,
     pub(crate) to: u32,
-    /// The line that sends it, and its time in microseconds.
+    /// The line that sends the message, and its time in microseconds.
     pub(crate) sent: (Place, u64),
     /// The expected latency in microseconds. Known only in interactive runs.
     pub(crate) latency_us: Option<u64>,
-    /// The most recent hold: its start time in microseconds and its range of lines.
+    /// When the user last held the message: the start time in microseconds and the range of lines.
     pub(crate) held: Option<(u64, Place, Place)>,
-    /// The line and time at which it arrives or is lost, or `None` if the run ended first.
+    /// The line and time at which the message arrives or is lost, or `None` if the run ended first.
     pub(crate) end: Option<(Place, u64)>,
     /// Why the message was lost, if it was.
     pub(crate) loss: Option<LossReason>,
 }
 
-/// A run of a student's servers. It can grow.
+/// The indexed trace of one run. An interactive session keeps appending lines to it.
 #[derive(Debug, Default)]
 pub(crate) struct TraceRun {
     text: Vec<u8>,
@@ -77,7 +77,7 @@ impl TraceRun {
         let first = self.lines.len();
         self.indexer.first = first;
         let mut start = self.text.len();
-        for part in lines_with_ends(&text) {
+        for part in lines_inclusive(&text) {
             let end = start + part.len();
             let line = part.strip_suffix(b"\n").unwrap_or(part);
             match Timed::parse(line) {
@@ -119,7 +119,7 @@ impl TraceRun {
         self.latest = world;
     }
 
-    /// The numbers of all servers, or of all stores of a TinyKV.
+    /// The IDs of all servers, or of all stores in a TinyKV run.
     pub(crate) fn stores(&self) -> &SortedSet<u32> {
         &self.indexer.stores
     }
@@ -129,33 +129,33 @@ impl TraceRun {
         &self.text
     }
 
-    /// The last moment.
+    /// The position after the last line.
     pub(crate) fn end(&self) -> Place {
         self.lines.len()
     }
 
     /// The time of the last line before `place`, in microseconds.
-    pub(crate) fn us(&self, place: Place) -> u64 {
+    pub(crate) fn us_at(&self, place: Place) -> u64 {
         let last = place.checked_sub(1).and_then(|last| self.lines.get(last));
         last.map_or(0, |line| line.us)
     }
 
     /// The position after all events up to and including time `at`.
-    pub(crate) fn after(&self, at: VirtualTime) -> Place {
+    pub(crate) fn place_after(&self, at: VirtualTime) -> Place {
         self.lines.partition_point(|line| line.us <= at.get())
     }
 
     /// Parses the line at `place`.
     pub(crate) fn line(&self, place: Place) -> Option<Line<'_>> {
-        self.timed(place).map(|timed| timed.line)
+        self.timed_line(place).map(|timed| timed.line)
     }
 
     /// The Raft group that a line belongs to.
     pub(crate) fn group(&self, place: Place) -> u32 {
-        self.timed(place).map_or(0, |timed| timed.group)
+        self.timed_line(place).map_or(0, |timed| timed.group)
     }
 
-    fn timed(&self, place: Place) -> Option<Timed<'_>> {
+    fn timed_line(&self, place: Place) -> Option<Timed<'_>> {
         let at = self.lines.get(place)?;
         Timed::parse(self.text[at.start..at.end].trim_ascii_end())
     }
@@ -168,8 +168,8 @@ impl TraceRun {
         }
     }
 
-    /// The state of all servers at a moment.
-    pub(crate) fn world(&self, place: Place) -> World {
+    /// Returns the state of all servers at `place`.
+    pub(crate) fn world_at(&self, place: Place) -> World {
         let place = place.min(self.end());
         let nth = (place / CHECKPOINT_INTERVAL).min(self.checkpoints.len().saturating_sub(1));
         let mut world = self.checkpoints.get(nth).cloned().unwrap_or_default();
@@ -182,7 +182,7 @@ impl TraceRun {
     /// Applies one line to `world`.
     pub(crate) fn apply_line(&self, place: Place, world: &mut World) {
         let affects_state = self.lines.get(place).is_some_and(|line| line.affects_state);
-        match affects_state.then(|| self.timed(place)).flatten() {
+        match affects_state.then(|| self.timed_line(place)).flatten() {
             Some(Timed {
                 group,
                 line: Line::Progress { step, .. },
@@ -215,7 +215,7 @@ impl TraceRun {
         );
     }
 
-    /// The messages that end or are sent at this line.
+    /// The indexes of the messages that arrive, are lost or are sent at this line.
     fn records_at(&self, place: Place) -> impl Iterator<Item = usize> {
         let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
         let sent = self
@@ -285,7 +285,7 @@ impl Indexer {
             Line::Start { server, size, .. } => {
                 self.stores.insert(store_of(*server));
                 if timed.group == 0 {
-                    // All servers of a lab start together.
+                    // In a 6.824 lab, all servers start together, so register them all.
                     self.stores.extend(0..(*size).min(MAX_STORES));
                 }
                 self.down.remove(server);
@@ -312,7 +312,7 @@ impl Indexer {
                 if let Some((term, vote)) = self.votes.get(&request.from)
                     && request_info == (Kind::Vote, Some(*term))
                 {
-                    self.vote_encoding.learn(request.from, *vote);
+                    self.vote_encoding.record_self_vote(request.from, *vote);
                 }
                 let record = MessageRecord {
                     request: here.0,
@@ -326,9 +326,9 @@ impl Indexer {
                     end: None,
                     loss: None,
                 };
-                self.send(request.rpc, record, records);
+                self.record_send(request.rpc, record, records);
             }
-            // A delivered TinyKV message is not lost. It just gets no reply.
+            // TinyKV messages have no reply, so ignore `Lost` for one that was delivered.
             Line::Progress {
                 rpc,
                 step: Step::Lost,
@@ -371,7 +371,7 @@ impl Indexer {
                     end: None,
                     ..record
                 };
-                self.send(rpc, response, records);
+                self.record_send(rpc, response, records);
                 return;
             }
             Step::Lost => {
@@ -392,7 +392,7 @@ impl Indexer {
         self.ends.push((end.0, at));
     }
 
-    fn send(&mut self, rpc: u64, record: MessageRecord, records: &mut Vec<MessageRecord>) {
+    fn record_send(&mut self, rpc: u64, record: MessageRecord, records: &mut Vec<MessageRecord>) {
         let is_cut = self.blocked.contains(&(record.from, record.to));
         self.open.insert(rpc, (records.len(), is_cut));
         records.push(record);

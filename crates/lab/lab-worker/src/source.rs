@@ -75,7 +75,7 @@ pub(crate) fn method_lines(program: &Program, name: &str) -> Vec<SourceLine> {
     for (number, text) in all.skip_while(|(_, text)| !is_head(text)) {
         lines.push(SourceLine {
             number,
-            // Half a tab, because the whole function must fit beside the stage.
+            // Indent by only two spaces, so that the function fits in the side panel.
             text: text.replace('\t', &TAB_SPACES[2..]),
             is_marked: false,
         });

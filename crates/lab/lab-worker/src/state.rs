@@ -63,7 +63,7 @@ pub(crate) struct Build {
     pub file: File,
     /// The program's metadata and sources.
     pub program: Rc<Program>,
-    /// The search over this build.
+    /// The status of the bug search for this build.
     pub search: Search,
     /// The results of the previous build, or `None` for the first build.
     pub earlier: Option<PreviousBuild>,
@@ -76,11 +76,11 @@ pub(crate) struct ShownRun {
     pub schedule: Schedule,
     /// Why the run failed. `None` until the rerun finishes, unless the search recorded the cause.
     pub cause: Option<Cause>,
-    /// The result without its lines, or `None` until the run has finished.
+    /// The result without its trace, or `None` until the run has finished.
     pub result: Option<Box<RunResult>>,
     /// What the program printed, each line with its time in microseconds.
     pub output: Vec<(u64, String)>,
-    /// The time shown on the stage in microseconds, or `None` if no run is shown there.
+    /// The playback time in microseconds, or `None` if the run is not being played back.
     pub stage_us: Option<u64>,
     /// The selected server.
     pub server: Option<u32>,
@@ -92,25 +92,25 @@ pub(crate) struct ShownRun {
     pub questions: u32,
     /// The faults that the test injected.
     pub actions: TestActions,
-    /// The trace evidence for each moment of the cause.
+    /// The evidence from the trace for each event in [`Cause::moments`].
     pub evidence: Vec<Option<Evidence>>,
     /// The history of the servers' fields.
     pub fields: FieldHistory,
-    /// The starts, stops and operations of the stores of a TinyKV.
+    /// The starts, stops and operations of the stores in a TinyKV run.
     pub stores: StoreHistory,
-    /// The rows of those stores.
+    /// The database rows of the stores in a TinyKV run.
     pub disks: DiskHistory,
-    /// How much of the trace the histories cover, or `None` while the run is loading.
+    /// Number of trace bytes indexed so far, or `None` while the run is loading.
     pub bytes_read: Option<usize>,
     /// The test name and any source code, if the run was loaded from a file.
     pub saved: Option<SavedProgram>,
     /// The run reconstructed from a log, if it was loaded from one.
     pub log: Option<Rc<LoggedRun>>,
-    /// The reader's progress, if this is the lesson's run.
+    /// The user's progress in the lesson, if this is the lesson's run.
     pub lesson: Option<Lesson>,
     /// Whether the user has taken over the servers, which suspends the test.
     pub is_taken_over: bool,
-    /// Whether the run was sent to the stage. Only such a run receives the stage's events.
+    /// Whether the run was opened for playback. Playback events apply only to such a run.
     pub(crate) is_staged: bool,
     /// The first rendered row of the selected store's databases.
     pub first_row: u32,
@@ -121,7 +121,7 @@ pub(crate) struct ShownRun {
 pub(crate) struct SavedProgram {
     /// The name of the test.
     pub test: String,
-    /// The code, if it is in the file.
+    /// The source code. It is empty unless the file includes it.
     pub program: Rc<Program>,
 }
 
@@ -164,13 +164,13 @@ pub(crate) struct State {
     pub build: Option<Build>,
     /// The open run, or `None` while the test list is shown.
     pub shown: Option<ShownRun>,
-    /// The expanded lists.
+    /// The collapsible lists that the user has expanded.
     pub unfolded: SortedSet<Fold>,
     /// The interactive session without a test, if the stage shows one.
     pub servers: Option<ShownRun>,
-    /// Whether the page shows the cluster instead.
+    /// Whether the user has switched from this page to the simulated cluster.
     pub is_hidden: bool,
-    /// Whether to resume the search when the user returns from the cluster.
+    /// Whether to resume the search when the user returns to this page.
     pub(crate) resumes: bool,
 }
 
@@ -184,8 +184,8 @@ impl State {
         test.map(String::as_str)
     }
 
-    /// The run that owns the stage. The stage closes when there is none, see [`Self::update`].
-    pub(crate) fn staged(&mut self) -> Option<&mut ShownRun> {
+    /// The run that is open for playback. If it is dropped, [`Self::update`] closes the stage.
+    pub(crate) fn staged_run(&mut self) -> Option<&mut ShownRun> {
         let shown = self.shown.as_mut().or(self.servers.as_mut());
         shown.filter(|shown| shown.is_staged)
     }
@@ -196,7 +196,7 @@ impl State {
         bugs.iter().find(|bug| exposes_bug(bug, run))
     }
 
-    /// A run that shows the same bug as the shown one, with fewer faults or sooner.
+    /// Returns a run that exposes the same bug as the shown run, but sooner or with fewer faults.
     pub(crate) fn shorter_run(&self) -> Option<(Length, Schedule)> {
         let shown = self.shown.as_ref().filter(|shown| shown.saved.is_none())?;
         let (length, cause) = (shown.result.as_ref()?.length, shown.cause.as_ref()?);
@@ -237,7 +237,7 @@ impl Search {
     }
 
     /// Whether every test has run at least once.
-    pub(crate) fn has_run_all(&self) -> bool {
+    pub(crate) fn has_run_all_tests(&self) -> bool {
         let tests = &self.progress.tests;
         let added = self.progress.added.map(usize::from);
         let mut others = tests.iter().enumerate();

@@ -1,4 +1,4 @@
-//! What led to the failure of a run, step by step.
+//! Builds the step-by-step explanation of a failed run.
 
 use lab::{Cause, Crash, Waiting};
 use lab_protocol::view::Text;
@@ -15,11 +15,11 @@ pub(crate) struct Step {
     pub us: Option<u64>,
     /// The server that acted, if known.
     pub server: Option<u32>,
-    /// Whether this is one of the conflicting moments that prove the violation.
+    /// Whether this is one of the conflicting events that prove the violation.
     pub is_proof: bool,
     /// The responsible line of the user's code.
     pub code: Option<Code>,
-    /// Index into the moments of the cause, or `None` if the step is not one of them.
+    /// Index into [`Cause::moments`], or `None` if the step does not come from that list.
     pub moment: Option<usize>,
 }
 
@@ -44,11 +44,11 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
     let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
     match cause {
         Cause::Standstill(still) => steps.push(Step {
-            title: still.kind().into(),
+            title: still.summary().into(),
             us: Some(still.since_us),
             server: None,
             is_proof: false,
-            code: still.line().cloned(),
+            code: still.location().cloned(),
             moment: None,
         }),
         Cause::Crash(Crash::Timeout(waiting)) => {
@@ -79,7 +79,7 @@ pub(crate) fn initial_step(steps: &[Step], cause: &Cause) -> Option<usize> {
         .or_else(|| last(&|_| true))
 }
 
-/// The steps that the timeline can mark.
+/// Returns a timeline marker for each step that has a time.
 pub(crate) fn timeline_moments(steps: &[Step]) -> Vec<WatchedMoment> {
     let moment = |(number, step): (u32, &Step)| {
         Some(WatchedMoment {

@@ -29,7 +29,7 @@ impl TraceRun {
         }
         frame.scheduler = Some(ProcessStatus::Up);
         frame.settings.preset = Preset::TinyKv;
-        // The trace does not include the split threshold.
+        // The trace does not include the split threshold, so leave it unset.
         frame.settings.region_max_bytes = 0;
         let regions = &mut frame.regions;
         regions.sort_by(|a, b| a.region.start.cmp(&b.region.start));
@@ -78,12 +78,12 @@ impl TraceRun {
         let operations = operations.map(|item| (item.started_us, item.action.clone()));
         lives.chain(operations).map(|(us, action)| {
             let at = VirtualTime::new(clamp_safe(us));
-            let event = event_id(self.after(at));
+            let event = event_id(self.place_after(at));
             TimelineItem::Act { at, event, action }
         })
     }
 
-    /// Translates the actions that TinyKV handles differently from the servers of a lab.
+    /// Translates an action that needs TinyKV-specific handling. Returns `None` for other actions.
     pub(crate) fn tinykv_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
         match action {
             _ if !self.has_stores() => None,

@@ -1,4 +1,4 @@
-//! Tests of the flow from a file to its bugs and the next build, and of locale completeness.
+//! Tests for loading a build, searching it for bugs and showing runs, and for locale completeness.
 
 use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 
@@ -18,8 +18,8 @@ use types::{id::RegionId, time::VirtualTime};
 use crate::{
     Controller,
     state::{BugStatus, Failure, File, Search, State, schedule_id},
-    update::{Effect, Event, MORE_RUNS, Task},
-    view::search::{format_duration, title},
+    update::{EXTRA_RUNS, Effect, Event, Task},
+    view::search::{format_duration, search_title},
 };
 
 const RAFT_SOURCE: &str = "package raft
@@ -154,7 +154,7 @@ fn invalid_file_reports_error_and_keeps_state() {
 #[test]
 fn title_summarizes_search_state() {
     let locale = english_locale();
-    let title_for = |search: &Search| locale.translate(&title(search));
+    let title_for = |search: &Search| locale.translate(&search_title(search));
     assert_eq!(title_for(&Search::default()), "Running the first schedules");
     assert_eq!(
         title_for(&search(1, Vec::new())),
@@ -187,7 +187,7 @@ fn title_does_not_count_unknown_results_as_success() {
         search.is_running = false;
         let second = &mut search.progress.tests[1];
         (second.passed, second.inconclusive) = (passed, unclear);
-        locale.translate(&title(&search))
+        locale.translate(&search_title(&search))
     };
     assert_eq!(title_for(0, 300), "1 test is inconclusive");
     assert_eq!(title_for(0, 0), "1 test has not run yet");
@@ -205,7 +205,7 @@ fn next_failure_cycles_through_bugs() {
         state.update(show_event(run(0, 3))),
         [rerun_effect(run(0, 3))]
     );
-    // The search has kept the cause of the first run.
+    // The cause is known before the rerun, because the search stores it for a bug's first run.
     assert!(
         state
             .shown
@@ -297,7 +297,7 @@ fn search_pauses_while_cluster_is_shown() {
     assert_eq!(state.update(Event::Visible(true)), []);
     assert_eq!(
         state.update(Event::Command(Command::More)),
-        [Effect::Task(Task::Resume(MORE_RUNS))]
+        [Effect::Task(Task::Resume(EXTRA_RUNS))]
     );
     let fold = Fold::Tests((0, 1));
     state.update(Event::Command(Command::Unfold(fold)));
@@ -316,7 +316,7 @@ fn saved_run(schedule: Schedule) -> Box<SavedRun> {
     })
 }
 
-/// A program with a run on the stage: a test run, live servers, a saved run, and the lesson.
+/// Returns one state for each kind of open run: a test run, live servers, a saved run, the lesson.
 fn staged_states() -> [State; 4] {
     let scenarios = [
         vec![show_event(run(0, 3)), Event::Ran(hung_result(run(0, 3)))],
@@ -330,13 +330,13 @@ fn staged_states() -> [State; 4] {
         for event in events {
             state.update(event);
         }
-        state.staged().expect("run should be staged").stage_us = Some(7);
+        state.staged_run().expect("run should be staged").stage_us = Some(7);
         state
     })
 }
 
 #[test]
-fn new_program_closes_the_stage() {
+fn loading_new_program_closes_open_run() {
     for mut state in staged_states() {
         state.update(Event::Chosen(file("raft.wasm")));
         assert_eq!(
@@ -348,7 +348,7 @@ fn new_program_closes_the_stage() {
 }
 
 #[test]
-fn failed_load_keeps_the_stage_and_back_closes_it() {
+fn run_stays_open_after_failed_load_until_back() {
     for mut state in staged_states() {
         state.update(Event::Chosen(file("notes.txt")));
         assert_eq!(state.update(Event::Refused(Refusal::NoModule)), []);
@@ -364,8 +364,8 @@ fn next_run_ignores_events_of_the_previous_one() {
     let effects = state.update(Event::Command(Command::Next));
     assert_eq!(effects, [Effect::Close, rerun_effect(run(0, 5))]);
     let before = state.clone();
-    assert_eq!(state.staged(), None);
-    state.leave_stage();
+    assert_eq!(state.staged_run(), None);
+    state.on_stage_closed();
     state.update(Event::Ran(hung_result(run(0, 3))));
     assert_eq!(state, before);
 }
@@ -379,17 +379,20 @@ fn late_result_does_not_replace_a_saved_run() {
 }
 
 #[test]
-fn live_servers_and_lesson_end_with_the_stage() {
-    const RUN: View = View::Run(RunKind::Test);
+fn closing_stage_ends_live_session_and_lesson() {
+    const TEST_RUN_VIEW: View = View::Run(RunKind::Test);
     let views = staged_states().map(|mut state| {
-        state.leave_stage();
+        state.on_stage_closed();
         current_page(&state)
     });
-    assert_eq!(views, [RUN, View::Tests, RUN, View::Tests]);
+    assert_eq!(
+        views,
+        [TEST_RUN_VIEW, View::Tests, TEST_RUN_VIEW, View::Tests]
+    );
 }
 
 #[test]
-fn program_that_opens_while_hidden_is_paused() {
+fn search_pauses_if_program_loads_while_page_is_hidden() {
     let mut state = State::default();
     state.update(Event::Visible(false));
     load_build(&mut state, Search::default());
@@ -408,7 +411,7 @@ impl Worker {
         Self(Controller::new(send), batches)
     }
 
-    /// Opens the example run, and returns its number.
+    /// Opens the example run and returns its ID.
     fn open_example(&mut self) -> u32 {
         let run = SavedRun::read(EXAMPLE).map(Box::new);
         self.1.take();
@@ -428,8 +431,8 @@ impl Worker {
         self.0.handle_request(ToLab::Stage(run, request));
     }
 
-    /// The run in the view of each batch since the last call.
-    fn views(&self) -> Vec<view::Run> {
+    /// Drains the batches sent so far and returns the run view from each one.
+    fn take_run_views(&self) -> Vec<view::Run> {
         let run = |mut batch: Vec<FromLab>| match batch.pop() {
             Some(FromLab::View(view)) => match view.page {
                 Page::Run(run) => *run,
@@ -441,34 +444,38 @@ impl Worker {
     }
 }
 
-/// `docs/internals/own-raft.md` explains how to record it again.
+/// The example run. `docs/internals/own-raft.md` explains how to regenerate it.
 const EXAMPLE: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
 
 #[test]
-fn run_reaches_the_stage_before_its_trace_is_indexed() {
+fn run_is_shown_before_its_trace_is_indexed() {
     let mut worker = Worker::new();
     worker.open_example();
     let has_fields = |run: &view::Run| run.panels.iter().any(|it| matches!(it, Panel::Fields(_)));
-    let fields: Vec<bool> = worker.views().iter().map(has_fields).collect();
+    let fields: Vec<bool> = worker.take_run_views().iter().map(has_fields).collect();
     assert_eq!(fields, [false, true]);
 }
 
 #[test]
-fn view_follows_seeks_of_the_open_run_only() {
+fn seek_for_closed_run_is_ignored() {
     let mut worker = Worker::new();
     let (old, new) = (worker.open_example(), worker.open_example());
-    worker.views();
+    worker.take_run_views();
     worker.seek(new, 500_000);
     worker.seek(old, 100_000);
-    let times: Vec<_> = worker.views().iter().map(|run| run.now_us).collect();
+    let times: Vec<_> = worker
+        .take_run_views()
+        .iter()
+        .map(|run| run.now_us)
+        .collect();
     assert_eq!(times, [Some(500_000); 2]);
 }
 
 #[test]
-fn answer_ends_with_its_run() {
+fn opening_another_run_clears_why_answer() {
     let mut worker = Worker::new();
     let has_answer = |worker: &Worker| {
-        let run = worker.views().pop().expect("expected a view");
+        let run = worker.take_run_views().pop().expect("expected a view");
         matches!(run.panels.first(), Some(Panel::Answer(_)))
     };
     worker.open_example();
@@ -502,7 +509,7 @@ fn saved_file_contains_the_trace() {
 fn start_page_describes_the_example_run() {
     let mut worker = Worker::new();
     worker.open_example();
-    let card = worker.views().remove(0).card;
+    let card = worker.take_run_views().remove(0).card;
     let locale = english_locale();
     assert_eq!(locale.format_arg(&card.title), locale.t("example-title"));
     assert_eq!(card.steps.len(), view::EXAMPLE.len());
@@ -530,7 +537,7 @@ fn english_locale() -> Locale {
 const EN: &str = include_str!("../../../../www/locales/own-raft.en.ftl");
 const ZH: &str = include_str!("../../../../www/locales/own-raft.zh-CN.ftl");
 
-/// The locale keys in a file, each with the names of its values.
+/// The locale keys in a file, each with the names of its variables.
 fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
     let mut keys = Vec::new();
     for line in text.lines().filter(|line| !line.starts_with('#')) {
@@ -578,7 +585,7 @@ fn locales_have_no_missing_or_unused_keys() {
     let named = |key: &&str| is_quoted(key) || is_quoted(key.trim_end_matches("-more"));
     let unused: Vec<_> = known.iter().filter(|key| !named(key)).collect();
     assert_eq!(unused, Vec::<&&str>::new());
-    // The layout of the route uses the texts of the page.
+    // The lab's views also use keys from the app's main locale files.
     let page = locale_keys(include_str!("../../../../www/locales/en.ftl"));
     let more = locale_keys(include_str!("../../../../www/locales/more.en.ftl"));
     known.extend(page.into_iter().chain(more).map(|(key, _)| key));

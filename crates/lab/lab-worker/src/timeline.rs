@@ -22,7 +22,7 @@ impl TraceRun {
     /// servers have started. Frames of the other groups come first, without messages, so that the
     /// timeline can show them on demand.
     pub(crate) fn timeline_frames(&self, focus: Place, group: u32) -> Vec<Frame> {
-        let groups = self.world(self.end()).groups;
+        let groups = self.world_at(self.end()).groups;
         let others = groups.keys().filter(|other| **other != group);
         let mut frames: Vec<Frame> = others
             .take(MAX_OTHER_GROUPS)
@@ -44,10 +44,10 @@ impl TraceRun {
                 self.apply_line(line, &mut world);
             }
             applied = place;
-            let mut frame = self.base_frame(&world, self.moment(place), group);
+            let mut frame = self.base_frame(&world, self.moment_at(place), group);
             let ended = self.ends.partition_point(|(end, _)| *end < place);
             if near.contains(&ended) {
-                self.add_messages(&mut frame, &world, self.moment(place), since);
+                self.add_messages(&mut frame, &world, self.moment_at(place), since);
             }
             since = place;
             frames.push(frame);

@@ -25,13 +25,13 @@ use crate::state::{
 use crate::steps;
 
 /// Number of runs added when the user asks for more.
-pub(crate) const MORE_RUNS: u32 = 1_000;
+pub(crate) const EXTRA_RUNS: u32 = 1_000;
 /// Maximum length of an output line in characters. Longer lines are truncated.
 const MAX_LINE_CHARS: usize = 300;
 /// Placeholder schedule for a run without a test.
 const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 
-/// An input to the state.
+/// An event that [`State::update`] handles.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
     /// A command that does not need the trace.
@@ -52,13 +52,13 @@ pub enum Event {
     Read(Result<Box<SavedRun>, ReadRunError>),
     /// The lesson's run has loaded.
     Lesson(Result<Box<SavedRun>, ReadRunError>),
-    /// The user opened the run in their log. `None` if it cannot be decoded.
+    /// The user opened a run that was reconstructed from a log. `None` if it cannot be decoded.
     Log(Option<Rc<LoggedRun>>),
-    /// The user entered or left the route.
+    /// The user navigated to (`true`) or away from (`false`) the lab page.
     Visible(bool),
 }
 
-/// An output of the state.
+/// A side effect that [`State::update`] asks the controller to perform.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
     Task(Task),
@@ -70,12 +70,12 @@ pub(crate) enum Effect {
     BackToLog,
 }
 
-/// An effect that needs the browser.
+/// An effect that requires browser APIs, so the controller's caller must perform it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Task {
     /// Pause the search.
     Stop,
-    /// Resume the search, with this many more runs than planned.
+    /// Resume the search and plan this many additional runs.
     Resume(u32),
     /// Run a schedule again and keep its trace.
     Rerun(Schedule),
@@ -84,13 +84,14 @@ pub enum Task {
 }
 
 impl ShownRun {
-    pub(crate) fn select(&mut self, server: Option<u32>) {
+    pub(crate) fn select_server(&mut self, server: Option<u32>) {
         if std::mem::replace(&mut self.server, server) != server {
             self.first_row = 0;
         }
     }
 
-    /// Discards everything read from the trace, because a user action has rewritten it.
+    /// Marks the run as taken over and discards the indexed data, because a user action has
+    /// rewritten the trace.
     pub(crate) fn take_over(&mut self) {
         self.is_taken_over = true;
         (self.why, self.evidence) = (None, Vec::new());
@@ -103,7 +104,7 @@ impl ShownRun {
     pub(crate) fn index_trace(&mut self, trace: &[u8]) {
         let start = self.bytes_read.replace(trace.len()).unwrap_or(0);
         let lines = trace.get(start..).unwrap_or_default();
-        // New lines may begin between two lines of the trace.
+        // Output before the first new trace event gets the time of the last output line.
         let mut us = self.output.last().map_or(0, |(us, _)| *us);
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             let Some(timed) = Timed::parse(line) else {
@@ -125,9 +126,9 @@ impl State {
     ///
     /// The stage is closed here whenever its run is dropped, so no handler has to do that.
     pub(crate) fn update(&mut self, event: Event) -> Vec<Effect> {
-        let was_staged = self.staged().is_some();
+        let was_staged = self.staged_run().is_some();
         let effect = self.handle(event);
-        let is_dropped = was_staged && self.staged().is_none();
+        let is_dropped = was_staged && self.staged_run().is_none();
         let close = is_dropped.then_some(Effect::Close);
         close.into_iter().chain(effect).collect()
     }
@@ -174,16 +175,17 @@ impl State {
         None
     }
 
-    /// The cluster needs the CPU while it is shown.
+    /// Pauses the search while this page is hidden, because the simulated cluster needs the CPU.
     fn pause_if_hidden(&mut self) -> Option<Effect> {
         let pauses = self.is_hidden && self.build.as_ref()?.search.is_running;
         self.resumes |= pauses;
         pauses.then_some(Effect::Task(Task::Stop))
     }
 
-    /// The page has closed the stage. Only the card of a test run is useful without it.
-    pub(crate) fn leave_stage(&mut self) {
-        let was_open = self.staged().and_then(|shown| shown.stage_us.take());
+    /// Handles the page closing the stage. A test run stays open, because its summary is useful
+    /// without playback. Other kinds of run are dropped.
+    pub(crate) fn on_stage_closed(&mut self) {
+        let was_open = self.staged_run().and_then(|shown| shown.stage_us.take());
         if was_open.is_some() {
             self.servers = None;
             self.shown
@@ -191,8 +193,8 @@ impl State {
         }
     }
 
-    /// Starts loading a run that comes with the page.
-    fn fetch(&mut self, name: &'static str) -> Effect {
+    /// Starts loading a saved run that is bundled with the site.
+    fn fetch_bundled_run(&mut self, name: &'static str) -> Effect {
         let file = File {
             name: name.to_owned(),
             ..File::default()
@@ -230,7 +232,8 @@ impl State {
         }
     }
 
-    /// Shows a run reconstructed from a log, at the second line of its proof or else at its end.
+    /// Shows a run reconstructed from a log. Playback starts at the last line that proves the
+    /// violation, or at the end if there is none.
     fn show_log(&mut self, mut log: Rc<LoggedRun>) -> Effect {
         let moments = (1..).zip(&log.moments).filter_map(|(number, moment)| {
             Some(WatchedMoment {
@@ -260,8 +263,10 @@ impl State {
     }
 
     /// Answers a question about the selected server, or closes the answer.
-    pub(crate) fn explain(&mut self, topic: Option<Topic>, trace: &[u8]) {
-        let Some(shown) = self.staged() else { return };
+    pub(crate) fn answer_question(&mut self, topic: Option<Topic>, trace: &[u8]) {
+        let Some(shown) = self.staged_run() else {
+            return;
+        };
         shown.questions += 1;
         let subject = topic.zip(shown.server).zip(shown.stage_us);
         shown.why = subject.map(|((topic, store), us)| {
@@ -279,13 +284,13 @@ impl State {
         });
     }
 
-    /// The shown run as a file.
-    pub(crate) fn save(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
+    /// Builds the reply that saves the shown run to a file.
+    pub(crate) fn save_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
         let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
         let mut result = shown.result.as_deref()?.clone();
         result.lines = trace.to_vec();
         if shown.is_taken_over {
-            // The verdict applied to the original test run.
+            // Clear the verdict, because it applies only to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
         }
         let name = format!("{test}-{}.run", shown.schedule.number);
@@ -358,11 +363,11 @@ impl State {
         match command {
             Command::Stop => return Some(Effect::Task(Task::Stop)),
             Command::Resume => return Some(Effect::Task(Task::Resume(0))),
-            Command::More => return Some(Effect::Task(Task::Resume(MORE_RUNS))),
-            Command::Show((test, number)) => return Some(self.show(Schedule { test, number })),
-            Command::Next => return self.next_failure().map(|next| self.show(next)),
-            Command::Example => return Some(self.fetch("own-raft.example.run")),
-            Command::Lesson => return Some(self.fetch(lesson::RUN_FILE)),
+            Command::More => return Some(Effect::Task(Task::Resume(EXTRA_RUNS))),
+            Command::Show((test, number)) => return Some(self.show_run(Schedule { test, number })),
+            Command::Next => return self.next_failure().map(|next| self.show_run(next)),
+            Command::Example => return Some(self.fetch_bundled_run("own-raft.example.run")),
+            Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => {
                 self.servers = None;
@@ -383,16 +388,16 @@ impl State {
             Command::Unfold(fold) => {
                 self.unfolded.insert(fold);
             }
-            Command::Scroll(first) => self.staged()?.first_row = first,
-            // These need the trace, so the controller calls `explain` and `save` instead.
+            Command::Scroll(first) => self.staged_run()?.first_row = first,
+            // These need the trace, so the controller calls `answer_question` and `save_run`.
             Command::Why(_) | Command::Save { .. } => {}
         }
         None
     }
 
-    fn show(&mut self, schedule: Schedule) -> Effect {
+    fn show_run(&mut self, schedule: Schedule) -> Effect {
         let bug = self.find_bug(schedule);
-        // The search keeps what it found in the first run.
+        // The search stores the cause of a bug's first run, so it can be shown before the rerun.
         let first = bug.filter(|bug| bug.first == schedule);
         self.shown = Some(ShownRun {
             cause: first.map(|bug| bug.cause.clone()),

@@ -15,32 +15,33 @@ pub(crate) struct Server {
     pub(crate) is_up: bool,
     /// The last known state. Its indexes are clamped by [`clamp_safe`].
     pub(crate) state: ServerState,
-    /// The store that it voted for.
+    /// The store that this server voted for.
     pub(crate) voted_for: Option<u32>,
-    /// The last term in which it campaigned since it started.
+    /// The last term in which this server campaigned since it started.
     campaign: Option<u64>,
-    /// The leader that it follows, and that leader's term.
+    /// The leader that this server follows, and that leader's term.
     follows: Option<(u32, u64)>,
-    /// The responses to its campaign: the voter, and whether the vote was granted.
+    /// The responses to this server's vote requests: the voter, and whether it granted the vote.
     pub(crate) votes: Vec<(u32, bool)>,
     /// The last persisted index, or `None` if the trace does not report it.
     pub(crate) saved: Option<u64>,
 }
 
 impl Server {
-    /// Whether it is campaigning. This is inferred, because the trace reports only leadership.
+    /// Whether the server is campaigning. This is inferred, since the trace reports only
+    /// leadership.
     pub(crate) fn is_candidate(&self) -> bool {
         let is_leaderless = !self.state.is_leader() && self.leader().is_none();
         is_leaderless && self.campaign == Some(self.state.term)
     }
 
-    /// The known leader of its current term.
+    /// The leader of the server's current term, if known.
     pub(crate) fn leader(&self) -> Option<u32> {
         let known = self.follows.filter(|(_, term)| *term == self.state.term);
         known.map(|(leader, _)| leader)
     }
 
-    /// The first index in its log. Earlier entries are covered by its snapshot.
+    /// The first index in the server's log. Earlier entries are covered by its snapshot.
     pub(crate) fn first_index(&self) -> u64 {
         let first = self.state.log.terms.first().map(|(index, _)| *index);
         first.unwrap_or(self.state.log.last + 1).max(1)
@@ -55,25 +56,26 @@ impl Server {
 
     fn apply_state(&mut self, line: &StateLine<'_>, encoding: VoteEncoding) {
         let known = &self.state;
-        let vote = line.vote.and_then(|vote| encoding.server(vote));
+        let vote = line.vote.and_then(|vote| encoding.decode_vote(vote));
         let vote = vote.map(store_of);
         let is_new = line.term != known.term || vote != self.voted_for;
         let has_grown = line.last > Some(known.log.last) || line.commit > known.commit.or(Some(0));
         if is_new && vote == Some(store_of(line.server)) {
-            self.campaign(line.term);
+            self.record_campaign(line.term);
         } else if !is_new && !known.is_leader() && line.leads == Some(false) && has_grown {
-            // Only a leader sends entries. A user's log file has no messages to infer this from.
+            // The log or commit index advanced, so there is a leader and the campaign is over. This
+            // also works for log files, which contain no messages.
             self.campaign = None;
         }
         self.voted_for = vote;
         self.state.update(clamp_indexes(line.state.clone()));
     }
 
-    fn apply(&mut self, index: Option<u64>) {
+    fn advance_applied(&mut self, index: Option<u64>) {
         self.state.applied = self.state.applied.max(index.map(clamp_safe));
     }
 
-    fn campaign(&mut self, term: u64) {
+    fn record_campaign(&mut self, term: u64) {
         if self.campaign != Some(term) {
             self.campaign = Some(term);
             self.votes.clear();
@@ -97,10 +99,10 @@ type Keys = (String, String);
 /// A region's configuration version and key range version.
 type Epoch = (u64, u64);
 
-/// A Raft group: the servers of a lab, or a region of a TinyKV.
+/// A Raft group: the servers of a 6.824 lab, or one TinyKV region.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Group {
-    /// Indexed by store ID. Some slots are never started.
+    /// The servers, indexed by store ID. Unused IDs hold a server that never started.
     pub(crate) servers: Vec<Server>,
     /// The key range, if the group is a region.
     pub(crate) keys: Keys,
@@ -136,7 +138,7 @@ impl World {
         servers.map(role)
     }
 
-    fn server(&mut self, group: u32, id: u32) -> &mut Server {
+    fn server_mut(&mut self, group: u32, id: u32) -> &mut Server {
         let store = store_of(id) as usize;
         let servers = &mut self.groups.entry(group).or_default().servers;
         if servers.len() <= store {
@@ -146,7 +148,7 @@ impl World {
     }
 
     /// Whether [`World::apply_event`] or [`World::apply_rpc_step`] may need this line. Most lines
-    /// only advance a message.
+    /// only report the delivery progress of a message.
     pub(crate) fn affects_state(line: &Line<'_>) -> bool {
         match line {
             Line::Request(request) => Kind::from_method(request.call) == Kind::Vote,
@@ -159,9 +161,9 @@ impl World {
     pub(crate) fn apply_event(&mut self, group: u32, line: &Line<'_>, encoding: VoteEncoding) {
         match line {
             Line::State(state) => {
-                let server = self.server(group, state.server);
+                let server = self.server_mut(group, state.server);
                 server.apply_state(state, encoding);
-                // A peer's log starts with a dummy entry for the end of its snapshot.
+                // Drop the dummy entry that marks the end of the snapshot in a TinyKV peer's log.
                 server
                     .state
                     .log
@@ -169,14 +171,14 @@ impl World {
                     .retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
-                self.server(group, *server).start();
+                self.server_mut(group, *server).start();
                 let region = self.groups.entry(group).or_default();
                 if let Some((keys, epoch)) = self.split.as_ref().filter(|_| region.epoch == (0, 0))
                 {
                     (region.keys, region.epoch) = (keys.clone(), *epoch);
                 }
             }
-            Line::Crash { server, .. } => self.server(group, *server).is_up = false,
+            Line::Crash { server, .. } => self.server_mut(group, *server).is_up = false,
             Line::Link {
                 from, to, is_up, ..
             } => {
@@ -187,16 +189,18 @@ impl World {
                 }
             }
             Line::Saved { server, disk, .. } => {
-                self.server(group, *server).saved = disk.last.map(|(index, _)| index);
+                self.server_mut(group, *server).saved = disk.last.map(|(index, _)| index);
             }
             Line::Applied {
                 server,
                 message: Applied::Command { index, .. },
                 ..
-            } => self.server(group, *server).apply(Some(*index)),
+            } => self
+                .server_mut(group, *server)
+                .advance_applied(Some(*index)),
             Line::Request(request) if Kind::from_method(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
-                    self.server(group, request.from).campaign(term);
+                    self.server_mut(group, request.from).record_campaign(term);
                 }
             }
             Line::Store(StoreLine { server, saved, .. }) => self.apply_saved(group, *server, saved),
@@ -209,7 +213,7 @@ impl World {
         match *saved {
             Saved::Region {
                 is_removed: true, ..
-            } => *self.server(group, id) = Server::default(),
+            } => *self.server_mut(group, id) = Server::default(),
             Saved::Region {
                 version,
                 conf,
@@ -226,7 +230,7 @@ impl World {
                     region.keys = (from.to_owned(), to.to_owned());
                 }
             }
-            Saved::Applied { index, .. } => self.server(group, id).apply(index),
+            Saved::Applied { index, .. } => self.server_mut(group, id).advance_applied(index),
         }
     }
 
@@ -236,7 +240,7 @@ impl World {
         match step {
             // A server that accepts entries from a leader is its follower.
             Step::Responded if kind != Kind::Vote && record.is_response => {
-                let server = self.server(group, record.from);
+                let server = self.server_mut(group, record.from);
                 if let Some(term) = term.filter(|term| *term == server.state.term)
                     && !server.state.is_leader()
                 {
@@ -244,7 +248,7 @@ impl World {
                 }
             }
             Step::Returned(reply) if kind == Kind::Vote => {
-                let server = self.server(group, record.to);
+                let server = self.server_mut(group, record.to);
                 let from = store_of(record.from);
                 if let Some(granted) = reply.is_success(kind)
                     && term == server.campaign

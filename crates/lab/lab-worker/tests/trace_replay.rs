@@ -12,30 +12,30 @@ use types::{
 
 /// S0 wins an election with zero network latency. It is then isolated, and S1 leads the next term
 /// with 10 ms latency. S2 crashes.
-const RUN: &str = include_str!("election.jsonl");
+const ELECTION_TRACE: &str = include_str!("election.jsonl");
 
-fn request(player: &mut Player, message: ToConductor) -> ReplayResult {
+fn send_request(player: &mut Player, message: ToConductor) -> ReplayResult {
     match player.handle_message(message) {
         Some(FromConductor::Replay { result, .. }) => result.expect("request should succeed"),
         other => panic!("expected a replay result, got {other:?}"),
     }
 }
 
-fn open(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
+fn open_election_trace(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
     let run = OtherRun::Trace {
-        lines: RUN.as_bytes().to_vec(),
+        lines: ELECTION_TRACE.as_bytes().to_vec(),
         at: VirtualTime::new(at),
         server: server.map(StoreId::new),
         entry: 0,
         schedule: None,
     };
-    request(player, ToConductor::Watch { id: 1, run })
+    send_request(player, ToConductor::Watch { id: 1, run })
 }
 
 fn seek(player: &mut Player, to: Goal) -> Frame {
     let region = RegionId::new(1);
     let job = ReplayJob::Go { to, region };
-    let result = request(player, ToConductor::Replay { id: 2, job });
+    let result = send_request(player, ToConductor::Replay { id: 2, job });
     *result.frame.expect("expected a frame")
 }
 
@@ -47,7 +47,7 @@ fn roles(frame: &Frame) -> Vec<(Role, u64)> {
 #[test]
 fn frame_shows_roles_votes_logs_and_links() {
     let mut player = Player::default();
-    let opened = open(&mut player, 300_004, Some(0));
+    let opened = open_election_trace(&mut player, 300_004, Some(0));
     let frame = opened.frame.expect("expected a frame");
     let (leader, follower) = (Role::Leader, Role::Follower);
     assert_eq!(roles(&frame), [(leader, 1), (follower, 1), (follower, 0)]);
@@ -80,7 +80,7 @@ fn crash_removes_pending_calls() {
         entry: 0,
         schedule: None,
     };
-    request(&mut player, ToConductor::Watch { id: 1, run });
+    send_request(&mut player, ToConductor::Watch { id: 1, run });
     let mut in_flight = |us| {
         seek(&mut player, Goal::Time(VirtualTime::new(us)))
             .messages
@@ -92,7 +92,7 @@ fn crash_removes_pending_calls() {
 #[test]
 fn instant_message_is_shown_without_advancing_time() {
     let mut player = Player::default();
-    open(&mut player, 200_000, None);
+    open_election_trace(&mut player, 200_000, None);
     let to = Goal::Toward(VirtualTime::new(350_000));
     let kinds: Vec<_> = (0..3)
         .map(|_| {
@@ -117,7 +117,7 @@ fn instant_message_is_shown_without_advancing_time() {
 #[test]
 fn messages_follow_trace_times_and_cut_links() {
     let mut player = Player::default();
-    open(&mut player, 605_000, None);
+    open_election_trace(&mut player, 605_000, None);
     let frame = seek(&mut player, Goal::Time(VirtualTime::new(605_000)));
     let times = |message: &types::frame::MessageFrame| (message.sent.get(), message.due.get());
     let in_flight: Vec<_> = frame.messages.iter().map(times).collect();
@@ -129,7 +129,7 @@ fn messages_follow_trace_times_and_cut_links() {
 #[test]
 fn stepping_visits_same_moments_in_both_directions() {
     let mut player = Player::default();
-    open(&mut player, 300_000, Some(0));
+    open_election_trace(&mut player, 300_000, Some(0));
     let mut frames = vec![seek(&mut player, Goal::Time(VirtualTime::new(300_000)))];
     for _ in 0..12 {
         frames.push(seek(&mut player, Goal::Forward));
@@ -144,7 +144,7 @@ fn stepping_visits_same_moments_in_both_directions() {
 #[test]
 fn timeline_includes_role_changes_and_test_actions() {
     let mut player = Player::default();
-    let opened = open(&mut player, 620_001, Some(1));
+    let opened = open_election_trace(&mut player, 620_001, Some(1));
     let mut leaders: Vec<_> = opened
         .frames
         .iter()
@@ -194,25 +194,25 @@ fn rejects_non_trace_and_tolerates_extreme_numbers() {
          \"args\":{{\"Term\":{max},\"PrevLogIndex\":{},\"Entries\":[[{max},1]]}}}}\n",
         i64::MAX
     );
-    let result = request(&mut player, watch(&extreme));
+    let result = send_request(&mut player, watch(&extreme));
     assert!(result.frame.is_some_and(|frame| frame.stores.len() == 16));
 }
 
 /// Two TinyKV regions on three stores. Region 2 no longer has a peer on store 3, and its second
 /// peer on store 1 has ID 17.
-const REGIONS: &str = include_str!("regions.jsonl");
+const REGIONS_TRACE: &str = include_str!("regions.jsonl");
 
 #[test]
 fn tinykv_regions_have_own_peers_and_leaders() {
     let mut player = Player::default();
     let run = OtherRun::Trace {
-        lines: REGIONS.as_bytes().to_vec(),
+        lines: REGIONS_TRACE.as_bytes().to_vec(),
         at: VirtualTime::new(9),
         server: Some(StoreId::new(1)),
         entry: 0,
         schedule: None,
     };
-    let opened = request(&mut player, ToConductor::Watch { id: 1, run });
+    let opened = send_request(&mut player, ToConductor::Watch { id: 1, run });
     let frame = opened.frame.expect("expected a frame");
     // The event at this time belongs to the second region.
     assert_eq!(frame.region.id, RegionId::new(2));
@@ -233,30 +233,32 @@ fn tinykv_regions_have_own_peers_and_leaders() {
         to: Goal::Time(VirtualTime::new(9)),
         region: RegionId::new(1),
     };
-    let first = request(&mut player, ToConductor::Replay { id: 2, job });
+    let first = send_request(&mut player, ToConductor::Replay { id: 2, job });
     let first = first.frame.expect("expected a frame");
     assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
     assert_eq!(roles(&first)[2], (Role::Leader, 6));
 }
 
 /// TinyKV store 2 receives a snapshot and does not reply. It loses its only peer, then crashes.
-const STORES: &str = include_str!("stores.jsonl");
+const STORES_TRACE: &str = include_str!("stores.jsonl");
 
-fn open_stores(player: &mut Player) -> ReplayResult {
+fn open_stores_trace(player: &mut Player) -> ReplayResult {
     let run = OtherRun::Trace {
-        lines: STORES.as_bytes().to_vec(),
+        lines: STORES_TRACE.as_bytes().to_vec(),
         at: VirtualTime::new(5_000),
         server: None,
         entry: 0,
         schedule: None,
     };
-    request(player, ToConductor::Watch { id: 1, run })
+    send_request(player, ToConductor::Watch { id: 1, run })
 }
 
 #[test]
 fn unanswered_snapshot_is_delivered_not_lost() {
     let mut player = Player::default();
-    let frame = open_stores(&mut player).frame.expect("expected a frame");
+    let frame = open_stores_trace(&mut player)
+        .frame
+        .expect("expected a frame");
     let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
         all.iter().map(|message| message.kind).collect()
     };
@@ -271,7 +273,7 @@ fn unanswered_snapshot_is_delivered_not_lost() {
 #[test]
 fn store_status_is_independent_of_peers() {
     let mut player = Player::default();
-    let happenings = open_stores(&mut player).happenings;
+    let happenings = open_stores_trace(&mut player).happenings;
     let name = |happening: &TimelineItem| match happening {
         TimelineItem::Act { action, .. } => <&str>::from(action),
         TimelineItem::Fact(_) => "fact",
@@ -302,7 +304,7 @@ fn frame_has_focused_entry_and_one_loss_per_link() {
         entry: 50,
         schedule: None,
     };
-    let opened = request(&mut Player::default(), ToConductor::Watch { id: 1, run });
+    let opened = send_request(&mut Player::default(), ToConductor::Watch { id: 1, run });
     let frame = opened.frame.expect("expected a frame");
     let term = |index: u64| {
         let mut entries = frame.stores[0].entries.iter();
@@ -333,7 +335,7 @@ fn frame_reflects_held_and_delayed_messages() {
         schedule: None,
     };
     let mut player = Player::default();
-    request(&mut player, ToConductor::Watch { id: 1, run });
+    send_request(&mut player, ToConductor::Watch { id: 1, run });
     let frames = [2_500, 4_000, 6_000].map(|us| {
         let frame = seek(&mut player, Goal::Time(VirtualTime::new(us)));
         let message = &frame.messages[0];
@@ -349,7 +351,7 @@ fn frame_reflects_held_and_delayed_messages() {
 fn jump_skips_arrivals_but_short_step_shows_them() {
     let mut player = Player::default();
     let mut arrived = |from, to| {
-        open(&mut player, from, None);
+        open_election_trace(&mut player, from, None);
         seek(&mut player, Goal::Time(VirtualTime::new(to)))
             .arrived
             .len()

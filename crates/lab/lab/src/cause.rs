@@ -4,7 +4,7 @@ use i18n::{Arg, Message};
 use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
-use crate::go_output::{Crash, HOLDS_LOCK, Waiting};
+use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,8 +38,8 @@ impl Cause {
     #[must_use]
     pub fn kind(&self) -> Message {
         let key = match self {
-            Self::Rule(broken) => return broken.kind(),
-            Self::Standstill(standstill) => return standstill.kind(),
+            Self::Rule(broken) => return broken.summary(),
+            Self::Standstill(standstill) => return standstill.summary(),
             Self::Crash(crash) if crash.is_network_error() => "failure-network",
             Self::Crash(Crash::Panic { code: None, .. }) => "failure-panic",
             Self::Crash(Crash::Panic { .. }) => "failure-server-panic",
@@ -98,7 +98,7 @@ impl Cause {
             Self::StackOverflow(_) => Message::new("failure-recursion-detail"),
             Self::Hang => Message::new("failure-infinite-loop-detail"),
             Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
-            // TinyKV's requests are named `MsgAppend` and so on, and its stores never sleep.
+            // TinyKV's requests start with `Msg`. Its stores never sleep, so the advice differs.
             Self::Flood(call) if call.starts_with("Msg") => {
                 Message::new("failure-flood-tinykv").with("call", call.as_str())
             }
@@ -112,8 +112,8 @@ impl Cause {
     #[must_use]
     pub fn code(&self) -> Option<&Code> {
         match self {
-            Self::Rule(broken) => broken.line(),
-            Self::Standstill(standstill) => standstill.line(),
+            Self::Rule(broken) => broken.location(),
+            Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
             Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
@@ -171,7 +171,7 @@ impl Waiting {
     pub fn title(&self) -> Message {
         let key = match self.state.as_str() {
             _ if self.waits_for_lock() => "goroutine-lock",
-            HOLDS_LOCK => "goroutine-holds-lock",
+            HOLDS_LOCK_STATE => "goroutine-holds-lock",
             "chan send" => "goroutine-send",
             "chan receive" => "goroutine-receive",
             "select" => "goroutine-select",
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn timeout_without_goroutine_dump_rules_out_no_line() {
+    fn timeout_without_goroutine_dump_reports_unknown_location() {
         let detail = locale(Lang::En).translate(&Cause::Crash(Crash::Timeout(Vec::new())).detail());
         assert!(detail.contains("unknown"), "{detail}");
     }

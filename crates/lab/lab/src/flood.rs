@@ -33,7 +33,7 @@ impl FloodDetector {
     }
 
     /// The RPC that exceeded the threshold, if any.
-    pub(crate) fn call(&self) -> Option<&str> {
+    pub(crate) fn flooding_rpc(&self) -> Option<&str> {
         self.call.as_deref()
     }
 }
@@ -57,7 +57,7 @@ mod tests {
                 detector.apply(timed);
             }
         }
-        detector.call().map(str::to_owned)
+        detector.flooding_rpc().map(str::to_owned)
     }
 
     #[test]

@@ -11,7 +11,7 @@ const MAX_MESSAGE_CHARS: usize = 300;
 /// Maximum number of blocked goroutine locations to keep.
 const MAX_BLOCKED_LOCATIONS: usize = 8;
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
-pub(crate) const HOLDS_LOCK: &str = "keeps a lock";
+pub(crate) const HOLDS_LOCK_STATE: &str = "keeps a lock";
 
 /// How the Go program crashed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,7 +66,7 @@ impl Waiting {
         is_lock_state(&self.state)
     }
 
-    fn is_same(&self, other: &Self) -> bool {
+    fn is_same_site(&self, other: &Self) -> bool {
         (&self.code, &self.state) == (&other.code, &other.state)
     }
 
@@ -101,15 +101,15 @@ const TEST_RUNNER: &str = "testing.tRunner(";
 const TEST_FILE: &str = "_test.go:";
 /// The `labrpc` function that calls a server. Since the 2026 labs, the test also calls servers
 /// through it.
-const DISPATCH: &str = "(*Service).dispatch";
+const DISPATCH_FRAME: &str = "(*Service).dispatch";
 /// Prefix of the last frame in a goroutine's stack, which belongs to the parent goroutine.
-const CREATED_BY: &str = "created by ";
+const CREATED_BY_PREFIX: &str = "created by ";
 /// Marks a frame in TinyKV's test harness, whose clients run in separate goroutines.
-const TINYKV_TESTER: &str = "/test_raftstore.";
+const TINYKV_HARNESS_PATH: &str = "/test_raftstore.";
 /// Marks a frame in the rest of TinyKV.
-const TINYKV_STORE: &str = "/kv/";
+const TINYKV_STORE_PATH: &str = "/kv/";
 /// Harness panics containing this string report a wrong response, which delays cannot explain.
-const WRONG_RESPONSE: &str = "resp.";
+const WRONG_RESPONSE_MARKER: &str = "resp.";
 /// These harness functions always have a response, so a nil pointer means that a field is missing.
 /// Other functions may read a response that did not arrive in time.
 const RESPONSE_READERS: [&str; 2] = ["CF(", "Scan("];
@@ -118,7 +118,7 @@ const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 /// Error from TinyKV's mock scheduler when `ConfVer` increased by one but the peers are unchanged.
 const UNMATCHED_VERSION: &str = "unmatched version";
 /// Go appends this to a panic that the test runner recovered.
-const RECOVERED: &str = " [recovered";
+const RECOVERED_MARKER: &str = " [recovered";
 
 /// Parses the output of one test, line by line.
 #[derive(Debug, Default)]
@@ -158,7 +158,7 @@ impl GoOutput {
         let text = line.trim();
         let message = ["panic: ", "fatal error: "];
         if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
-            let message = message.split(RECOVERED).next().unwrap_or_default();
+            let message = message.split(RECOVERED_MARKER).next().unwrap_or_default();
             self.crash = Some(match message {
                 _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
                 _ if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) => {
@@ -214,7 +214,7 @@ impl GoOutput {
             self.goroutines += 1;
             return;
         }
-        let is_pending_request = self.is_long_wait && line.contains(DISPATCH);
+        let is_pending_request = self.is_long_wait && line.contains(DISPATCH_FRAME);
         if let (Some(Crash::Timeout(all)), Some(place)) = (&mut self.crash, self.place) {
             all[place].is_test |=
                 line.starts_with(TEST_RUNNER) || line.contains(TEST_FILE) || is_pending_request;
@@ -222,8 +222,8 @@ impl GoOutput {
         if !line.starts_with('\t') {
             self.detect_harness_abort(line);
             self.function = parse_function_name(line).to_owned();
-            if !line.starts_with(CREATED_BY) {
-                let holders = self.holders.get(self.id);
+            if !line.starts_with(CREATED_BY_PREFIX) {
+                let holders = self.holders.for_goroutine(self.id);
                 holders.for_each(|holder| holder.record_frame(&self.function));
             }
             let is_harness_panic = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
@@ -257,9 +257,9 @@ impl GoOutput {
                     count: 1,
                     is_test: false,
                 };
-                let holders = self.holders.get(self.id);
+                let holders = self.holders.for_goroutine(self.id);
                 holders.for_each(|holder| holder.record_blocked(&waiting));
-                self.place = all.iter().position(|entry| entry.is_same(&waiting));
+                self.place = all.iter().position(|entry| entry.is_same_site(&waiting));
                 if let Some(place) = self.place {
                     all[place].count += 1;
                 } else if all.len() < MAX_BLOCKED_LOCATIONS {
@@ -279,12 +279,12 @@ impl GoOutput {
         if self.goroutines != 1 || self.harness_aborted.is_some() {
             return;
         }
-        if line.contains(TINYKV_TESTER) {
+        if line.contains(TINYKV_HARNESS_PATH) {
             let reads = RESPONSE_READERS.iter().any(|name| line.contains(name));
-            let is_wrong =
-                message.contains(WRONG_RESPONSE) || reads && message.contains("runtime error");
+            let is_wrong = message.contains(WRONG_RESPONSE_MARKER)
+                || reads && message.contains("runtime error");
             self.harness_aborted = Some(code.is_none() && !is_wrong);
-        } else if line.contains(TINYKV_STORE) {
+        } else if line.contains(TINYKV_STORE_PATH) {
             self.harness_aborted = Some(false);
         }
     }
@@ -295,7 +295,7 @@ impl GoOutput {
         let (path, number) = place.rsplit_once(':')?;
         let file = path.rsplit(['/', '\\']).next()?;
         let line = number.parse().ok()?;
-        // The kit has a `client.go`, too.
+        // Exclude the kit's frames, since its `client.go` may share a name with a student's file.
         let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
         (program.has_function(file, &self.function) && !is_kit_frame).then(|| Code {
             file: file.to_owned(),
@@ -338,7 +338,7 @@ impl GoOutput {
     pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
         if let Some(Crash::Timeout(all)) = &mut self.crash {
             let has_lock = all.iter().any(Waiting::waits_for_lock);
-            // Every server has goroutines that wait for timers or work. Ignore them.
+            // Ignore the idle goroutines in every server, which wait for timers or work.
             let has_test = all.iter().any(|entry| entry.is_test);
             all.retain(|entry| {
                 has_lock || entry.is_test || !has_test && entry.state == "chan send"
@@ -346,7 +346,7 @@ impl GoOutput {
             all.sort_by_key(|entry| entry.sort_key(has_lock));
             if has_lock {
                 for entry in self.holders.locations(end_us).chain(std::mem::take(all)) {
-                    if !all.iter().any(|known| known.is_same(&entry)) {
+                    if !all.iter().any(|known| known.is_same_site(&entry)) {
                         all.push(entry);
                     }
                 }
@@ -386,7 +386,7 @@ fn is_test_log_line(text: &str) -> bool {
 
 /// The name in a line such as `6.5840/raft1.(*Raft).Snapshot(0xc000, 0x9)`.
 fn parse_function_name(line: &str) -> &str {
-    let line = line.strip_prefix(CREATED_BY).unwrap_or(line);
+    let line = line.strip_prefix(CREATED_BY_PREFIX).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
     let name = line
         .rfind('(')
@@ -412,7 +412,7 @@ mod tests {
     use super::*;
     use crate::SourceFile;
 
-    fn read(text: &str) -> GoOutput {
+    fn parse_output(text: &str) -> GoOutput {
         let file = |name: &str| SourceFile {
             name: name.to_owned(),
             text: "func (l *Log) last() int {".repeat(usize::from(name == "log.go")),
@@ -431,7 +431,7 @@ mod tests {
 
     #[test]
     fn failure_reason_is_test_message() {
-        let output = read(
+        let output = parse_output(
             "=== RUN   TestBackup3B\nTest (3B): backup ...\n    info.go:1: a note\n    \
              config.go:609: one(4037) failed to reach agreement\n--- FAIL: TestBackup3B (10.1s)\n\
              FAIL",
@@ -439,13 +439,14 @@ mod tests {
         assert!(!output.has_passed());
         let reason = output.reason(true).expect("failure should have a reason");
         assert_eq!(reason, "config.go:609: one(4037) failed to reach agreement");
-        assert!(read("--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
-        assert!(read("finished...--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
+        assert!(parse_output("--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
+        assert!(parse_output("finished...--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
     }
 
     #[test]
     fn early_exit_reports_harness_message() {
-        let output = read("=== RUN TestA\n2024/01/01 apply error: commit index=1 200 != 100\n");
+        let output =
+            parse_output("=== RUN TestA\n2024/01/01 apply error: commit index=1 200 != 100\n");
         assert_eq!(
             output.reason(true).as_deref(),
             Some("2024/01/01 apply error: commit index=1 200 != 100")
@@ -455,7 +456,7 @@ mod tests {
     #[test]
     fn stdlib_file_is_not_mistaken_for_student_file() {
         let reported_line = |function: &str| {
-            let output = read(&format!(
+            let output = parse_output(&format!(
                 "panic: oh\n\ngoroutine 9 [running]:\n{function}(0xc0)\n\tlog/log.go:310 +0x5\n\
                  raft.(*Raft).Step(0xc0)\n\traft/raft.go:9 +0x5\n"
             ));
@@ -476,25 +477,27 @@ mod tests {
             "tinykv/kv/test_raftstore.(*Cluster).Request(0xc0)\n\t/home/a/cluster.go:83\n";
         let runner = "testing.tRunner(0xc0)\n\t/go/testing.go:2036\n";
         let panic = "panic: request timeout\n\ngoroutine 7 [running]:\n".to_owned();
-        assert!(read(&(panic.clone() + request + runner)).is_aborted());
+        assert!(parse_output(&(panic.clone() + request + runner)).is_aborted());
         let student = "raft.(*Raft).Step(0xc0)\n\t/home/a/raft.go:9\n";
-        assert!(!read(&(panic.clone() + student + request + runner)).is_aborted());
+        assert!(!parse_output(&(panic.clone() + student + request + runner)).is_aborted());
         let recovered = "testing.tRunner.func1.2({0x1, 0x2})\n\t/go/testing.go:1872\n";
-        assert!(!read(&(panic.clone() + recovered + student + request + runner)).is_aborted());
+        assert!(
+            !parse_output(&(panic.clone() + recovered + student + request + runner)).is_aborted()
+        );
         let (lab, other) = ("raft.one(0xc0)\n", "\ngoroutine 9 [sleep]:\n");
-        assert!(read(&(panic.clone() + lab + runner)).is_aborted());
-        assert!(!read(&(panic.clone() + lab + other + runner)).is_aborted());
+        assert!(parse_output(&(panic.clone() + lab + runner)).is_aborted());
+        assert!(!parse_output(&(panic.clone() + lab + other + runner)).is_aborted());
         // TinyKV clients run in separate goroutines.
-        assert!(read(&(panic.clone() + request)).is_aborted());
+        assert!(parse_output(&(panic.clone() + request)).is_aborted());
         let reader = "tinykv/kv/storage.(*RegionIterator).Seek(0xc0)\n";
-        assert!(!read(&(panic.clone() + reader + request + runner)).is_aborted());
+        assert!(!parse_output(&(panic.clone() + reader + request + runner)).is_aborted());
         let wrong = panic.replace("request timeout", "len(resp.Responses) != 1");
-        assert!(!read(&(wrong + request + runner)).is_aborted());
+        assert!(!parse_output(&(wrong + request + runner)).is_aborted());
     }
 
     #[test]
     fn panic_reports_student_line() {
-        let output = read(
+        let output = parse_output(
             "panic: runtime error: index out of range [4] with length 4\n\n\
              goroutine 21 [running]:\n\
              raftkit.Hook()\n\traftkit@v0.0.0/raft.go:48\n\
@@ -524,7 +527,7 @@ mod tests {
             + &blocked("sync.Mutex.Lock", 230)
             + &blocked("sync.Mutex.Lock", 148)
             + &blocked("chan send", 402);
-        let Some(Crash::Timeout(waiting)) = read(&text).into_crash(0) else {
+        let Some(Crash::Timeout(waiting)) = parse_output(&text).into_crash(0) else {
             panic!("expected a timeout")
         };
         let locations: Vec<_> = waiting
@@ -534,7 +537,7 @@ mod tests {
         assert_eq!(locations, [(402, 1), (148, 1), (230, 2)]);
         assert!(waiting[1].waits_for_lock());
         let short_wait = text.replace(", 4 minutes", "");
-        let Some(Crash::Timeout(waiting)) = read(&short_wait).into_crash(0) else {
+        let Some(Crash::Timeout(waiting)) = parse_output(&short_wait).into_crash(0) else {
             panic!("expected a timeout")
         };
         assert_eq!(waiting.len(), 1, "short lock waits should be ignored");
@@ -551,7 +554,7 @@ mod tests {
         let timers =
             sleeping_goroutine(12, "runtime.goexit") + &sleeping_goroutine(12, "runtime.goexit");
         let lines = |last: &str| {
-            let output = read(&format!(
+            let output = parse_output(&format!(
                 "panic: test timed out after 2m10s\n\n{timers}{last}"
             ));
             let Some(Crash::Timeout(waiting)) = output.into_crash(0) else {
@@ -572,7 +575,7 @@ mod tests {
 
     #[test]
     fn out_of_memory_reports_allocating_line() {
-        let output = read(
+        let output = parse_output(
             "runtime: out of memory: cannot allocate 6291456-byte block (511934464 in use)\n\
              fatal error: out of memory\n\ngoroutine 7 gp=0xc0 m=0 mp=0x1 [running]:\n\
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\
@@ -586,7 +589,7 @@ mod tests {
 
     #[test]
     fn harness_out_of_memory_ignores_other_goroutines() {
-        let output = read(
+        let output = parse_output(
             "fatal error: out of memory\n\ngoroutine 7 [running]:\n\
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\n\
              goroutine 8 [sleep]:\nraft.(*Raft).ticker(0xc0)\n\t/home/raft/raft.go:52 +0x1",

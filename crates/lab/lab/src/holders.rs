@@ -2,11 +2,11 @@
 
 use trace::{Code, Line, Timed};
 
-use crate::go_output::{HOLDS_LOCK, Waiting};
+use crate::go_output::{HOLDS_LOCK_STATE, Waiting};
 
 /// Interval at which the kit polls all locks, in microseconds.
 const POLL_INTERVAL_US: u64 = 20_000_000;
-/// A server has few locks, and a test has few servers.
+/// Maximum number of lock holders tracked. A test has only a few servers with a few locks each.
 const MAX_HOLDERS: usize = 16;
 
 /// A goroutine that holds a lock.
@@ -35,7 +35,7 @@ impl Holder {
     /// without unlocking.
     fn locations(self) -> impl Iterator<Item = Waiting> {
         let lock_site = Waiting {
-            state: HOLDS_LOCK.to_owned(),
+            state: HOLDS_LOCK_STATE.to_owned(),
             code: self.locked,
             count: 1,
             is_test: false,
@@ -71,7 +71,7 @@ impl Holders {
         }
     }
 
-    pub(crate) fn get(&mut self, goroutine: u64) -> impl Iterator<Item = &mut Holder> {
+    pub(crate) fn for_goroutine(&mut self, goroutine: u64) -> impl Iterator<Item = &mut Holder> {
         let all = self.all.iter_mut();
         all.filter(move |holder| holder.goroutine == goroutine)
     }
@@ -79,7 +79,7 @@ impl Holders {
     /// Locations that explain a run that ended at `end_us`, most relevant first. A lock that the
     /// last poll did not report has been released.
     pub(crate) fn locations(self, end_us: u64) -> impl Iterator<Item = Waiting> {
-        // A test can end just before the next poll.
+        // A test can end just before the next poll, so allow one interval plus a margin.
         let is_still_held = end_us
             <= self
                 .us

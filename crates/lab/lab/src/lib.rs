@@ -35,7 +35,7 @@ pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::open::open;
-pub use self::program::{Program, SECTION, SourceFile};
+pub use self::program::{Program, SECTION_NAME, SourceFile};
 pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;

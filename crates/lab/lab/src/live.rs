@@ -36,8 +36,9 @@ pub trait Machine: std::fmt::Debug {
     /// it is still running.
     fn step(&mut self, us: u32) -> Option<End>;
 
-    /// Sends orders to the kit inside the program.
-    fn order(&mut self, lines: &str) -> Option<End>;
+    /// Sends encoded orders to the kit inside the program. Returns how the program ended, if it
+    /// did.
+    fn send_orders(&mut self, lines: &str) -> Option<End>;
 
     /// Virtual time since the start, in microseconds.
     fn now_us(&self) -> u64;
@@ -55,8 +56,8 @@ impl<M: Machine + ?Sized> Machine for Box<M> {
         (**self).step(us)
     }
 
-    fn order(&mut self, lines: &str) -> Option<End> {
-        (**self).order(lines)
+    fn send_orders(&mut self, lines: &str) -> Option<End> {
+        (**self).send_orders(lines)
     }
 
     fn now_us(&self) -> u64 {
@@ -78,8 +79,8 @@ impl Machine for wasi_host::Program {
         self.step(us)
     }
 
-    fn order(&mut self, lines: &str) -> Option<End> {
-        self.order(lines)
+    fn send_orders(&mut self, lines: &str) -> Option<End> {
+        self.send_commands(lines)
     }
 
     fn now_us(&self) -> u64 {
@@ -248,14 +249,14 @@ impl<M: Machine> Live<M> {
     /// # Errors
     ///
     /// Fails if the test still controls the servers, the run has ended, or the order is invalid.
-    pub fn order(&mut self, order: Order) -> Result<(), OrderError> {
+    pub fn submit_order(&mut self, order: Order) -> Result<(), OrderError> {
         if !self.run.is_taken_over {
             return Err(OrderError::TestInControl);
         }
         if matches!(self.run.stopped, Some(Stopped::Ended(_) | Stopped::TooLong)) {
             return Err(OrderError::Ended);
         }
-        order.check(&self.run.is_up)?;
+        order.validate(&self.run.is_up)?;
         self.orders.push((self.now_us(), order));
         self.execute_due_orders();
         Ok(())
@@ -307,14 +308,14 @@ impl<M: Machine> Live<M> {
             && let Some((at, order)) = self.orders.get(self.executed)
             && *at <= now
         {
-            let lines = order.lines(self.run.is_up.len());
+            let lines = order.encode(self.run.is_up.len());
             self.executed += 1;
             self.send_lines(&lines);
         }
     }
 
     fn send_lines(&mut self, lines: &str) {
-        let end = self.machine.order(lines);
+        let end = self.machine.send_orders(lines);
         self.record_end(end.as_ref());
     }
 

@@ -5,7 +5,7 @@ use js_sys::{ArrayBuffer, Uint8Array};
 use wasi_host::ImportError;
 use wasm_bindgen::JsCast;
 
-use crate::{Program, Refusal, SECTION};
+use crate::{Program, Refusal, SECTION_NAME};
 
 /// Returns an executor for the module and the metadata that the kit embedded in it.
 ///
@@ -17,7 +17,7 @@ pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
         ImportError::NoKit => Refusal::NoKit,
         ImportError::Forbidden { module, name } => Refusal::Forbidden(format!("{module}.{name}")),
     })?;
-    let section = Module::custom_sections(module, SECTION).get(0);
+    let section = Module::custom_sections(module, SECTION_NAME).get(0);
     let section = section
         .dyn_into::<ArrayBuffer>()
         .map_err(|_| Refusal::NoKit)?;

@@ -4,11 +4,11 @@ use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
-pub const SECTION: &str = "raftkit";
+pub const SECTION_NAME: &str = "raftkit";
 /// The supported kit version.
 const KIT_VERSION: u32 = 1;
 /// The test that the kit adds to TinyKV's tests.
-const POWER_TEST: &str = "TestPowerFails";
+const POWER_FAILURE_TEST: &str = "TestPowerFails";
 /// Course-provided files in the student's directory. Bugs are never attributed to them.
 const COURSE_FILES: [&str; 3] = ["config.go", "persister.go", "util.go"];
 
@@ -22,7 +22,7 @@ pub struct Program {
     /// The directory name.
     #[serde(rename = "folder")]
     pub dir: String,
-    /// The course, if it is not MIT 6.824: `tinykv`.
+    /// The course name, such as `tinykv`. Empty for MIT 6.824.
     #[serde(default)]
     pub course: String,
     /// The names of all tests, in the order of the files.
@@ -62,7 +62,10 @@ impl Program {
     /// Index of the test added by the kit, if any.
     #[must_use]
     pub fn added_test(&self) -> Option<u16> {
-        let index = self.tests.iter().position(|test| test == POWER_TEST)?;
+        let index = self
+            .tests
+            .iter()
+            .position(|test| test == POWER_FAILURE_TEST)?;
         u16::try_from(index).ok()
     }
 
@@ -155,12 +158,12 @@ mod files {
 mod tests {
     use super::*;
 
-    const SECTION: &str = r#"{"kit":1,"go":"go1.26.8","folder":"raft","tests":["TestA3A"],
+    const SECTION_JSON: &str = r#"{"kit":1,"go":"go1.26.8","folder":"raft","tests":["TestA3A"],
         "files":{"raft.go":"package raft\n\n\tx := 1\n","test_test.go":"","config.go":""}}"#;
 
     #[test]
     fn section_contains_sources_and_tests() {
-        let program = Program::read(SECTION.as_bytes()).expect("section should parse");
+        let program = Program::read(SECTION_JSON.as_bytes()).expect("section should parse");
         assert_eq!(program.tests, ["TestA3A"]);
         assert_eq!(program.line("raft.go", 3), Some("x := 1"));
         assert_eq!(program.line("raft.go", 0), None);
@@ -203,7 +206,12 @@ mod tests {
 
     #[test]
     fn corrupt_or_incompatible_section_is_rejected() {
-        for text in ["", "{}", "[1]", &SECTION.replace("\"kit\":1", "\"kit\":2")] {
+        for text in [
+            "",
+            "{}",
+            "[1]",
+            &SECTION_JSON.replace("\"kit\":1", "\"kit\":2"),
+        ] {
             assert_eq!(Program::read(text.as_bytes()), None, "{text}");
         }
     }

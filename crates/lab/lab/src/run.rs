@@ -13,7 +13,7 @@ use crate::{Length, Program, Schedule};
 
 /// Length of one execution slice, in virtual microseconds.
 pub const SLICE_US: u32 = 100_000;
-/// Maximum bytes of output kept when the lines are requested.
+/// Maximum size of the trace and output kept in [`RunResult::lines`], in bytes.
 const MAX_TRACE_BYTES: usize = 64 << 20;
 /// A test counts as making progress if a client got a response within this many virtual
 /// milliseconds.
@@ -100,7 +100,7 @@ impl<'a> Observer<'a> {
     /// Whether the run should be aborted early because of a request flood.
     #[must_use]
     pub fn should_abort(&self) -> bool {
-        self.flood.call().is_some()
+        self.flood.flooding_rpc().is_some()
     }
 
     /// Computes the result after the run has ended.
@@ -142,7 +142,10 @@ impl<'a> Observer<'a> {
         let is_only_slow = self.schedule.has_delays()
             && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout(cause)));
-        let flood = self.flood.call().map(|call| Cause::Flood(call.to_owned()));
+        let flood = self
+            .flood
+            .flooding_rpc()
+            .map(|call| Cause::Flood(call.to_owned()));
         let is_mild = verdict
             .broken
             .as_ref()
@@ -262,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn last_line_of_killed_program_is_not_reason() {
+    fn last_output_line_is_not_failure_reason_when_killed() {
         let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
         assert_eq!(reason(End::MemoryLimit), None);
@@ -275,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn delays_excuse_test_failure_but_not_panic() {
+    fn delayed_run_ignores_test_failure_but_reports_panic() {
         let failed = "    config.go:609: no agreement\n--- FAIL: TestA\n";
         assert!(run(1, failed, &End::Exit(1)).cause.is_some());
         assert_eq!(run(2, failed, &End::Exit(1)).cause, None);
@@ -284,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn delays_excuse_timeout_while_clients_progress() {
+    fn delayed_run_ignores_timeout_while_clients_progress() {
         let lines = "{\"us\":290000000,\"answer\":7}\npanic: test timed out after 5m\n";
         let cause = |end_ms, number| run_until(end_ms, number, lines, &End::Exit(2)).cause;
         assert_eq!(cause(300_000, 2), None);
@@ -332,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn delays_excuse_harness_panic_on_missing_response() {
+    fn delayed_run_ignores_harness_panic_on_missing_response() {
         let cause = |function: &str| {
             let lines = format!(
                 "panic: runtime error: nil pointer dereference\ngoroutine 8 [running]:\n\
@@ -344,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn first_failed_assertion_is_reason() {
+    fn first_failed_assertion_is_failure_reason() {
         let failed = |line| format!("\tError Trace:\ta_test.go:{line}\n\tError: \tNot equal\n");
         let lines = failed(7) + &failed(9) + "--- FAIL: TestA\n";
         let reason = run(1, &lines, &End::Exit(1)).reason;

@@ -1,4 +1,4 @@
-//! One run of one test.
+//! Schedules, which identify a run of a test and determine its seed and injected delays.
 
 use serde::{Deserialize, Serialize};
 use wasi_host::Settings;
@@ -12,24 +12,25 @@ const MAX_RUN_TIME_NS: u64 = 600_000_000_000;
 /// per test, but correct solutions can take longer under injected delays.
 const TEST_TIMEOUT_SECS: u32 = 130;
 const DELAYED_TEST_TIMEOUT_SECS: u32 = 300;
-/// TinyKV has no per-test time limit, and some of its tests delete all keys one at a time.
+/// The test timeout for TinyKV. It is longer because the course sets no per-test limit, and some
+/// tests delete all keys one at a time.
 const TINYKV_TEST_TIMEOUT_SECS: u32 = 580;
 /// Disturbances applied in rotation to every second run.
 const DISTURBANCES: [Disturbance; 5] = [
-    Disturbance::busy(5_000),
-    Disturbance::delay(20_000),
-    Disturbance::busy(20_000),
-    Disturbance::delay(100_000),
-    Disturbance::busy(5_000),
+    Disturbance::overloaded(5_000),
+    Disturbance::network_delay(20_000),
+    Disturbance::overloaded(20_000),
+    Disturbance::network_delay(100_000),
+    Disturbance::overloaded(5_000),
 ];
 /// Disturbances for TinyKV. Its messages are delivered in order, so a delayed one blocks all later
 /// ones. Longer delays would exceed the election timeout and fail correct solutions.
 const TINYKV_DISTURBANCES: [Disturbance; 5] = [
-    Disturbance::busy(5_000),
-    Disturbance::delay(12_000),
-    Disturbance::busy(12_000),
-    Disturbance::delay(2_000),
-    Disturbance::busy(5_000),
+    Disturbance::overloaded(5_000),
+    Disturbance::network_delay(12_000),
+    Disturbance::overloaded(12_000),
+    Disturbance::network_delay(2_000),
+    Disturbance::overloaded(5_000),
 ];
 /// Time limit of an interactive session, in virtual seconds. All limits have the same number of
 /// digits, because changing the length of the arguments would change the run.
@@ -42,7 +43,7 @@ const SHUFFLE_PERCENT: u32 = 10;
 /// more requests, and some bugs appear only under load.
 const FAST_WRITE_US: u32 = 2_000;
 
-/// How a run differs from one on the lab's own network.
+/// The delays that are injected into a run, in addition to the lab's own network faults.
 struct Disturbance {
     /// Maximum message delay in microseconds. One in eight messages takes up to 12 times as long,
     /// which causes reordering.
@@ -55,7 +56,7 @@ struct Disturbance {
 }
 
 impl Disturbance {
-    const fn delay(delay_us: u32) -> Self {
+    const fn network_delay(delay_us: u32) -> Self {
         Self {
             delay_us,
             pause_us: 0,
@@ -64,7 +65,7 @@ impl Disturbance {
     }
 
     /// Simulates overloaded machines.
-    const fn busy(delay_us: u32) -> Self {
+    const fn overloaded(delay_us: u32) -> Self {
         Self {
             delay_us,
             pause_us: 50_000,
@@ -78,8 +79,8 @@ impl Disturbance {
 pub struct Schedule {
     /// Index into [`Program::tests`].
     pub test: u16,
-    /// Starts at 1. Even-numbered runs add delays and reorder goroutines, because the lab's network
-    /// alone misses bugs that real networks expose.
+    /// The 1-based run number. Even-numbered runs add delays and reorder goroutines, because the
+    /// lab's network alone misses bugs that real networks expose.
     pub number: u32,
 }
 
@@ -90,8 +91,8 @@ impl Schedule {
         self.number.is_multiple_of(2)
     }
 
-    /// Whether TinyKV writes are fast. This covers runs with and without delays. Such runs are
-    /// several times as expensive, so the first two runs of each test are excluded.
+    /// Whether this run uses fast TinyKV writes, as one in four runs does, with or without delays.
+    /// Such runs are several times as expensive, so the first two runs of each test are excluded.
     const fn has_fast_writes(self) -> bool {
         matches!(self.number % 8, 3 | 6)
     }
@@ -154,7 +155,7 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
     ];
     Settings {
         time_limit_ns: u64::MAX,
-        // No limit.
+        // A timeout of 0 disables Go's test timeout.
         ..settings(seed, LIVE_TEST, 0, environment)
     }
 }
@@ -207,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn first_tinykv_runs_are_cheap() {
+    fn first_two_tinykv_runs_do_not_use_fast_writes() {
         let is_fast = |number: &u32| tinykv_setting(*number, "RAFTKIT_WRITE").is_some();
         assert_eq!((1..=12).filter(is_fast).collect::<Vec<_>>(), [3, 6, 11]);
     }

@@ -39,13 +39,13 @@ impl TestCount {
 /// A group of runs that failed with the same cause on the same line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bug {
-    /// What happened in the first of these runs.
+    /// The cause of failure in the first run that exposed the bug.
     pub cause: Cause,
     /// The test's failure message from the first run that failed.
     pub reason: Option<String>,
-    /// The first of these runs.
+    /// The first run that exposed the bug.
     pub first: Schedule,
-    /// The one of these runs that is easiest to follow.
+    /// The run that exposes the bug with the fewest faults, and then in the least time.
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
@@ -60,7 +60,7 @@ pub struct BugTest {
     pub runs: u32,
     /// Number of those runs in which the test still passed.
     pub passed: u32,
-    /// Numbers of the first schedules that exposed the bug.
+    /// The [`Schedule::number`] of each of the first runs that exposed the bug.
     pub schedules: Vec<u32>,
 }
 
@@ -156,7 +156,7 @@ impl Search {
                 let index = program.tests.iter().position(|other| other == name)?;
                 u16::try_from(index).ok()
             };
-            // The first schedule of each bug and test, then the second ones.
+            // Interleave the reruns: the first schedule of every bug and test, then the second.
             let bug_tests = search.progress.bugs.iter().flat_map(|bug| &bug.tests);
             for nth in 0..MAX_SCHEDULES {
                 for bug in bug_tests.clone() {
@@ -193,11 +193,11 @@ impl Search {
     }
 
     /// Sets the total number of planned runs.
-    pub const fn plan(&mut self, runs: u32) {
+    pub const fn set_planned_runs(&mut self, runs: u32) {
         self.progress.planned = runs;
     }
 
-    /// Plans more runs.
+    /// Adds `runs` to the number of planned runs.
     pub fn extend(&mut self, runs: u32) {
         self.progress.planned = self.progress.planned.saturating_add(runs);
         self.progress.is_shortening &= runs == 0;
@@ -212,7 +212,7 @@ impl Search {
         }
         let bugs = self.progress.bugs.iter();
         let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
-        // A hanging run blocks a worker for 30 seconds and produces no trace.
+        // Skip hangs, because each such run blocks a worker for 30 seconds and yields no trace.
         let new = new.filter(|bug| bug.cause != Cause::Hang);
         let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
         for (first, test) in &new {
@@ -244,7 +244,7 @@ impl Search {
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
             let average_ms = test.spent_ms / runs.max(1);
-            // One of the first two schedules has no delays, so the second one usually decides.
+            // Retry an inconclusive test early: one of its first two runs has no injected delays.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
             let is_later = test.count > 0 && !is_undecided;
             (
@@ -402,7 +402,11 @@ mod tests {
     }
 
     /// Executes `count` runs, with durations given by `ms`.
-    fn run(search: &mut Search, count: u32, ms: impl Fn(Schedule) -> u64) -> Vec<Schedule> {
+    fn execute_runs(
+        search: &mut Search,
+        count: u32,
+        ms: impl Fn(Schedule) -> u64,
+    ) -> Vec<Schedule> {
         let run_one = |_| {
             let schedule = search.next_run().expect("a run should be planned");
             search.record(result(schedule, None), ms(schedule));
@@ -415,7 +419,7 @@ mod tests {
     fn tests_run_once_then_share_time_equally() {
         let mut search = Search::new(&program(&["A", "B", "C"]), None);
         let ms = |schedule: Schedule| [100, 900, 300][usize::from(schedule.test)];
-        let runs = run(&mut search, 300, ms);
+        let runs = execute_runs(&mut search, 300, ms);
         let first: Vec<u16> = runs.iter().take(3).map(|run| run.test).collect();
         assert_eq!(first, [0, 1, 2]);
         let spent: Vec<u64> = search.tests.iter().map(|test| test.spent_ms).collect();
@@ -431,7 +435,7 @@ mod tests {
     fn kit_test_waits_until_others_pass() {
         let tests = ["TestBasic2B", "TestSplit3B", "TestPowerFails"];
         let mut search = Search::new(&program(&tests), None);
-        let runs = run(&mut search, 6, |_| 10);
+        let runs = execute_runs(&mut search, 6, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
         assert_eq!(order, [0, 1, 2, 0, 1, 2]);
         let mut search = Search::new(&program(&tests), None);
@@ -443,10 +447,10 @@ mod tests {
     }
 
     #[test]
-    fn tinykv_starts_with_short_tests_then_both_ends() {
+    fn tinykv_runs_short_tests_first_then_from_both_ends() {
         let mut program = program(&["A", "B", "TestOneSplit3B", "D"]);
         "tinykv".clone_into(&mut program.course);
-        let runs = run(&mut Search::new(&program, None), 4, |_| 10);
+        let runs = execute_runs(&mut Search::new(&program, None), 4, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
         assert_eq!(order, [2, 0, 3, 1]);
     }
@@ -454,7 +458,7 @@ mod tests {
     #[test]
     fn half_of_the_tests_begin_with_delays() {
         let mut search = Search::new(&program(&["A", "B"]), None);
-        let runs = run(&mut search, 8, |_| 1);
+        let runs = execute_runs(&mut search, 8, |_| 1);
         let delays = |runs: &[Schedule]| runs.iter().filter(|run| run.has_delays()).count();
         assert_eq!((delays(&runs[..2]), delays(&runs)), (1, 4));
         let mut numbers: Vec<u32> = runs.iter().map(|run| run.number).collect();
@@ -475,12 +479,12 @@ mod tests {
     }
 
     #[test]
-    fn search_stops_at_plan_and_can_be_extended() {
+    fn search_stops_after_planned_runs_and_can_be_extended() {
         let mut search = Search::new(&program(&["A"]), None);
-        run(&mut search, INITIAL_RUNS, |_| 1);
+        execute_runs(&mut search, INITIAL_RUNS, |_| 1);
         assert_eq!(search.next_run(), None);
         search.extend(2);
-        run(&mut search, 2, |_| 1);
+        execute_runs(&mut search, 2, |_| 1);
         assert_eq!(search.next_run(), None);
         assert_eq!(
             search.progress().virtual_ms,
@@ -513,7 +517,7 @@ mod tests {
     #[test]
     fn shortening_prefers_fewer_faults_then_less_time() {
         let mut search = Search::new(&program(&["A", "B"]), None);
-        search.plan(4);
+        search.set_planned_runs(4);
         let run_all = |search: &mut Search| {
             while let Some(schedule) = search.next_run() {
                 assert!(!search.plan_shorter_runs(), "a run is still in progress");
@@ -547,7 +551,7 @@ mod tests {
         let new = program(&["B", "C"]);
         let mut next = Search::new(&new, Some((&old, &search)));
         assert_eq!(next.progress().pending_reruns, 1);
-        let runs = run(&mut next, 6, |_| 10);
+        let runs = execute_runs(&mut next, 6, |_| 10);
         assert_eq!(next.progress().pending_reruns, 0);
         assert_eq!(next.progress().fixed, runs[..1]);
         assert_eq!(runs[0], Schedule { test: 0, number: 3 });
@@ -563,7 +567,7 @@ mod tests {
     }
 
     #[test]
-    fn power_test_waits_while_a_test_is_inconclusive() {
+    fn power_failure_test_waits_while_a_test_is_inconclusive() {
         let mut search = Search::new(&program(&["TestBasic2B", "TestPowerFails"]), None);
         for _ in 0..4 {
             let schedule = search.next_run().expect("a run should be planned");
@@ -575,10 +579,10 @@ mod tests {
     #[test]
     fn inconclusive_test_reruns_without_delays_next() {
         let mut search = Search::new(&program(&["A", "B"]), None);
-        run(&mut search, 1, |_| 1);
+        execute_runs(&mut search, 1, |_| 1);
         let delayed = search.next_run().expect("a run should be planned");
         search.record(inconclusive(delayed), 1_000);
-        let runs = run(&mut search, 2, |_| 1);
+        let runs = execute_runs(&mut search, 2, |_| 1);
         assert_eq!(runs[0], Schedule { test: 1, number: 1 });
         assert_eq!(runs[1].test, 0);
     }

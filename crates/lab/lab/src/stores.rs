@@ -11,7 +11,7 @@ pub use self::disks::{DiskHistory, DiskRow};
 /// A store starts or stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StatusChange {
-    /// When, in virtual microseconds.
+    /// The time of the event in virtual microseconds.
     pub us: u64,
     /// The store ID.
     pub store: u32,
@@ -22,20 +22,20 @@ pub struct StatusChange {
 /// A user request to the stores or the scheduler.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Operation {
-    /// The action on the stage.
+    /// The UI action that started the operation.
     pub action: Action,
     /// Start time in virtual microseconds.
     pub started_us: u64,
     /// The time and target store of each request sent.
     pub attempts: Vec<(u64, u32)>,
-    /// `None` while the operation is pending.
+    /// The result, or `None` while the operation is pending.
     pub end: Option<OperationEnd>,
 }
 
-/// The end of an [`Operation`].
+/// The result of a finished [`Operation`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OperationEnd {
-    /// When, in virtual microseconds.
+    /// The time of the event in virtual microseconds.
     pub us: u64,
     /// How the operation ended.
     pub outcome: Outcome,
@@ -48,9 +48,9 @@ pub struct OperationEnd {
 /// Store starts and stops, and user operations, in one run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoreHistory {
-    /// In chronological order. Empty unless this is a TinyKV run.
+    /// Store starts and stops in chronological order. Empty unless this is a TinyKV run.
     pub status_changes: Vec<StatusChange>,
-    /// Ordered by start time.
+    /// The user's operations, ordered by start time.
     pub operations: Vec<Operation>,
 }
 
@@ -62,12 +62,14 @@ impl StoreHistory {
             Line::StoreStatus { store, is_up } => {
                 self.status_changes.push(StatusChange { us, store, is_up });
             }
-            Line::Operation { number, ref step } if number > 0 => self.step(number - 1, us, step),
+            Line::Operation { number, ref step } if number > 0 => {
+                self.apply_operation_step(number - 1, us, step);
+            }
             _ => {}
         }
     }
 
-    fn step(&mut self, nth: usize, us: u64, step: &OperationStep<'_>) {
+    fn apply_operation_step(&mut self, nth: usize, us: u64, step: &OperationStep<'_>) {
         let is_next = nth == self.operations.len();
         match (step, self.operations.get_mut(nth)) {
             (OperationStep::Begin(order), _) if is_next => {

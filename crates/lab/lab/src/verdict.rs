@@ -1,10 +1,11 @@
-//! The state of a run, a test or a group of tests. The page and `check-raft` both derive it here.
+//! Verdicts for runs, tests and groups of tests, shared by the page and `check-raft`.
 
 use serde::Serialize;
 
 use crate::{Progress, RunResult, TestCount};
 
-/// Ordered by severity: a group of tests has the greatest verdict of its members.
+/// The outcome of a run, a test or a group of tests. Variants are ordered by severity, and a group
+/// takes the most severe verdict of its members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
@@ -20,7 +21,7 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// The verdict of a group. An empty group has not run.
+    /// Returns the most severe of `verdicts`, or [`Verdict::NotRun`] if there are none.
     #[must_use]
     pub fn combine(verdicts: impl IntoIterator<Item = Self>) -> Self {
         verdicts.into_iter().max().unwrap_or(Self::NotRun)
@@ -28,7 +29,7 @@ impl Verdict {
 }
 
 impl RunResult {
-    /// Never [`Verdict::NotRun`].
+    /// The verdict of this run, which is never [`Verdict::NotRun`].
     #[must_use]
     pub const fn verdict(&self) -> Verdict {
         match (&self.cause, self.has_passed) {

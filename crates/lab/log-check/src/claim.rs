@@ -32,7 +32,7 @@ pub(crate) struct Claim<'a> {
     pub(crate) last: Option<u64>,
     pub(crate) applied: Option<u64>,
     pub(crate) log: Log,
-    /// Hash of the state machine digest at index `applied`.
+    /// A hash of the state machine checksum that the server logged for index `applied`.
     pub(crate) sum: Option<u64>,
     /// Timestamp in microseconds, relative to an arbitrary origin.
     pub(crate) us: Option<u64>,
@@ -41,7 +41,8 @@ pub(crate) struct Claim<'a> {
 }
 
 impl Claim<'_> {
-    /// Returns the reported role and indexes in `term`. The caller adds the vote and the log.
+    /// Builds a `ServerState` from `term` and the reported role and indexes. The caller fills in
+    /// the vote and the log.
     pub(crate) fn state(&self, term: u64) -> ServerState {
         ServerState {
             term,

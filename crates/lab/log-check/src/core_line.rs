@@ -16,7 +16,7 @@ pub(crate) fn parse_library_line(text: &[u8]) -> Option<Claim<'_>> {
             _ => return None,
         };
         let term = Some(first_number(after)?);
-        return line.attribute(
+        return line.attribute_to_server(
             last_word(before),
             Claim {
                 leads,
@@ -34,7 +34,7 @@ pub(crate) fn parse_library_line(text: &[u8]) -> Option<Claim<'_>> {
             last: value("lastindex: "),
             ..Claim::default()
         };
-        return line.attribute(first_word(after.trim_start()), start);
+        return line.attribute_to_server(first_word(after.trim_start()), start);
     }
     line.parse_vote()
 }
@@ -68,9 +68,10 @@ impl<'a> Line<'a> {
         })
     }
 
-    /// Attributes `claim` to the peer named by the logger, or else to `server`. Rejects short names
-    /// without a group, because students' debug output uses similar wording.
-    fn attribute(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
+    /// Sets the server and group of `claim`, preferring the logger's peer ID to `server`. Returns
+    /// `None` for a short name without a group, because students' debug output uses similar
+    /// wording.
+    fn attribute_to_server(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
         let server = self.peer.unwrap_or(server);
         let is_core = self.peer.is_some() || !self.group.is_empty() || server.len() >= 8;
         let is_id = !server.is_empty() && server.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -109,7 +110,7 @@ impl<'a> Line<'a> {
             compared: end(own).zip(end(theirs)).map(|(own, theirs)| [own, theirs]),
             ..Claim::default()
         };
-        self.attribute(last_word(before), vote)
+        self.attribute_to_server(last_word(before), vote)
     }
 }
 

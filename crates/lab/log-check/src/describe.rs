@@ -14,7 +14,8 @@ macro_rules! message {
 }
 pub(crate) use message;
 
-/// Returns the embedded checker messages for native programs. The page fetches them instead.
+/// Returns the checker's translations, which are embedded in native binaries. The web app fetches
+/// them instead.
 #[must_use]
 pub fn locale(lang: Lang) -> Locale {
     let en = include_str!("../../../../www/locales/checker.en.ftl");
@@ -92,7 +93,8 @@ impl Anomaly {
         }
     }
 
-    /// Returns the message keys of the run-independent summary and of the advice.
+    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
+    /// it.
     pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::TwoLeaders { .. } => ("summary-two-leaders", "advice-count-votes"),

@@ -1,4 +1,5 @@
-//! Violations that a log can prove, by two contradictory lines or by a single invalid one.
+//! Invariant violations that can be proved from a log, either by two contradictory lines or by a
+//! single invalid line.
 
 use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
@@ -75,10 +76,10 @@ pub(crate) enum Anomaly {
     SendsWithoutLeading { term: u64 },
     /// A leader sends an entry whose term is higher than its own.
     SentNewerEntry { term: u64, of: u64 },
-    /// A leader commits an entry that is not on a majority.
+    /// A leader commits an entry that is not replicated on a majority.
     CommittedByFew { index: u64, holders: u64, size: u64 },
     /// A leader receives a stale response to a request from term `of`, then commits an entry that
-    /// is not on a majority.
+    /// is not replicated on a majority.
     CommittedAfterOldAnswer {
         index: u64,
         holders: u64,
@@ -124,7 +125,7 @@ pub(crate) enum Anomaly {
 }
 
 impl Anomaly {
-    /// Returns the corresponding invariant of the live checker.
+    /// Returns the invariant that this violation breaks.
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
             Self::TwoLeaders { .. } | Self::LeadsWithoutRegion { .. } => Invariant::ElectionSafety,
@@ -192,12 +193,14 @@ impl Anomaly {
         }
     }
 
-    /// Returns 0 for a violation that is harmful by itself. Higher values are less severe.
+    /// Returns a sort key for severity: 0 for a violation that is harmful by itself, and higher
+    /// values for less severe ones.
     pub(crate) const fn severity_rank(self) -> u8 {
         match self {
-            // The index is only temporarily wrong.
+            // These are less severe because the commit index is only temporarily wrong.
             Self::CommitDecreased { .. } | Self::CommitBeyondLog { .. } => 1,
-            // A waiting client consumes the first response, so the second one does not block.
+            // A duplicate response is less severe: the client consumes the first one, so sending
+            // the second does not block the store.
             Self::Store(StoreViolation::Responds(ResponseFlaw::Second)) => 1,
             Self::TimerRestarted { .. } => 2,
             _ => 0,

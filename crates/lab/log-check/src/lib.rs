@@ -175,7 +175,7 @@ impl LogCheck {
             };
             match object {
                 Json::Claim(claim) => {
-                    self.runs.process(&claim, place);
+                    self.runs.process_claim(&claim, place);
                     is_used = true;
                 }
                 Json::MissingIncarnation => {
@@ -195,7 +195,7 @@ impl LogCheck {
 
     fn process_text(&mut self, place: Place, text: &[u8]) {
         match core_line::parse_library_line(text) {
-            Some(claim) => self.runs.process(&claim, place),
+            Some(claim) => self.runs.process_claim(&claim, place),
             None => self.process_test_output(place, text),
         }
     }

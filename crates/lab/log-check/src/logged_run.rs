@@ -1,4 +1,4 @@
-//! Converts a logged run to a trace so that the stage can play it back.
+//! Converts a logged run to a trace so that the web app can replay it.
 
 use std::fmt::Write as _;
 
@@ -10,12 +10,12 @@ use crate::checker::{Axis, Group, StateChange};
 use crate::finding::Finding;
 use crate::report::{Proof, Quote};
 
-/// Maximum number of servers that the stage can display.
+/// Maximum number of servers that the replay can display.
 const MAX_SERVERS: usize = 9;
 /// One hour in microseconds. A larger first timestamp is assumed to be wall-clock time, and
 /// timestamps are then made relative to the first line.
 const HOUR_US: u64 = 3_600_000_000;
-/// The field name mapping for the trace header.
+/// The trace header, which maps each Raft state field to its display name.
 const KIT_HEADER: &str = concat!(
     r#""kit":{"term":"term","vote":"vote","role":"leads","#,
     r#""commit":"commit","applied":"applied","log":"log"}"#
@@ -28,7 +28,8 @@ pub struct LoggedRun {
     pub title: Message,
     /// The likely cause, or `None` if there is no violation.
     pub advice: Option<Message>,
-    /// The states in trace format. Logs contain no Raft messages.
+    /// The server states, serialized as trace lines. There are no Raft messages, because logs do
+    /// not record them.
     pub lines: Vec<u8>,
     /// Timestamp of the last line, in microseconds.
     pub end_us: u64,
@@ -45,19 +46,19 @@ pub struct LoggedRun {
 pub struct LoggedMoment {
     /// The original log line.
     pub quote: Quote,
-    /// The server's number on the stage.
+    /// The server number shown in the replay.
     pub server: u32,
     /// When the server entered this state, in microseconds, or `None` if the timeline no longer
     /// includes that change.
     pub us: Option<u64>,
 }
 
-/// Maps server indexes in the group to server numbers on the stage.
+/// Maps server indexes in the group to the server numbers shown in the replay.
 struct Numbering(Vec<(usize, u32)>);
 
 impl Numbering {
-    /// Keeps single-digit IDs. Otherwise numbers the servers from 1 and returns their names in that
-    /// order.
+    /// Assigns a display number to each server. If all IDs are single digits, they are used as is.
+    /// Otherwise the servers are numbered from 1, and their names are returned in that order.
     fn new(group: &Group) -> Option<(Self, Vec<String>)> {
         let name = |id: usize| String::from_utf8_lossy(group.server_name(id)).into_owned();
         let mut ids: Vec<usize> = group.known_servers().collect();
@@ -85,7 +86,8 @@ impl Numbering {
 }
 
 impl LoggedRun {
-    /// Returns `None` if the group's lines cannot be ordered or it has too many servers to display.
+    /// Builds the replay of `group`. Returns `None` if its lines cannot be ordered or it has too
+    /// many servers to display.
     pub(crate) fn new(
         group: &Group,
         found: Option<(&Finding, &Proof)>,
@@ -95,10 +97,10 @@ impl LoggedRun {
         let axis = timeline.axis()?;
         let (numbers, names) = Numbering::new(group)?;
         let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
-        changes.sort_by_key(|change| axis.us(change.at));
-        let first = axis.us(changes.first()?.at);
+        changes.sort_by_key(|change| axis.time_us(change.at));
+        let first = axis.time_us(changes.first()?.at);
         let zero = if first > HOUR_US { first } else { 0 };
-        let us = |change: &StateChange| axis.us(change.at) - zero;
+        let us = |change: &StateChange| axis.time_us(change.at) - zero;
         let mut lines = format!("{{\"us\":{},{KIT_HEADER}}}\n", first - zero);
         let mut incarnations = [None; MAX_SERVERS + 1];
         for change in &changes {

@@ -21,7 +21,7 @@ pub struct Place {
 pub(crate) struct LineSplitter {
     /// Position of the incomplete line. Its length is the number of bytes received so far.
     place: Place,
-    /// The buffered prefix of that line.
+    /// The bytes of the incomplete line that have been buffered so far.
     rest: Vec<u8>,
 }
 
@@ -50,30 +50,30 @@ impl LineSplitter {
                 self.place.length = saturating_len(line);
                 on_line(self.place, trim_line(line));
             } else {
-                self.buffer(line);
+                self.buffer_partial_line(line);
                 on_line(self.place, trim_line(&self.rest));
             }
-            self.advance();
+            self.start_next_line();
             remaining = &after[1..];
         }
-        self.buffer(remaining);
+        self.buffer_partial_line(remaining);
     }
 
     /// Calls `on_line` for the unterminated last line, if any.
     pub(crate) fn finish(&mut self, mut on_line: impl FnMut(Place, &[u8])) {
         if !self.rest.is_empty() {
             on_line(self.place, trim_line(&self.rest));
-            self.advance();
+            self.start_next_line();
         }
     }
 
-    fn buffer(&mut self, part: &[u8]) {
+    fn buffer_partial_line(&mut self, part: &[u8]) {
         self.place.length = self.place.length.saturating_add(saturating_len(part));
         let room = MAX_LINE_BYTES - self.rest.len().min(MAX_LINE_BYTES);
         self.rest.extend_from_slice(&part[..part.len().min(room)]);
     }
 
-    fn advance(&mut self) {
+    fn start_next_line(&mut self) {
         self.place.at += u64::from(self.place.length) + 1;
         self.place.line = self.place.line.saturating_add(1);
         self.place.length = 0;

@@ -1,4 +1,4 @@
-//! Builds the report that the page and the CLI display.
+//! Builds the report that the web app and the CLI display.
 
 use i18n::{Arg, Lang, Message};
 use serde::{Deserialize, Serialize};
@@ -64,7 +64,7 @@ pub struct Proof {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
     pub title: Message,
-    /// Never empty.
+    /// The content of the section, which always has at least one line.
     pub lines: Vec<Message>,
 }
 
@@ -75,20 +75,20 @@ pub struct Report {
     /// The verdict as a sentence without final punctuation. For a clean log, it summarizes what was
     /// checked.
     pub headline: Message,
-    /// A suggestion to use *Run your own Raft*, or `None` if the log was conclusive.
+    /// A suggestion to use the *Run your own Raft* feature, or `None` if the log was conclusive.
     pub kit: Option<Message>,
     /// The names of the input files.
     pub files: Vec<String>,
-    /// The size of the log and the test that the report covers.
+    /// Statistics about the log, such as its line count, and the name of the reported test.
     pub facts: Vec<Message>,
     /// The first violation, if any.
     pub proof: Option<Proof>,
-    /// The encoded [`LoggedRun`] for the stage, if any. The page does not decode it, but passes it
-    /// to a program that is loaded on demand.
+    /// The encoded [`LoggedRun`] to replay, if any. The main web app does not decode it, but passes
+    /// it to a module that is loaded on demand.
     pub run: Option<Vec<u8>>,
     /// The log line with the reason for the test failure, if any.
     pub reason: Option<String>,
-    /// Additional details.
+    /// Further sections, such as other findings and what was not checked.
     pub sections: Vec<Section>,
 }
 
@@ -101,7 +101,7 @@ impl LogCheck {
         if let Some(checker) = &self.trace {
             return self.report_on_trace(checker);
         }
-        let runs: Vec<&Run> = self.runs.with_servers().collect();
+        let runs: Vec<&Run> = self.runs.runs_with_servers().collect();
         let findings: Vec<Vec<GroupFinding<'_>>> =
             runs.iter().map(|run| sorted_findings(run)).collect();
         let first = findings.iter().position(|found| !found.is_empty());
@@ -115,12 +115,12 @@ impl LogCheck {
             reread,
             sections: Vec::new(),
         };
-        let (verdict, headline) = writer.verdict(&runs, found.first());
-        let proof = found.first().map(|found| writer.proof(found));
+        let (verdict, headline) = writer.decide_verdict(&runs, found.first());
+        let proof = found.first().map(|found| writer.build_proof(found));
         let proved = found.first().zip(proof.as_ref());
         let run = nth.and_then(|nth| build_logged_run(runs[nth], proved, &headline));
         let reason = nth.and_then(|nth| runs[nth].reason);
-        let reason = reason.or_else(|| self.runs.reason());
+        let reason = reason.or_else(|| self.runs.failure_reason());
         if let Some(run) = nth.map(|nth| runs[nth]) {
             writer.add_other_findings(run, found);
             writer.add_progress(run);
@@ -134,10 +134,10 @@ impl LogCheck {
             headline,
             kit: (!is_clear).then(|| message!("report-use-lab")),
             files: self.file_names(),
-            facts: writer.facts(&runs, nth),
+            facts: writer.build_facts(&runs, nth),
             proof,
             run: run.map(|run| codec::encode(&run)),
-            reason: reason.map(|place| writer.quote(place).text),
+            reason: reason.map(|place| writer.quote_line(place).text),
             sections: writer.sections,
         }
     }
@@ -175,7 +175,7 @@ impl LogCheck {
         self.skipped > 0
             || self.runs.skipped > 0
             || self.files.iter().any(|file| file.is_truncated)
-            || self.runs.with_servers().any(has_unchecked_group)
+            || self.runs.runs_with_servers().any(has_unchecked_group)
     }
 
     fn file_names(&self) -> Vec<String> {
@@ -193,7 +193,8 @@ fn clean_headline(values: &[(&'static str, u64)]) -> Message {
     )
 }
 
-/// Builds the playback of a run. With several groups, only one that has a finding can be shown.
+/// Builds the replay of a run. If the run has several groups, returns `None` unless one of them has
+/// a finding.
 fn build_logged_run(
     run: &Run,
     found: Option<(&GroupFinding<'_>, &Proof)>,
@@ -243,14 +244,14 @@ struct GroupFinding<'a> {
     finding: Finding,
 }
 
-fn is_checked(run: &Run, group: &Group) -> bool {
+fn is_group_checked(run: &Run, group: &Group) -> bool {
     let counts = group.counts;
     run.ambiguity(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
 }
 
 /// Returns the groups in a run that were actually checked.
 fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
-    run.groups().filter(|group| is_checked(run, group))
+    run.groups().filter(|group| is_group_checked(run, group))
 }
 
 /// Truncates a line to `max_chars` characters and replaces control characters with spaces.
@@ -279,8 +280,8 @@ fn format_server(group: &Group, id: usize) -> String {
     }
 }
 
-/// Text from the log, which is not translated.
-fn verbatim(text: &str) -> Message {
+/// Wraps `text` in a message that is displayed without translation.
+fn verbatim_message(text: &str) -> Message {
     message!("text-verbatim", text)
 }
 
@@ -304,7 +305,7 @@ impl Writer<'_> {
     fn add_section(&mut self, title: &'static str, mut lines: Vec<Message>) {
         if lines.len() > MAX_SECTION_LINES {
             lines.truncate(MAX_SECTION_LINES);
-            lines.push(verbatim("…"));
+            lines.push(verbatim_message("…"));
         }
         if !lines.is_empty() {
             let title = Message::new(title);
@@ -312,7 +313,11 @@ impl Writer<'_> {
         }
     }
 
-    fn verdict(&self, runs: &[&Run], found: Option<&GroupFinding<'_>>) -> (Verdict, Message) {
+    fn decide_verdict(
+        &self,
+        runs: &[&Run],
+        found: Option<&GroupFinding<'_>>,
+    ) -> (Verdict, Message) {
         let plain = |verdict, key: &'static str| (verdict, Message::new(key));
         let groups = || runs.iter().flat_map(|run| checked_groups(run));
         match found.map(|found| found.finding.grade) {
@@ -347,7 +352,7 @@ impl Writer<'_> {
         }
     }
 
-    fn quote(&mut self, place: Place) -> Quote {
+    fn quote_line(&mut self, place: Place) -> Quote {
         let files = &self.check.files;
         let file = files
             .get(usize::from(place.file))
@@ -359,11 +364,11 @@ impl Writer<'_> {
         }
     }
 
-    fn proof(&mut self, found: &GroupFinding<'_>) -> Proof {
+    fn build_proof(&mut self, found: &GroupFinding<'_>) -> Proof {
         let (first, second) = found.finding.places;
-        let mut quotes = vec![self.quote(first)];
+        let mut quotes = vec![self.quote_line(first)];
         if first != second {
-            quotes.push(self.quote(second));
+            quotes.push(self.quote_line(second));
         }
         let demo = |lang| symptoms::demo(found.finding.anomaly.mutant_name()?, lang);
         Proof {
@@ -391,14 +396,14 @@ impl Writer<'_> {
             }
         }
         if let Some(place) = run.reason {
-            let Quote { line, text, .. } = self.quote(place);
+            let Quote { line, text, .. } = self.quote_line(place);
             lines.push(message!("report-at-line", line = line.to_string(), text));
         }
         self.add_section("report-other-findings", lines);
     }
 
-    /// Adds a summary of the run's progress. Skipped for several groups, where it would be too
-    /// long.
+    /// Adds a summary of the run's progress. Runs with several groups are skipped, because the
+    /// summary would be too long.
     fn add_progress(&mut self, run: &Run) {
         let mut groups = run.groups();
         let (Some(group), None) = (groups.next(), groups.next()) else {
@@ -483,7 +488,8 @@ impl Writer<'_> {
                 (sum(|it| it.commits), "report-checked-commits", None),
             ];
             let is_renumbered = clear.iter().any(|(_, is_renumbered)| *is_renumbered);
-            // The last two rows depend on log indexes.
+            // Omit the last two rows if entries were renumbered, because those checks depend on log
+            // indexes.
             let rows = rows.into_iter().take(if is_renumbered { 3 } else { 5 });
             for (number, text, missing) in rows {
                 if number > 0 {
@@ -520,7 +526,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Lists each test with its own result and the checker's verdict.
+    /// Adds a section that lists each test with its pass or fail result and the checker's verdict.
     fn add_tests(&mut self, runs: &[&Run], findings: &[Vec<GroupFinding<'_>>]) {
         if runs.len() < 2 {
             return;
@@ -553,7 +559,7 @@ impl Writer<'_> {
     fn test_name(run: &Run) -> Message {
         match run.name.is_empty() {
             true => message!("report-unnamed"),
-            false => verbatim(&run.name),
+            false => verbatim_message(&run.name),
         }
     }
 
@@ -595,7 +601,7 @@ impl Writer<'_> {
         self.add_section("report-remarks", lines);
     }
 
-    fn facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
+    fn build_facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
         let mut facts = vec![message!(
             "report-lines",
             count = Arg::Count(self.check.counts.all)
@@ -618,7 +624,7 @@ impl Writer<'_> {
                 facts.push(message!("report-test-count", count = runs.len()));
             }
             if !run.name.is_empty() {
-                facts.push(verbatim(&run.name));
+                facts.push(verbatim_message(&run.name));
             }
         }
         facts

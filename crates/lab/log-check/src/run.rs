@@ -77,13 +77,14 @@ fn has_several_groups(name: &str) -> bool {
 pub(crate) struct Runs {
     done: Vec<Run>,
     current: Run,
-    /// Number of unfinished tests, according to `go test` and to the course tester.
+    /// Number of unfinished tests, counted separately from `go test` output and from the course
+    /// tester's output.
     open: [u32; 2],
     /// Whether the package failed, possibly without naming a test.
     has_package_failed: bool,
     /// Servers from finished runs, which may still be logging.
     retired: SortedMap<u64, OldIncarnation>,
-    /// Number of lines from retired servers.
+    /// Number of ignored lines that were logged by servers from finished runs.
     pub(crate) late: u64,
     /// Number of runs and lines dropped because of `MAX_RUNS` and `MAX_GROUPS`.
     pub(crate) skipped: u64,
@@ -91,8 +92,8 @@ pub(crate) struct Runs {
 
 impl Runs {
     /// Routes a claim to its group in the current run.
-    pub(crate) fn process(&mut self, claim: &Claim<'_>, place: Place) {
-        if self.is_late(claim) {
+    pub(crate) fn process_claim(&mut self, claim: &Claim<'_>, place: Place) {
+        if self.is_from_earlier_run(claim) {
             self.late += 1;
             return;
         }
@@ -115,12 +116,13 @@ impl Runs {
     }
 
     /// Whether the line comes from a server of an earlier run.
-    fn is_late(&mut self, claim: &Claim<'_>) -> bool {
+    fn is_from_earlier_run(&mut self, claim: &Claim<'_>) -> bool {
         let Some(incarnation) = claim.incarnation else {
             return false;
         };
         let incarnation = incarnation_key(claim.server, incarnation);
-        // A new server may reuse the address of an old one.
+        // The incarnation ID is often a memory address, which a new server may reuse. A line with
+        // the initial state therefore belongs to a new server.
         if claim.term == Some(0) && claim.commit.unwrap_or(0) == 0 {
             self.retired.remove(&incarnation);
         }
@@ -128,7 +130,7 @@ impl Runs {
             return false;
         };
         // If the old server still receives messages, the earlier test is still running.
-        self.current.is_mixed |= old.still_receives(claim, false) && self.current.has_servers();
+        self.current.is_mixed |= old.detect_activity(claim, false) && self.current.has_servers();
         true
     }
 
@@ -169,7 +171,8 @@ impl Runs {
         self.current.is_mixed |= self.open.iter().any(|open| *open > 1);
     }
 
-    /// Returns the run that a line of test output belongs to. It may arrive after the test ends.
+    /// Returns the run that a line of test output belongs to. That can be the previous run, because
+    /// output may be printed after the test ends.
     fn latest_run(&mut self) -> &mut Run {
         match self.done.last_mut() {
             Some(last) if self.current.is_empty() => last,
@@ -207,21 +210,21 @@ impl Runs {
 
     /// Whether any test failed.
     pub(crate) fn has_failed(&self) -> bool {
-        self.has_package_failed || self.iter_all().any(|run| run.has_passed() == Some(false))
+        self.has_package_failed || self.all_runs().any(|run| run.has_passed() == Some(false))
     }
 
     /// Returns the first line with the reason for a test failure.
-    pub(crate) fn reason(&self) -> Option<Place> {
-        self.iter_all().find_map(|run| run.reason)
+    pub(crate) fn failure_reason(&self) -> Option<Place> {
+        self.all_runs().find_map(|run| run.reason)
     }
 
-    fn iter_all(&self) -> impl Iterator<Item = &Run> {
+    fn all_runs(&self) -> impl Iterator<Item = &Run> {
         self.done.iter().chain([&self.current])
     }
 
     /// Returns all runs that contain server output, in order.
-    pub(crate) fn with_servers(&self) -> impl Iterator<Item = &Run> {
-        self.iter_all().filter(|run| run.has_servers())
+    pub(crate) fn runs_with_servers(&self) -> impl Iterator<Item = &Run> {
+        self.all_runs().filter(|run| run.has_servers())
     }
 }
 

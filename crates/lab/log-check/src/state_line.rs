@@ -94,7 +94,8 @@ fn parse_number(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
     Some(())
 }
 
-/// Completes a claim. Without a last index, the log is only known up to the start of its last term.
+/// Sets the source and the last log index of a claim. If the line has no last index, the log is
+/// assumed to end at the first entry of its last term.
 fn finish_claim(mut claim: Claim<'_>, source: Source) -> Json<'_> {
     let last_term_start = claim.log.terms.last().map_or(0, |(index, _)| *index);
     claim.log.last = claim.last.unwrap_or(last_term_start);
@@ -115,7 +116,8 @@ fn parse_etcd_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
         .and_then(parse_name)
         .unwrap_or(claim.server);
     claim.starts = kind == "InitState";
-    // Events from before the state was loaded report term 0.
+    // Ignore the state in these events, because they can report term 0 before the persisted state
+    // is loaded.
     if claim.starts || kind == "ApplyConfChange" {
         (claim.leads, claim.last) = (None, None);
     } else {

@@ -3,9 +3,9 @@
 /// A line of output from `go test` or a course tester.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum TestLine<'a> {
-    /// Go starts a test.
+    /// `go test` started the named test.
     Started(&'a str),
-    /// Go pauses the test to run it in parallel with others.
+    /// `go test` paused the test to run it in parallel with others.
     Paused,
     /// The tester prints the name of the running test.
     Named(&'a str),

@@ -41,7 +41,7 @@ var DefaultOptions = Options{ValueThreshold: 32}
 type DB struct {
 	mutex sync.Mutex
 	rows  *row
-	// version counts commits.
+	// version is the number of commits so far.
 	version uint64
 	// commits holds the version at which each key was last written, for as long as an open
 	// transaction may conflict with it.
@@ -72,7 +72,8 @@ func Open(options Options) (*DB, error) {
 
 func (db *DB) Close() error { return nil }
 
-// Size returns the sizes of the tables and of the value log, in bytes. The latter is always 0.
+// Size returns the sizes of the tables and of the value log, in bytes. The value log size is always
+// 0.
 func (db *DB) Size() (tables, values int64) {
 	db.mutex.Lock()
 	all := cursor{}
@@ -127,7 +128,7 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 	changed := make([]raftkit.Row, 0, len(rows))
 	for _, added := range rows {
 		added.version = db.version
-		db.rows = db.rows.with(added)
+		db.rows = db.rows.withRow(added)
 		changed = append(changed, raftkit.Row{Key: added.key, Value: added.value})
 	}
 	raftkit.RowsChanged(db, changed)

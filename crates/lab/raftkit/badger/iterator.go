@@ -23,7 +23,7 @@ type Iterator struct {
 
 func (txn *Txn) NewIterator(options IteratorOptions) *Iterator {
 	txn.iterators++
-	return &Iterator{txn: txn, rows: txn.view(), cursor: cursor{isReverse: options.Reverse}}
+	return &Iterator{txn: txn, rows: txn.currentRows(), cursor: cursor{isReverse: options.Reverse}}
 }
 
 func (it *Iterator) Close() { it.txn.iterators-- }

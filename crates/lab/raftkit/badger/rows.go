@@ -34,11 +34,11 @@ func newRow(key, value, userMeta []byte, version uint64) *row {
 
 // updateDigest recomputes the digest of a new row and returns the row.
 func (r *row) updateDigest() *row {
-	r.digest = r.left.subtreeDigest().Plus(r.ownDigest()).Plus(r.right.subtreeDigest())
+	r.digest = r.left.subtreeDigest().Plus(r.nodeDigest()).Plus(r.right.subtreeDigest())
 	return r
 }
 
-func (r *row) ownDigest() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
+func (r *row) nodeDigest() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
 
 func (r *row) subtreeDigest() raftkit.Digest {
 	if r == nil {
@@ -53,7 +53,7 @@ func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
 		if bytes.Compare(key, r.key) <= 0 {
 			r = r.left
 		} else {
-			digest, r = digest.Plus(r.left.subtreeDigest()).Plus(r.ownDigest()), r.right
+			digest, r = digest.Plus(r.left.subtreeDigest()).Plus(r.nodeDigest()), r.right
 		}
 	}
 	return digest
@@ -87,8 +87,8 @@ func (r *row) get(key []byte) *row {
 	return nil
 }
 
-// with returns a tree that contains added, replacing any row with the same key.
-func (r *row) with(added *row) *row {
+// withRow returns a tree that contains added, replacing any row with the same key.
+func (r *row) withRow(added *row) *row {
 	if r == nil {
 		return added.updateDigest()
 	}
@@ -103,9 +103,9 @@ func (r *row) with(added *row) *row {
 	}
 	changed := *r
 	if order < 0 {
-		changed.left = r.left.with(added)
+		changed.left = r.left.withRow(added)
 	} else {
-		changed.right = r.right.with(added)
+		changed.right = r.right.withRow(added)
 	}
 	return changed.updateDigest()
 }
@@ -124,29 +124,29 @@ func (r *row) split(key []byte) (before, after *row) {
 	return changed.updateDigest(), after
 }
 
-func (r *row) without(key []byte) *row {
+func (r *row) withoutKey(key []byte) *row {
 	if r.get(key) == nil {
 		return r
 	}
-	return r.remove(key)
+	return r.removeExistingKey(key)
 }
 
-// remove returns a tree without key, which must be present.
-func (r *row) remove(key []byte) *row {
+// removeExistingKey returns a tree without key, which must be present.
+func (r *row) removeExistingKey(key []byte) *row {
 	changed := *r
 	switch order := bytes.Compare(key, r.key); {
 	case order < 0:
-		changed.left = r.left.remove(key)
+		changed.left = r.left.removeExistingKey(key)
 	case order > 0:
-		changed.right = r.right.remove(key)
+		changed.right = r.right.removeExistingKey(key)
 	default:
-		return join(r.left, r.right)
+		return joinTrees(r.left, r.right)
 	}
 	return changed.updateDigest()
 }
 
-// join merges two trees. All keys in before must be less than those in after.
-func join(before, after *row) *row {
+// joinTrees merges two trees. All keys in before must be less than those in after.
+func joinTrees(before, after *row) *row {
 	if before == nil {
 		return after
 	}
@@ -155,22 +155,24 @@ func join(before, after *row) *row {
 	}
 	if before.priority > after.priority {
 		changed := *before
-		changed.right = join(before.right, after)
+		changed.right = joinTrees(before.right, after)
 		return changed.updateDigest()
 	}
 	changed := *after
-	changed.left = join(before, after.left)
+	changed.left = joinTrees(before, after.left)
 	return changed.updateDigest()
 }
 
 // A cursor iterates over a tree in key order.
 type cursor struct {
-	// stack is the stack of rows to visit. Each row is visited before its later subtree.
+	// stack holds the rows still to visit. Each row is visited before the subtree that follows it
+	// in iteration order.
 	stack     []*row
 	isReverse bool
 }
 
-// seek positions the cursor at key, or at the next key in iteration order. An empty key rewinds it.
+// seek positions the cursor at key, or at the next key in iteration order. An empty key rewinds the
+// cursor.
 func (c *cursor) seek(r *row, key []byte) {
 	c.stack = c.stack[:0]
 	for r != nil {
@@ -180,9 +182,9 @@ func (c *cursor) seek(r *row, key []byte) {
 		}
 		if len(key) == 0 || order >= 0 {
 			c.stack = append(c.stack, r)
-			r = c.earlier(r)
+			r = c.earlierChild(r)
 		} else {
-			r = c.later(r)
+			r = c.laterChild(r)
 		}
 	}
 }
@@ -195,20 +197,20 @@ func (c *cursor) next() *row {
 	last := len(c.stack) - 1
 	found := c.stack[last]
 	c.stack = c.stack[:last]
-	for r := c.later(found); r != nil; r = c.earlier(r) {
+	for r := c.laterChild(found); r != nil; r = c.earlierChild(r) {
 		c.stack = append(c.stack, r)
 	}
 	return found
 }
 
-func (c *cursor) earlier(r *row) *row {
+func (c *cursor) earlierChild(r *row) *row {
 	if c.isReverse {
 		return r.right
 	}
 	return r.left
 }
 
-func (c *cursor) later(r *row) *row {
+func (c *cursor) laterChild(r *row) *row {
 	if c.isReverse {
 		return r.left
 	}

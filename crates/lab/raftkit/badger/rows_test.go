@@ -29,10 +29,10 @@ func TestRowsMatchSortedMap(t *testing.T) {
 	for step := range 3_000 {
 		key := strconv.Itoa(random.Intn(300))
 		if random.Intn(3) == 0 {
-			rows = rows.without([]byte(key))
+			rows = rows.withoutKey([]byte(key))
 			delete(known, key)
 		} else {
-			rows = rows.with(newRow([]byte(key), []byte(key), nil, 0))
+			rows = rows.withRow(newRow([]byte(key), []byte(key), nil, 0))
 			known[key] = true
 		}
 		if step%100 > 0 {
@@ -52,7 +52,7 @@ func TestRowsMatchSortedMap(t *testing.T) {
 		at := sort.SearchStrings(want, key)
 		var digest raftkit.Digest
 		for _, key := range want[:at] {
-			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).ownDigest())
+			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).nodeDigest())
 		}
 		if got := rows.digestBefore([]byte(key)); got != digest {
 			t.Fatalf("before %s: got %v, want %v", key, got, digest)

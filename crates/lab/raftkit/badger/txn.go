@@ -23,8 +23,8 @@ type Txn struct {
 	iterators int
 	reads     []string // the keys to check for conflicts on commit
 	writes    []*Entry // oldest first
-	// merged is the number of writes applied to rows. They are applied lazily, because most
-	// transactions never read their own writes.
+	// merged is the number of pending writes that have been applied to rows. Writes are applied
+	// lazily, because most transactions never read their own writes.
 	merged int
 }
 
@@ -49,14 +49,14 @@ func (txn *Txn) Get(key []byte) (*Item, error) {
 	if txn.canUpdate && !slices.ContainsFunc(txn.writes, hasKey) {
 		txn.reads = append(txn.reads, string(key))
 	}
-	if found := txn.view().get(key); found != nil {
+	if found := txn.currentRows().get(key); found != nil {
 		return &Item{found}, nil
 	}
 	return nil, ErrKeyNotFound
 }
 
-// view returns the transaction's snapshot with its pending writes applied.
-func (txn *Txn) view() *row {
+// currentRows returns the transaction's snapshot with its pending writes applied.
+func (txn *Txn) currentRows() *row {
 	for ; txn.merged < len(txn.writes); txn.merged++ {
 		txn.rows = txn.writes[txn.merged].applyTo(txn.rows, txn.version)
 	}
@@ -96,14 +96,14 @@ func (txn *Txn) SetEntry(entry *Entry) error {
 // later.
 func (e *Entry) applyTo(rows *row, version uint64) *row {
 	if e.isDeleted {
-		return rows.without(e.Key)
+		return rows.withoutKey(e.Key)
 	}
-	return rows.with(newRow(cloneBytes(e.Key), cloneBytes(e.Value), cloneBytes(e.UserMeta),
+	return rows.withRow(newRow(cloneBytes(e.Key), cloneBytes(e.Value), cloneBytes(e.UserMeta),
 		version))
 }
 
 // Commit applies the transaction's writes. Like Badger, it appends a version to each entry's key,
-// so reusing the entries writes different keys.
+// so a caller that commits the same entries again writes different keys.
 func (txn *Txn) Commit() error {
 	if txn.isDone {
 		return ErrDiscardedTxn

@@ -6,21 +6,21 @@ import (
 	"go/types"
 )
 
-// addOwners records the fields reachable from a type, including those of nested types.
-func (h *assignmentHooks) addOwners(typ types.Type) {
+// addReachableFields records the fields reachable from a type, including those of nested types.
+func (h *assignmentHooks) addReachableFields(typ types.Type) {
 	if h.seen[typ] {
 		return
 	}
 	h.seen[typ] = true
 	switch typ := unalias(typ).(type) {
 	case *types.Pointer:
-		h.addOwners(typ.Elem())
+		h.addReachableFields(typ.Elem())
 	case *types.Slice:
-		h.addOwners(typ.Elem())
+		h.addReachableFields(typ.Elem())
 	case *types.Array:
-		h.addOwners(typ.Elem())
+		h.addReachableFields(typ.Elem())
 	case *types.Map:
-		h.addOwners(typ.Elem())
+		h.addReachableFields(typ.Elem())
 	case *types.Named:
 		inner, ok := typ.Underlying().(*types.Struct)
 		switch name := typ.Obj().Name(); {
@@ -30,7 +30,7 @@ func (h *assignmentHooks) addOwners(typ types.Type) {
 		case types.IsInterface(typ):
 			h.addImplementations(typ.Underlying().(*types.Interface))
 		default:
-			h.addOwners(typ.Underlying())
+			h.addReachableFields(typ.Underlying())
 		}
 	case *types.Struct:
 		h.addFields(typ, "struct")
@@ -43,16 +43,16 @@ func (h *assignmentHooks) addImplementations(iface *types.Interface) {
 	for _, name := range scope.Names() {
 		named, ok := scope.Lookup(name).(*types.TypeName)
 		if ok && iface.NumMethods() > 0 && types.Implements(types.NewPointer(named.Type()), iface) {
-			h.addOwners(named.Type())
+			h.addReachableFields(named.Type())
 		}
 	}
 }
 
 func (h *assignmentHooks) addFields(typ *types.Struct, owner string) {
 	for i := 0; i < typ.NumFields(); i++ {
-		if field := origin(typ.Field(i)); h.owners[field] == "" {
+		if field := genericOrigin(typ.Field(i)); h.owners[field] == "" {
 			h.owners[field] = owner
-			h.addOwners(typ.Field(i).Type())
+			h.addReachableFields(typ.Field(i).Type())
 		}
 	}
 }
@@ -68,18 +68,19 @@ func unalias(typ types.Type) types.Type {
 	}
 }
 
-// origin maps a field of an instantiated type, such as Log[Entry], to its generic declaration.
-func origin(field *types.Var) types.Object {
+// genericOrigin maps a field of an instantiated type, such as Log[Entry], to its generic
+// declaration.
+func genericOrigin(field *types.Var) types.Object {
 	if generic, ok := interface{}(field).(interface{ Origin() *types.Var }); ok {
 		return generic.Origin()
 	}
 	return field
 }
 
-// field returns the server field that name refers to, or nil.
-func (h *assignmentHooks) field(name *ast.Ident) types.Object {
-	if used, ok := h.types.Uses[name].(*types.Var); ok && h.owners[origin(used)] != "" {
-		return origin(used)
+// serverField returns the server field that name refers to, or nil.
+func (h *assignmentHooks) serverField(name *ast.Ident) types.Object {
+	if used, ok := h.types.Uses[name].(*types.Var); ok && h.owners[genericOrigin(used)] != "" {
+		return genericOrigin(used)
 	}
 	return nil
 }
@@ -109,7 +110,7 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 		}
 		ast.Inspect(body, func(node ast.Node) bool {
 			if name, ok := node.(*ast.Ident); ok {
-				if field := h.field(name); field != nil {
+				if field := h.serverField(name); field != nil {
 					read[field] = true
 				} else if used := h.types.Uses[name]; used != nil {
 					todo = append(todo, used)
@@ -121,7 +122,7 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 	return read
 }
 
-// addTarget adds the field that an assignment target refers to.
+// addTarget adds the server field that an assignment's left-hand side refers to, if any, to found.
 func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	name, isElement := "", false
 	for at := target; at != nil; {
@@ -140,7 +141,7 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 				at = inner.X
 			}
 		case *ast.SelectorExpr:
-			if field := h.field(inner.Sel); name == "" && field != nil {
+			if field := h.serverField(inner.Sel); name == "" && field != nil {
 				if isElement && !canHoldEntries(field.Type()) {
 					return // as in rf.nextIndex[i]++
 				}
@@ -151,13 +152,13 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 			}
 			at = inner.X
 		case *ast.CallExpr:
-			// *rf.log.entry(i) = e
+			// The target is reached through a method call, as in "*rf.log.entry(i) = e".
 			method, ok := inner.Fun.(*ast.SelectorExpr)
 			if at = nil; ok && name != "" {
 				at = method.X
 			}
 		case *ast.Ident:
-			if name == "" || h.isCopy(inner, target) {
+			if name == "" || h.isInLocalCopy(inner, target) {
 				return
 			}
 			if h.isPointer(inner) {
@@ -173,8 +174,9 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	}
 }
 
-// findPointers finds variables that point to a basic value, as in "role := (*uint32)(&rf.role)".
-func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.Expr {
+// findPointerVariables finds variables that point to a basic value, as in "role :=
+// (*uint32)(&rf.role)".
+func (h *assignmentHooks) findPointerVariables(syntax []*ast.File) map[types.Object]ast.Expr {
 	found := map[types.Object]ast.Expr{}
 	for _, file := range syntax {
 		ast.Inspect(file, func(node ast.Node) bool {
@@ -185,7 +187,7 @@ func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.
 			for i, left := range set.Lhs {
 				name, _ := left.(*ast.Ident)
 				target := h.pointee(set.Rhs[i])
-				if variable := h.types.Defs[name]; variable != nil && h.isBasic(target) {
+				if variable := h.types.Defs[name]; variable != nil && h.hasBasicType(target) {
 					found[variable] = target
 				}
 			}
@@ -195,7 +197,7 @@ func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.
 	return found
 }
 
-func (h *assignmentHooks) isBasic(value ast.Expr) bool {
+func (h *assignmentHooks) hasBasicType(value ast.Expr) bool {
 	if value == nil || h.types.TypeOf(value) == nil {
 		return false
 	}
@@ -248,8 +250,8 @@ func (h *assignmentHooks) isPointer(name *ast.Ident) bool {
 	return ok
 }
 
-// isCopy reports whether target is part of a local variable that holds a struct by value.
-func (h *assignmentHooks) isCopy(name *ast.Ident, target ast.Expr) bool {
+// isInLocalCopy reports whether target is part of a local variable that holds a struct by value.
+func (h *assignmentHooks) isInLocalCopy(name *ast.Ident, target ast.Expr) bool {
 	used, ok := h.types.Uses[name].(*types.Var)
 	if !ok || target == ast.Expr(name) || used.Parent() == used.Pkg().Scope() {
 		return false

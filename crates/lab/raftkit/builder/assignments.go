@@ -52,18 +52,18 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 	if h.types == nil || h.types.pkg.Scope().Lookup(server) == nil {
 		return assignments{}
 	}
-	h.addOwners(h.types.pkg.Scope().Lookup(server).Type())
+	h.addReachableFields(h.types.pkg.Scope().Lookup(server).Type())
 	h.isRead = h.fieldsReadByGetState(syntax, server)
-	h.isAwaited = h.findAwaited(syntax)
-	h.signals = h.findSignals(files)
+	h.isAwaited = h.findAwaitedFields(syntax)
+	h.signals = h.findTimerSignals(files)
 	h.makeOnly = findMakeOnlyCode(syntax)
-	h.pointers = h.findPointers(syntax)
+	h.pointers = h.findPointerVariables(syntax)
 	for _, f := range files {
 		if !f.isTest() {
 			h.hookFile(f)
 		}
 	}
-	return assignments{h.all, h.findVote(syntax), h.findEntryElements(syntax)}
+	return assignments{h.all, h.findVoteField(syntax), h.findEntryElements(syntax)}
 }
 
 type assignmentHooks struct {
@@ -71,7 +71,8 @@ type assignmentHooks struct {
 	owners map[types.Object]string // the declaring type of each server field, including nested ones
 	seen   map[types.Type]bool
 	isRead map[types.Object]bool // the fields that GetState reads
-	// isAwaited is the set of timer and time fields that the code waits on.
+	// isAwaited is the set of timer and timestamp fields that the student's code waits on or
+	// compares.
 	isAwaited map[types.Object]bool
 	signals   *timerSignals
 	makeOnly  *makeOnlyCode
@@ -129,9 +130,9 @@ func (h *assignmentHooks) hookFile(f *sourceFile) {
 		switch node := node.(type) {
 		case *ast.CommClause:
 			if found := h.statementAssignment(node.Comm); found != nil {
-				f.insert(node.Colon+1, " raftkit.Assigned("+h.add(f, node, found)+"); ")
+				f.insert(node.Colon+1, " raftkit.Assigned("+h.addAssignment(f, node, found)+"); ")
 			}
-			h.hookSignal(f, node.Comm, node.Colon+1, " %s; ")
+			h.hookTimerSignal(f, node.Comm, node.Colon+1, " %s; ")
 		case *ast.IfStmt:
 			h.hookHeader(f, node, node.Cond, node.Body, node.Init)
 		case *ast.ForStmt:
@@ -152,10 +153,11 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 			statement = labeled.Stmt
 		}
 		if found := h.statementAssignment(statement); found != nil {
-			f.insert(statement.End(), "; raftkit.Assigned("+h.add(f, statement, found)+")")
+			f.insert(statement.End(),
+				"; raftkit.Assigned("+h.addAssignment(f, statement, found)+")")
 		}
-		h.hookMatchOrTimer(f, statement)
-		h.hookSignal(f, statement, statement.End(), "; %s")
+		h.hookMatchIndexOrTimer(f, statement)
+		h.hookTimerSignal(f, statement, statement.End(), "; %s")
 	}
 }
 
@@ -176,15 +178,15 @@ func (h *assignmentHooks) hookHeader(f *sourceFile, at ast.Node, condition ast.E
 	switch {
 	case len(found.fields) == 0:
 	case condition == nil:
-		f.insert(body.Lbrace+1, " raftkit.Assigned("+h.add(f, at, found)+"); ")
+		f.insert(body.Lbrace+1, " raftkit.Assigned("+h.addAssignment(f, at, found)+"); ")
 	default:
 		f.insert(condition.Pos(), "raftkit.AssignedIn(")
-		f.insert(condition.End(), ", "+h.add(f, at, found)+")")
+		f.insert(condition.End(), ", "+h.addAssignment(f, at, found)+")")
 	}
 }
 
-// add registers an assignment and returns the arguments for its hook call.
-func (h *assignmentHooks) add(f *sourceFile, at ast.Node, found *assignment) string {
+// addAssignment registers an assignment and returns the arguments for its hook call.
+func (h *assignmentHooks) addAssignment(f *sourceFile, at ast.Node, found *assignment) string {
 	found.line = fmt.Sprintf("%s:%d", f.name(), f.line(at.Pos()))
 	found.onlyInMake = h.makeOnly.contains(at.Pos())
 	h.all = append(h.all, *found)

@@ -12,7 +12,7 @@ import (
 
 // build compiles the tests of a lab to WebAssembly.
 func build(path, output string) error {
-	if module := findTinyKV(path); module != "" {
+	if module := findTinyKVRoot(path); module != "" {
 		return buildTinyKV(module, path, output)
 	}
 	dir, err := findTestDir(path)
@@ -39,7 +39,7 @@ func buildDir(dir, output string) error {
 	if err != nil {
 		return err
 	}
-	if lab.raft == "" && lab.isComplete() {
+	if lab.raft == "" && lab.hasAllPackages() {
 		return fmt.Errorf("the tests in %s do not use Raft: pass the directory that contains "+
 			"your raft.go, or kvraft",
 			displayPath(dir))
@@ -48,7 +48,7 @@ func buildDir(dir, output string) error {
 	if err := lab.compileWithHooks(module); err != nil {
 		return err
 	}
-	section, tests, err := lab.section()
+	section, tests, err := lab.buildSection()
 	if err != nil {
 		return err
 	}
@@ -65,12 +65,12 @@ func buildDir(dir, output string) error {
 	return nil
 }
 
-// compileWithHooks builds the tests with all hooks. If a hook does not compile, it retries without
-// that hook and prints a note.
+// compileWithHooks builds the tests with all hooks. If a hook does not compile, the build is
+// retried without that hook, and a note is printed.
 func (l *lab) compileWithHooks(output string) error {
 	for disabled := (disabledHooks{}); ; {
 		hooks := &hooks{lab: l, disabledHooks: disabled, copies: map[string]string{}}
-		if err := hooks.write(); err != nil {
+		if err := hooks.writeInstrumentedFiles(); err != nil {
 			return l.explainFailure(err.Error())
 		}
 		stderr, err := l.compile(hooks.copies, output)
@@ -81,11 +81,11 @@ func (l *lab) compileWithHooks(output string) error {
 			return nil
 		}
 		switch {
-		case strings.Contains(stderr, powerFile) && !disabled.power:
+		case strings.Contains(stderr, powerTestFile) && !disabled.power:
 			disabled.power = true
 		case strings.Contains(stderr, interactiveTestFile) && !disabled.interactive:
 			disabled.interactive = true
-		case strings.Contains(stderr, stackFile) && !disabled.stackHash:
+		case strings.Contains(stderr, stackHashFile) && !disabled.stackHash:
 			disabled.stackHash = true
 		case !disabled.scheduler && (strings.Contains(stderr, "proc.go") ||
 			strings.Contains(stderr, "preempt.go")):

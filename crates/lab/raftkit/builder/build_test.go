@@ -24,11 +24,11 @@ func openTestLab(t *testing.T, dir string) *lab {
 	return lab
 }
 
-// packedFiles returns the names of the files that the page can display.
-func packedFiles(t *testing.T, dir string) string {
+// embeddedFileNames returns the names of the files that the page can display.
+func embeddedFileNames(t *testing.T, dir string) string {
 	t.Helper()
 	lab := openTestLab(t, dir)
-	files, err := lab.sources()
+	files, err := lab.sourcePaths()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func packedFiles(t *testing.T, dir string) string {
 func instrumentedFiles(t *testing.T, dir string, disabled disabledHooks) map[string]string {
 	t.Helper()
 	hooks := &hooks{lab: openTestLab(t, dir), disabledHooks: disabled, copies: map[string]string{}}
-	if err := hooks.write(); err != nil {
+	if err := hooks.writeInstrumentedFiles(); err != nil {
 		t.Fatal(err)
 	}
 	texts := map[string]string{}
@@ -70,7 +70,7 @@ func TestEditsPreserveLineNumbers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			before, after := functionLines(t, string(original)), functionLines(t, edited)
+			before, after := functionLineRanges(t, string(original)), functionLineRanges(t, edited)
 			if len(after) < len(before) || !reflect.DeepEqual(before, after[:len(before)]) {
 				t.Errorf("%s: function lines moved from %v to %v", path, before, after)
 			}
@@ -94,8 +94,9 @@ func TestLockHooksCanBeDisabled(t *testing.T) {
 	}
 }
 
-// functionLines returns the first and last line of each function. The kit's functions come last.
-func functionLines(t *testing.T, text string) [][2]int {
+// functionLineRanges returns the first and last line of each function. Generated functions follow
+// the student's.
+func functionLineRanges(t *testing.T, text string) [][2]int {
 	t.Helper()
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, "", text, 0)
@@ -110,9 +111,9 @@ func functionLines(t *testing.T, text string) [][2]int {
 	return lines
 }
 
-func TestSectionDescribesProgram(t *testing.T) {
+func TestCustomSectionDescribesProgram(t *testing.T) {
 	lab := openTestLab(t, solutionDir(t, "modules"))
-	section, tests, err := lab.section()
+	section, tests, err := lab.buildSection()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +134,7 @@ func TestSectionDescribesProgram(t *testing.T) {
 	}
 }
 
-func TestSectionEncodesLength(t *testing.T) {
+func TestCustomSectionEncodesLengthAsLEB128(t *testing.T) {
 	section := customSection("ab", make([]byte, 200))
 	// The length 203 is encoded as 0x4b|0x80, 1.
 	if want := []byte{0, 0xcb, 1, 2, 'a', 'b', 0}; !reflect.DeepEqual(section[:7], want) {
@@ -144,7 +145,7 @@ func TestSectionEncodesLength(t *testing.T) {
 func TestWrongDirectorySuggestsAlternative(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
 	for _, dir := range []string{one, two, filepath.Join(two, "b")} {
-		copyLab(t, "mutex", filepath.Join(dir, "src"), unchanged)
+		copyLab(t, "mutex", filepath.Join(dir, "src"), keepUnchanged)
 	}
 	for _, test := range []struct{ arg, want string }{
 		{one, "run `go run raftkit.go " + filepath.Join(evalSymlinks(t, one), "src", "mutex") + "`"},
@@ -165,7 +166,7 @@ func TestWrongDirectorySuggestsAlternative(t *testing.T) {
 	}
 }
 
-func unchanged(_, text string) string { return text }
+func keepUnchanged(_, text string) string { return text }
 
 func evalSymlinks(t *testing.T, path string) string {
 	path, err := filepath.EvalSymlinks(path)

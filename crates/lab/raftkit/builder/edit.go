@@ -58,7 +58,8 @@ func (f *sourceFile) replace(node ast.Node, text string) {
 	f.edits = append(f.edits, edit{f.offset(node.Pos()), f.offset(node.End()), text})
 }
 
-// appendWrapper appends a wrapper for function, attributed to that function's line.
+// appendWrapper appends the source of a wrapper to the file. A line directive attributes it to the
+// line of the wrapped function.
 func (f *sourceFile) appendWrapper(function *ast.FuncDecl, text string) {
 	f.footer += "\n" + lineDirective(f.path, f.line(function.Pos())) + "\n" + text + "\n"
 }

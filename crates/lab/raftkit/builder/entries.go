@@ -36,22 +36,22 @@ func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string)
 	return found
 }
 
-// isTupleInServer reports whether a type is a collection of interfaces, and a server field is a
-// collection of that type.
+// isTupleInServer reports whether typ could be a tuple-like log entry: typ is an array, slice or
+// map of interfaces, and a server field holds a collection of typ.
 func (h *assignmentHooks) isTupleInServer(typ types.Type) bool {
-	if typ == nil || elementOf(typ) == nil || !types.IsInterface(elementOf(typ)) {
+	if typ == nil || elementTypeOf(typ) == nil || !types.IsInterface(elementTypeOf(typ)) {
 		return false
 	}
 	for field := range h.owners {
-		if element := elementOf(field.Type()); element != nil && types.Identical(element, typ) {
+		if element := elementTypeOf(field.Type()); element != nil && types.Identical(element, typ) {
 			return true
 		}
 	}
 	return false
 }
 
-// elementOf returns the element type of an array, slice or map, and nil for other types.
-func elementOf(typ types.Type) types.Type {
+// elementTypeOf returns the element type of an array, slice or map, and nil for other types.
+func elementTypeOf(typ types.Type) types.Type {
 	switch typ := typ.Underlying().(type) {
 	case *types.Array:
 		return typ.Elem()

@@ -24,11 +24,11 @@ func findTestDir(arg string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// The go command resolves symlinks in file names.
+	// Resolve symlinks, so that the paths match those that the go command reports.
 	parent := filepath.Dir(dir)
 	dir, err = filepath.EvalSymlinks(dir)
 	if err != nil {
-		// Since 2025, the directory is called raft1.
+		// The student may have passed "raft", but since 2025 the directory is called raft1.
 		if found := findRaftDirs(parent, 2); len(found) == 1 {
 			return "", fmt.Errorf("directory %s does not exist, but %s contains a Raft: run `%s %s`",
 				arg, displayPath(found[0]), exampleCommand, displayPath(found[0]))
@@ -41,11 +41,11 @@ func findTestDir(arg string) (string, error) {
 		dir = filepath.Dir(dir)
 	}
 	files := parseDir(dir)
-	if raftType(files) != "" {
+	if raftTypeName(files) != "" {
 		return dir, nil
 	}
-	if isService(dir, files) {
-		if hasShards(dir) {
+	if isServiceDir(dir, files) {
+		if isShardingLab(dir) {
 			return "", errShards
 		}
 		return dir, nil
@@ -81,9 +81,9 @@ func parseDir(dir string) []*ast.File {
 	return files
 }
 
-// raftType returns the name of the student's server type: the one with a Start method, in a package
-// with a Make function. If there are several, it prefers the one in the same file as Make.
-func raftType(files []*ast.File) string {
+// raftTypeName returns the name of the student's server type: the one with a Start method, in a
+// package with a Make function. If there are several, it prefers the one in the same file as Make.
+func raftTypeName(files []*ast.File) string {
 	found, hasMake := "", false
 	for _, file := range files {
 		inFile, makesHere := "", false
@@ -122,7 +122,7 @@ func findRaftDirs(dir string, maxDepth int) []string {
 		if name := info.Name(); levels > maxDepth || name[0] == '.' || name == "vendor" {
 			return filepath.SkipDir
 		}
-		if raftType(parseDir(path)) != "" {
+		if raftTypeName(parseDir(path)) != "" {
 			found = append(found, path)
 		}
 		if len(found) > 1 {

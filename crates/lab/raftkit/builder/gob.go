@@ -85,7 +85,7 @@ var gobPatches = map[string]func(text string) (changed string, ok bool){
 	"encode.go": patchEncoder,
 }
 
-func (h *hooks) writeGob() error {
+func (h *hooks) writeGobPatches() error {
 	for name, change := range gobPatches {
 		path := filepath.Join(h.root, "src", "encoding", "gob", name)
 		text, _ := os.ReadFile(path)

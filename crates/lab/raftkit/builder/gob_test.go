@@ -39,7 +39,8 @@ func main() {
 }
 `
 
-// This also detects a patch that no longer applies, which would otherwise only slow programs down.
+// This test also detects a patch that no longer applies, which would otherwise only slow programs
+// down.
 func TestPatchedGobEncodesIdentically(t *testing.T) {
 	tools, err := findToolchain(".")
 	if err != nil {

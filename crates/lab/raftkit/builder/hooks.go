@@ -17,7 +17,7 @@ type disabledHooks struct {
 	assignments, network, locks, peers, callbacks, clients, power, interactive bool
 }
 
-// hooks creates the instrumented copies of the lab's files.
+// The hooks type creates the instrumented copies of the lab's files.
 type hooks struct {
 	*lab
 	disabledHooks
@@ -27,22 +27,22 @@ type hooks struct {
 	notes         []string
 }
 
-// write creates all copies and writes the kit's packages.
-func (h *hooks) write() error {
-	if err := h.writeScheduler(); err != nil {
+// writeInstrumentedFiles writes the instrumented copies of the lab's files, and the kit's packages.
+func (h *hooks) writeInstrumentedFiles() error {
+	if err := h.writeSchedulerPatches(); err != nil {
 		return err
 	}
 	if err := h.writeStackHash(); err != nil {
 		return err
 	}
-	if err := h.writeGob(); err != nil {
+	if err := h.writeGobPatches(); err != nil {
 		return err
 	}
 	if h.tinykv != "" {
 		return h.writeTinyKV()
 	}
 	hasNetwork := false
-	own := h.ownPackages()
+	own := h.studentPackages()
 	for _, pkg := range h.packages {
 		hook := (func(*sourceFile))(nil)
 		switch name := filepath.Base(pkg.Dir); {
@@ -65,7 +65,7 @@ func (h *hooks) write() error {
 		default:
 			continue
 		}
-		files, err := h.parse(pkg, false)
+		files, err := h.parsePackage(pkg, false)
 		if err != nil {
 			return err
 		}
@@ -87,8 +87,8 @@ func (h *hooks) write() error {
 var coursePackagePattern = regexp.MustCompile(
 	`(^|/)(labrpc|labgob|raftapi|tester\d*|sockrpc|porcupine|models\d*|kvtest\d*)$`)
 
-// ownPackages returns the student's own packages, other than the one under test.
-func (l *lab) ownPackages() map[string]bool {
+// studentPackages returns the student's own packages, other than the one under test.
+func (l *lab) studentPackages() map[string]bool {
 	imports, own := map[string][]string{}, map[string]bool{}
 	var todo []string
 	for _, pkg := range l.packages {
@@ -114,7 +114,7 @@ func (l *lab) ownPackages() map[string]bool {
 
 // hookRaftPackage instruments the student's Raft package.
 func (h *hooks) hookRaftPackage(own goPackage) error {
-	files, err := h.parse(own, own.Dir == h.dir)
+	files, err := h.parsePackage(own, own.Dir == h.dir)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 	for _, file := range files {
 		syntax = append(syntax, file.syntax)
 	}
-	server := raftType(syntax)
+	server := raftTypeName(syntax)
 	if h.disabledHooks.assignments {
 		h.notes = append(h.notes, "assignments are not traced because a hook failed to compile.")
 	} else {
@@ -146,7 +146,7 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 		h.hookLocks(file)
 		hookPersister(file)
 		h.hookFunctions(file, server, functions)
-		h.hookProgram(file)
+		h.hookServerProgram(file)
 		hookTesterSleeps(file)
 	}
 	if err := h.addInteractiveTest(files); err != nil {
@@ -155,8 +155,8 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 	return h.writeCopies(files)
 }
 
-// parse parses the files of a package that the go command builds.
-func (h *hooks) parse(pkg goPackage, withTests bool) ([]*sourceFile, error) {
+// parsePackage parses the files of a package that the go command builds.
+func (h *hooks) parsePackage(pkg goPackage, withTests bool) ([]*sourceFile, error) {
 	names := pkg.GoFiles
 	if withTests {
 		names = append(append([]string{}, names...), pkg.TestGoFiles...)

@@ -8,8 +8,8 @@ import "strings"
 const requestSentHook = " if CALLBACK != nil && len(REQUEST.Requests) == 1 { CALLBACK.Raftkit.Sent(" +
 	"REQUEST.Header.Peer.GetStoreId(), REQUEST.Header.RegionId, int(REQUEST.Requests[0].CmdType)) }; "
 
-// describeResponseSource summarizes a response, including one that was stored in the callback
-// before Done(nil).
+// describeResponseSource is the source of a method that summarizes a response. If Done was called
+// with nil, the method uses the response already stored in the callback.
 const describeResponseSource = `
 func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftkit.Response) {
 	if given == nil {

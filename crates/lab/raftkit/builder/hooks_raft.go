@@ -119,7 +119,8 @@ var loggingFuncName = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
 // copyGetState adds two copies of GetState with logging removed, so that the kit can ask any
 // solution whether it is the leader. The first copy reveals which mutex guards the state. The
-// second does not lock. It is called while the server holds its mutex, which may track its owner.
+// second has its lock calls removed, because the kit calls it while the server holds the mutex, and
+// the student's lock helpers may track the mutex's owner.
 func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	from := f.offset(function.Recv.Pos())
 	replaced := func(node ast.Node, text string) edit {
@@ -154,7 +155,7 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 		return true
 	})
 	if hasTicket {
-		// A lock call whose result is used must stay, and so must the matching unlock.
+		// A lock call whose result is used cannot be removed, so keep all lock and unlock calls.
 		locked = append(locked[:1], quiet[1:]...)
 	}
 	text := f.text[from:f.offset(function.Body.End())]
@@ -162,9 +163,8 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	f.appendWrapper(function, "func "+applyEdits(text, locked))
 }
 
-// mayBlock reports whether a function, or any that it calls, waits for other goroutines other than
-// through a mutex. A server that guards its state with a channel cannot be queried at arbitrary
-// times.
+// mayBlock reports whether a function, or any function that it calls, may block on something other
+// than a mutex. A server that guards its state with a channel cannot be queried at arbitrary times.
 func mayBlock(function *ast.FuncDecl, all map[string]*ast.FuncDecl,
 	seen map[*ast.FuncDecl]bool) bool {
 	seen[function] = true

@@ -9,15 +9,15 @@ import (
 // clerkMethods is the set of Clerk methods that the tests call in all editions.
 var clerkMethods = map[string]bool{"Get": true, "Put": true, "Append": true}
 
-// hookService instruments a service package. Its Raft is in a different package.
+// hookService instruments a service package. The student's Raft is in a different package.
 func (h *hooks) hookService(own goPackage) error {
-	files, err := h.parse(own, true)
+	files, err := h.parsePackage(own, true)
 	if err != nil {
 		return err
 	}
 	for _, file := range files {
 		h.hookHelperFile(file)
-		h.hookProgram(file)
+		h.hookServerProgram(file)
 		if !h.disabledHooks.clients {
 			file.hookClerk()
 		}

@@ -71,9 +71,9 @@ func (f *sourceFile) hookInitDaemon(function *ast.FuncDecl) {
 	})
 }
 
-// hookProgram registers the entry point of each server program. The programs are in a directory
-// named main.
-func (h *hooks) hookProgram(f *sourceFile) {
+// hookServerProgram registers the entry point of each server program. The programs are in a
+// directory named main.
+func (h *hooks) hookServerProgram(f *sourceFile) {
 	for _, function := range f.functions() {
 		if function.Recv != nil || !strings.Contains(f.source(function.Type), "tester.TesterClnt") {
 			continue
@@ -93,8 +93,7 @@ func init() {
 	}
 }
 
-// findMainPrograms lists the Go files in every directory named main in folder or one of its
-// ancestors.
+// findMainPrograms lists the Go files in every directory named main in dir or one of its ancestors.
 func findMainPrograms(dir string) []string {
 	var all []string
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {

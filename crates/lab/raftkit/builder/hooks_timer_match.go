@@ -9,17 +9,19 @@ import (
 	"strings"
 )
 
-// A clue is a statement that is a bug only at certain moments: it updates a follower's match index
-// or resets a timer. The kit decides at run time whether it matters.
+// Updating a follower's match index or resetting a timer is a bug only in certain situations, such
+// as after a stale reply. The builder instruments all such statements, and the kit decides at run
+// time which ones to trace.
 
 var (
 	matchName = regexp.MustCompile("(?i)match|replicated|acked")
-	// Assigning one of these resets a timer.
+	// timeSources lists the expressions that count as a timer reset when assigned to a field.
 	timeSources = []string{"time.Now()", "time.NewTimer(", "time.After("}
 )
 
-// hookMatchOrTimer inserts a call after statement if it is a clue.
-func (h *assignmentHooks) hookMatchOrTimer(f *sourceFile, statement ast.Stmt) {
+// hookMatchIndexOrTimer inserts a hook call after a statement that updates a match index or resets
+// a timer.
+func (h *assignmentHooks) hookMatchIndexOrTimer(f *sourceFile, statement ast.Stmt) {
 	switch statement := statement.(type) {
 	case *ast.AssignStmt:
 		if statement.Tok == token.DEFINE {
@@ -58,13 +60,13 @@ func (h *assignmentHooks) isMatchIndex(target ast.Expr) bool {
 		return false
 	}
 	all, ok := element.X.(*ast.SelectorExpr)
-	return ok && matchName.MatchString(all.Sel.Name) && h.field(all.Sel) != nil
+	return ok && matchName.MatchString(all.Sel.Name) && h.serverField(all.Sel) != nil
 }
 
 // hookTimer instruments the reset of a timer or time field that the code waits on.
 func (h *assignmentHooks) hookTimer(f *sourceFile, statement ast.Stmt, timer ast.Expr) {
 	field, ok := timer.(*ast.SelectorExpr)
-	if !ok || !h.isAwaited[h.field(field.Sel)] || h.isRead[h.field(field.Sel)] {
+	if !ok || !h.isAwaited[h.serverField(field.Sel)] || h.isRead[h.serverField(field.Sel)] {
 		return // GetState may also reach helpers that measure how long a lock is held
 	}
 	found := &assignment{to: "nil"}
@@ -78,14 +80,14 @@ func (h *assignmentHooks) hookTimer(f *sourceFile, statement ast.Stmt, timer ast
 // timeComparisonName matches the functions of package time that compare two times.
 var timeComparisonName = regexp.MustCompile("^(Since|Until|Sub|After|Before|Compare)$")
 
-// findAwaited returns the server fields that are used in a comparison or a channel receive. Other
-// time fields merely record when something happened.
-func (h *assignmentHooks) findAwaited(syntax []*ast.File) map[types.Object]bool {
+// findAwaitedFields returns the server fields that are used in a comparison or a channel receive.
+// Other time fields merely record when something happened.
+func (h *assignmentHooks) findAwaitedFields(syntax []*ast.File) map[types.Object]bool {
 	found := map[types.Object]bool{}
 	addFields := func(in ast.Node) {
 		ast.Inspect(in, func(node ast.Node) bool {
-			if name, ok := node.(*ast.Ident); ok && h.field(name) != nil {
-				found[h.field(name)] = true
+			if name, ok := node.(*ast.Ident); ok && h.serverField(name) != nil {
+				found[h.serverField(name)] = true
 			}
 			return true
 		})

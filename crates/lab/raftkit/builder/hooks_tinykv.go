@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// TinyKV fixes the names of types and fields, and each store drives its peers from one goroutine.
-// Hooking a few functions therefore reveals the whole state, and locks need no hooks.
+// TinyKV prescribes the names of types and fields, and each store drives its peers from one
+// goroutine. Hooking a few functions therefore reveals the whole state, and locks need no hooks.
 
 // storageReplacements maps the storage packages that TinyKV imports to the kit's replacements.
 var storageReplacements = map[string]string{
@@ -36,17 +36,17 @@ func (h *hooks) writeTinyKV() error {
 		if path == "" {
 			continue
 		}
-		files, err := h.parse(pkg, pkg.Dir == h.dir)
+		files, err := h.parsePackage(pkg, pkg.Dir == h.dir)
 		if err != nil {
 			return err
 		}
-		if path == raftTests && h.hasStores() && !h.disabledHooks.peers &&
+		if path == raftTestPackage && h.hasStoreTests() && !h.disabledHooks.peers &&
 			!h.disabledHooks.assignments {
 			h.assignments = hookAssignments(files, "Raft")
 		}
 		hasEntries := hasEntriesField(files)
 		for _, file := range files {
-			file.hookDatabases()
+			file.replaceStorageImports()
 			if h.isStudentPackage(pkg) {
 				hookLoopsAndGoroutines(file)
 			}
@@ -69,25 +69,25 @@ func (h *hooks) writeTinyKV() error {
 }
 
 const (
-	// powerTest is the test that the kit adds to the store tests.
-	powerTest = "TestPowerFails"
-	// powerFile is its overlay file name.
-	powerFile = "raftkit_power_test.go"
+	// powerTestName is the name of the power failure test that the kit adds to the store tests.
+	powerTestName = "TestPowerFails"
+	// powerTestFile is the name of the overlay file that contains the power failure test.
+	powerTestFile = "raftkit_power_test.go"
 )
 
 // addPowerTest adds a test in which clients write while stores lose power.
 func (h *hooks) addPowerTest() error {
 	h.added = nil
-	if !h.hasStores() || h.disabledHooks.power {
+	if !h.hasStoreTests() || h.disabledHooks.power {
 		return nil
 	}
-	h.added = []string{powerTest}
+	h.added = []string{powerTestName}
 	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlay(filepath.Join(h.dir, powerFile), text)
+	return h.writeOverlay(filepath.Join(h.dir, powerTestFile), text)
 }
 
-func (f *sourceFile) hookDatabases() {
+func (f *sourceFile) replaceStorageImports() {
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
 		if substitute := storageReplacements[path]; substitute != "" {
@@ -96,31 +96,33 @@ func (f *sourceFile) hookDatabases() {
 	}
 }
 
-func (h *hooks) hasStores() bool { return h.packagePath(goPackage{Dir: h.dir}) == storeTests }
+func (h *hooks) hasStoreTests() bool {
+	return h.packagePath(goPackage{Dir: h.dir}) == storeTestPackage
+}
 
 // hookTinyKV instruments a file of the package at path. The 2A and 3A tests run each Raft in
 // isolation, so peer states are not traced there.
 func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
-	case raftTests:
-		if h.hasStores() && !h.disabledHooks.peers {
+	case raftTestPackage:
+		if h.hasStoreTests() && !h.disabledHooks.peers {
 			f.hookRaft(hasEntries)
 		}
 	case "log":
-		f.hookLog()
+		f.disableLogging()
 	case "kv/raftstore", "kv/raftstore/message":
 		f.hookNewPeer()
 		if !h.disabledHooks.callbacks {
 			f.hookCallbacks()
 		}
-	case storeTests:
+	case storeTestPackage:
 		f.hookTakeOver()
 		f.hookStores()
 	}
 }
 
-// mutatingMethods maps each method that can change a peer to the selector from its receiver to the
-// Raft.
+// mutatingMethods maps each method that can change a peer to the selector expression that leads
+// from the method's receiver to its Raft struct.
 var mutatingMethods = map[string]string{
 	"Raft.Step": "", "Raft.tick": "", "Raft.addNode": "", "Raft.removeNode": "",
 	"RawNode.Ready": ".Raft", "RawNode.Advance": ".Raft",
@@ -180,8 +182,9 @@ func hasEntriesField(files []*sourceFile) bool {
 	return false
 }
 
-// inMemoryTermSource is tried before the student's Term method. Some solutions query storage first,
-// which holds overwritten entries until the next Ready is persisted.
+// inMemoryTermSource is code that looks up a term in RaftLog.entries. It runs before the student's
+// Term method. Some solutions query storage first, which holds overwritten entries until the next
+// Ready is persisted.
 const inMemoryTermSource = `if all := r.RaftLog.entries; len(all) > 0 {
 				at := index - all[0].Index
 				if at < uint64(len(all)) && all[at].Index == index && all[at].Term > 0 {
@@ -223,8 +226,9 @@ func receiverNames(function *ast.FuncDecl) []*ast.Ident {
 	return function.Recv.List[0].Names
 }
 
-// hookLog disables logging. Some solutions log every message, which dominates the run time.
-func (f *sourceFile) hookLog() {
+// disableLogging forces TinyKV's log level to fatal. Some solutions log every message, which
+// dominates the run time.
+func (f *sourceFile) disableLogging() {
 	for _, function := range f.functions() {
 		level := ""
 		switch receiverType(function) + "." + function.Name.Name {
@@ -342,9 +346,9 @@ func (f *sourceFile) hookReplies(function *ast.FuncDecl) {
 	return response, txn`)
 }
 
-// omitMessageTexts stops the transport from formatting each dropped message into an error. During a
-// partition, that can take a third of the run time.
-func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
+// skipMessageFormatting stops the transport from formatting each dropped message into an error.
+// During a partition, that can take a third of the run time.
+func (f *sourceFile) skipMessageFormatting(function *ast.FuncDecl) {
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		call, ok := node.(*ast.CallExpr)
 		if ok && (f.source(call.Fun) == "fmt.Sprintf" || f.source(call.Fun) == "fmt.Errorf") {
@@ -361,7 +365,7 @@ func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
 // hookSend traces each message. A delayed message is copied first, just as real stores serialize
 // it.
 func (f *sourceFile) hookSend(function *ast.FuncDecl) {
-	f.omitMessageTexts(function)
+	f.skipMessageFormatting(function)
 	typ := f.signature(function).types[0]
 	f.wrapMethod(function, fmt.Sprintf(`send := func() error { return CALL }
 	if p0.Message == nil {

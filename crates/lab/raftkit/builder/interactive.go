@@ -61,7 +61,7 @@ func (h *hooks) requiredImports(f *sourceFile, types string) string {
 	var imports []string
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
-		// The package in directory tester1 is called tester.
+		// Strip trailing digits, because the package in directory tester1 is called tester.
 		name := strings.TrimRight(path[strings.LastIndexByte(path, '/')+1:], "0123456789")
 		if spec.Name != nil {
 			name = spec.Name.Name

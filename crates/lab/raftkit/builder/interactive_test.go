@@ -10,8 +10,8 @@ import (
 // interactiveTestPattern is the pattern that selects the interactive test.
 const interactiveTestPattern = "^TestByHand$"
 
-// until returns the lines before the given virtual time.
-func (tr trace) until(t *testing.T, ms int) []map[string]interface{} {
+// linesBefore returns the lines before the given virtual time.
+func (tr trace) linesBefore(t *testing.T, ms int) []map[string]interface{} {
 	for i, line := range tr.lines {
 		if intField(t, line, "us") >= ms*1000 {
 			return tr.lines[:i]
@@ -24,7 +24,7 @@ func (tr trace) until(t *testing.T, ms int) []map[string]interface{} {
 func (tr trace) leaderAt(t *testing.T, ms int) int {
 	t.Helper()
 	leader, newest := -1, 0
-	for _, line := range tr.until(t, ms) {
+	for _, line := range tr.linesBefore(t, ms) {
 		if line["leads"] == true && intField(t, line, "term") > newest {
 			leader, newest = intField(t, line, "id"), intField(t, line, "term")
 		}
@@ -58,14 +58,14 @@ func linkCommands(command string, server int) string {
 func TestInteractiveServerCommands(t *testing.T) {
 	file := buildOnce(t, solutionDir(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
-	first := run(t, file, interactiveTestPattern, 1, delay, "@1500=end")
+	first := runWasm(t, file, interactiveTestPattern, 1, delay, "@1500=end")
 	old := first.leaderAt(t, 1500)
-	trace := run(t, file, interactiveTestPattern, 1, delay,
+	trace := runWasm(t, file, interactiveTestPattern, 1, delay,
 		"@1500="+linkCommands("cut", old), fmt.Sprintf("@1600=command %d 100", old),
 		"@3000=command -1 101", "@4000="+linkCommands("mend", old), fmt.Sprintf("@5000=crash %d",
 			old),
 		"@6000=command -1 102", fmt.Sprintf("@7000=restart %d", old), "@8500=end")
-	if !reflect.DeepEqual(first.lines, trace.until(t, 1500)) {
+	if !reflect.DeepEqual(first.lines, trace.linesBefore(t, 1500)) {
 		t.Error("the same commands produced a different run")
 	}
 	if trace.leaderAt(t, 4000) == old {
@@ -89,9 +89,9 @@ func TestInteractiveMessageCommands(t *testing.T) {
 	file := buildOnce(t, solutionDir(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
 	// A candidate sends all its vote requests at once.
-	request := run(t, file, interactiveTestPattern, 1, delay, "@800=end").linesWith("rpc")[0]
+	request := runWasm(t, file, interactiveTestPattern, 1, delay, "@800=end").linesWith("rpc")[0]
 	ms, first := intField(t, request, "us")/1000+1, intField(t, request, "rpc")
-	trace := run(t, file, interactiveTestPattern, 1, delay,
+	trace := runWasm(t, file, interactiveTestPattern, 1, delay,
 		fmt.Sprintf("@%d=hold %d\ndrop %d\npostpone %d 300000", ms, first, first+1, first+2),
 		fmt.Sprintf("@%d=end", ms+500))
 	statuses := map[int]string{}
@@ -113,11 +113,12 @@ func TestInteractiveMessageCommands(t *testing.T) {
 func TestTakeoverStopsTester(t *testing.T) {
 	file := buildOnce(t, solutionDir(t, "mutex"))
 	const name, ms = "TestFailAgree3B", 1234
-	baseline := run(t, file, name, 1)
-	actual := run(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms), "@3000=command -1 7\ncrash 0",
+	baseline := runWasm(t, file, name, 1)
+	actual := runWasm(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),
+		"@3000=command -1 7\ncrash 0",
 		"@4000=restart 0", "@5000="+linkCommands("mend", 2), "@7000=command -1 8", "@8000=end")
-	before := baseline.until(t, ms)
-	if len(before) < 50 || !reflect.DeepEqual(before, actual.until(t, ms)) {
+	before := baseline.linesBefore(t, ms)
+	if len(before) < 50 || !reflect.DeepEqual(before, actual.linesBefore(t, ms)) {
 		t.Errorf("the %d lines before the takeover differ from the original run", len(before))
 	}
 	for _, line := range actual.lines[len(before):] {
@@ -125,7 +126,7 @@ func TestTakeoverStopsTester(t *testing.T) {
 			t.Errorf("tester is still active after the takeover: %v", line)
 		}
 	}
-	if len(trace{lines: actual.until(t, 5000)}.serversThatApplied(t, 7)) != 2 ||
+	if len(trace{lines: actual.linesBefore(t, 5000)}.serversThatApplied(t, 7)) != 2 ||
 		len(actual.serversThatApplied(t, 8)) != 3 {
 		t.Errorf("%v, %v", actual.serversThatApplied(t, 7), actual.serversThatApplied(t, 8))
 	}

@@ -9,7 +9,7 @@ import (
 // addInteractiveStoreTest adds the interactive test for TinyKV. It needs the peer hooks to find
 // leaders.
 func (h *hooks) addInteractiveStoreTest() error {
-	h.isInteractive = h.hasStores() && !h.disabledHooks.interactive && !h.disabledHooks.peers
+	h.isInteractive = h.hasStoreTests() && !h.disabledHooks.interactive && !h.disabledHooks.peers
 	if !h.isInteractive {
 		return nil
 	}

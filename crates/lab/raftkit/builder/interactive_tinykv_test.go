@@ -36,7 +36,7 @@ func (tr trace) outcomes(t *testing.T) map[int]string {
 // diskData returns the client data on a store's disk before the given virtual time.
 func (tr trace) diskData(t *testing.T, store, ms int) map[string]string {
 	data := map[string]string{}
-	for _, line := range tr.until(t, ms) {
+	for _, line := range tr.linesBefore(t, ms) {
 		if line["disk"] != float64(store) {
 			continue
 		}
@@ -53,7 +53,7 @@ func (tr trace) diskData(t *testing.T, store, ms int) map[string]string {
 }
 
 func checkInteractiveStores(t *testing.T, file string) {
-	tr := run(t, file, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
+	tr := runWasm(t, file, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
 		operationCommand(500, "put", 0, "a", "1"), operationCommand(1000, "transfer", 2, "",
 			""), "@1500=crash 3",
 		operationCommand(1600, "put", 0, "b", "2"), operationCommand(1800, "get", 3, "b",
@@ -84,9 +84,10 @@ func checkInteractiveStores(t *testing.T, file string) {
 	}
 }
 
-// Store 3's peer is removed and a new one is added. Then the region splits and the store restarts.
+// checkInteractiveRegions replaces the peer on store 3, splits the region and restarts the store.
+// It verifies the traced regions and the store's data.
 func checkInteractiveRegions(t *testing.T, file string) {
-	tr := run(t, file, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
+	tr := runWasm(t, file, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
 		operationCommand(500, "put", 0, "a", "1"), operationCommand(900, "remove", 3, "",
 			""), operationCommand(1800, "put", 0, "b", "2"),
 		operationCommand(2000, "add", 3, "", ""), operationCommand(2500, "split", 0, "",
@@ -100,7 +101,7 @@ func checkInteractiveRegions(t *testing.T, file string) {
 	}
 	var saved []string
 	for _, line := range tr.linesWith("members") {
-		// The second peer of a region on store 3 is number 19.
+		// Replica numbers are the store ID modulo 16, so a region's second peer on store 3 is 19.
 		if intField(t, line, "region")%16 == 3 {
 			saved = append(saved, fmt.Sprintf("%v: %s..%s %v", line["region"], fromHex(line["from"]),
 				fromHex(line["to"]), line["members"]))
@@ -116,13 +117,13 @@ func checkInteractiveRegions(t *testing.T, file string) {
 	}
 }
 
-// Later messages overtake one that is held or postponed.
+// checkInteractiveStoreMessages verifies that later messages overtake a held or postponed message.
 func checkInteractiveStoreMessages(t *testing.T, file string) {
 	settings := []string{"RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=20000"}
-	request := run(t, file, interactiveTestPattern, 1, append(settings, "@800=end")...).
+	request := runWasm(t, file, interactiveTestPattern, 1, append(settings, "@800=end")...).
 		linesWith("takes")[0]
 	ms, first := intField(t, request, "us")/1000+1, intField(t, request, "rpc")
-	tr := run(t, file, interactiveTestPattern, 1, append(settings,
+	tr := runWasm(t, file, interactiveTestPattern, 1, append(settings,
 		fmt.Sprintf("@%d=hold %d\npostpone %d 300000", ms, first, first+1),
 		fmt.Sprintf("@%d=release %d", ms+900, first), fmt.Sprintf("@%d=end", ms+1000))...)
 	arrived := map[int]int{}
@@ -136,16 +137,16 @@ func checkInteractiveStoreMessages(t *testing.T, file string) {
 	}
 }
 
-// At the takeover, the tester has disconnected store 1 and is waiting for its first put.
+// When the user takes over, the tester has disconnected store 1 and is waiting for its first put.
 func checkTakeoverStopsStoreTester(t *testing.T, file string) {
 	const name, ms = "TestPersistPartition2B", 140
-	baseline := run(t, file, name, 1)
-	actual := run(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),
+	baseline := runWasm(t, file, name, 1)
+	actual := runWasm(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),
 		operationCommand(1000, "put", 0, "x", "7"),
 		"@2000=mend 1 2\nmend 2 1\nmend 1 3\nmend 3 1", "@4000=end")
-	before := baseline.until(t, ms)
+	before := baseline.linesBefore(t, ms)
 	if len(trace{lines: before}.linesWith("link")) != 4 ||
-		!reflect.DeepEqual(before, actual.until(t, ms)) {
+		!reflect.DeepEqual(before, actual.linesBefore(t, ms)) {
 		t.Errorf("the %d lines before the takeover differ from the original run", len(before))
 	}
 	for _, line := range actual.lines[len(before):] {

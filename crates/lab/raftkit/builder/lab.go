@@ -13,7 +13,7 @@ import (
 // A lab is the student's directory and everything that the go command needs to build it.
 type lab struct {
 	dir    string // the directory with the tests
-	raft   string // the directory with the student's Raft; see findRaft
+	raft   string // the directory with the student's Raft; see findRaftPackageDir
 	tinykv string // the module root, if this is TinyKV
 	temp   string // holds the kit's packages and the instrumented copies
 	toolchain
@@ -27,7 +27,7 @@ type lab struct {
 	packages      []goPackage
 	added         []string // tests that the kit adds
 	isInteractive bool     // whether interactive mode is available; see addInteractiveTest
-	// How third-party modules are built; see tryWorkaround.
+	// These fields record the workarounds applied to third-party modules; see tryWorkaround.
 	usesPortableTags bool
 	isUpgraded       map[string]bool
 }
@@ -43,27 +43,28 @@ type goPackage struct {
 
 // openLab determines whether the lab builds as a module or, as before 2021, in GOPATH mode.
 func openLab(dir, temp string, tools toolchain) (*lab, error) {
-	l := &lab{dir: dir, tinykv: findTinyKV(dir), temp: temp, toolchain: tools,
+	l := &lab{dir: dir, tinykv: findTinyKVRoot(dir), temp: temp, toolchain: tools,
 		isUpgraded: map[string]bool{}}
 	l.isRelative = hasRelativeImports(dir)
 	// Some labs have a go.mod but were built without it.
 	module, root := findModuleRoot(dir), l.toolchain
 	if module != "" && !l.isRelative {
 		// TinyKV may lack packages that the kit replaces anyway.
-		if err := l.open(module); err != nil || l.isComplete() || l.tinykv != "" {
+		if err := l.loadPackages(module); err != nil || l.hasAllPackages() || l.tinykv != "" {
 			return l, err
 		}
 		l.toolchain = root
 	}
-	if err := l.open(""); err == nil && l.isComplete() || module == "" || l.isRelative {
+	if err := l.loadPackages(""); err == nil && l.hasAllPackages() || module == "" || l.isRelative {
 		return l, err
 	}
 	l.toolchain = root
-	return l, l.open(module)
+	return l, l.loadPackages(module)
 }
 
-// open loads the packages using the go.mod in directory module, or GOPATH if module is empty.
-func (l *lab) open(module string) error {
+// loadPackages loads the packages using the go.mod in directory module, or GOPATH if module is
+// empty.
+func (l *lab) loadPackages(module string) error {
 	l.modfile, l.arguments = "", nil
 	use := l.useGOPATH
 	if module != "" {
@@ -75,12 +76,12 @@ func (l *lab) open(module string) error {
 	// A higher GOGC speeds up the compiler and the linker.
 	l.environment = append(append(os.Environ(), l.mode...), "GOGC=400",
 		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+usableFlags(l.flags))
-	l.environment = append(l.environment, l.linkOutOfModuleCache(l.temp)...)
+	l.environment = append(l.environment, l.symlinkCachedGOROOT(l.temp)...)
 	return l.listPackages()
 }
 
-// isComplete reports whether Go finds all packages that the tests need.
-func (l *lab) isComplete() bool {
+// hasAllPackages reports whether Go finds all packages that the tests need.
+func (l *lab) hasAllPackages() bool {
 	for _, pkg := range l.packages {
 		if pkg.Incomplete {
 			return false
@@ -105,15 +106,15 @@ func findModuleRoot(dir string) string {
 	}
 }
 
-// kitModule is the kit's go.mod. It must not require a newer Go than the student's go.mod.
-const kitModule = "module raftkit\n\ngo 1.18\n"
+// kitGoMod is the kit's go.mod. It must not require a newer Go than the student's go.mod.
+const kitGoMod = "module raftkit\n\ngo 1.18\n"
 
 // useModule writes a copy of go.mod that also requires the kit's module.
 func (l *lab) useModule(module string) error {
 	if err := os.MkdirAll(l.kitDir(), 0777); err != nil {
 		return err
 	}
-	err := os.WriteFile(filepath.Join(l.kitDir(), "go.mod"), []byte(kitModule), 0666)
+	err := os.WriteFile(filepath.Join(l.kitDir(), "go.mod"), []byte(kitGoMod), 0666)
 	if err != nil {
 		return err
 	}
@@ -204,6 +205,6 @@ func (l *lab) listPackages() error {
 			l.packages = append(l.packages, pkg)
 		}
 	}
-	l.raft = l.findRaft()
+	l.raft = l.findRaftPackageDir()
 	return nil
 }

@@ -33,8 +33,9 @@ func solutionDir(t *testing.T, name string) string {
 	dest := filepath.Join(buildCache.dir, "lab")
 	copied := filepath.Join(dest, name)
 	if _, err := os.Stat(copied); err != nil {
-		copyLab(t, name, dest, unchanged)
-		copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(dest, "go.mod"), unchanged)
+		copyLab(t, name, dest, keepUnchanged)
+		copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(dest, "go.mod"),
+			keepUnchanged)
 	}
 	return copied
 }
@@ -82,8 +83,8 @@ type trace struct {
 	passed bool
 }
 
-// run runs the tests that match pattern in virtual time.
-func run(t *testing.T, file, pattern string, seed int, settings ...string) trace {
+// runWasm runs the tests that match pattern in virtual time.
+func runWasm(t *testing.T, file, pattern string, seed int, settings ...string) trace {
 	t.Helper()
 	arguments := []string{"testdata/host.mjs", file, pattern, strconv.Itoa(seed)}
 	command := exec.Command("node", append(arguments, settings...)...)

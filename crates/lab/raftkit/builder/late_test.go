@@ -23,15 +23,18 @@ func TestEntriesOvertakeOnlyAsyncSnapshots(t *testing.T) {
 	module := filepath.Join(dest, "go.mod")
 	copyFile(t, filepath.Join(testLabDir, "go.mod"), module,
 		func(_, text string) string { return text })
-	// Only half of the snapshots are delayed, and any change to the kit changes a seed's run, so
-	// try several seeds.
+	// Only half of the snapshots are delayed, and any change to the kit changes the schedule that a
+	// seed produces, so try several seeds.
 	wrong := buildOnce(t, filepath.Join(dest, "mutex"))
-	for seed := 1; !strings.Contains(run(t, wrong, test, seed, late).output, " applies "); seed++ {
+	isReordered := func(seed int) bool {
+		return strings.Contains(runWasm(t, wrong, test, seed, late).output, " applies ")
+	}
+	for seed := 1; !isReordered(seed); seed++ {
 		if seed == 6 {
 			t.Fatal("no entry overtook the snapshot with any seed")
 		}
 	}
-	if right := run(t, buildOnce(t, solutionDir(t, "mutex")), test, 1, late); !right.passed {
+	if right := runWasm(t, buildOnce(t, solutionDir(t, "mutex")), test, 1, late); !right.passed {
 		t.Error(right.output)
 	}
 }

@@ -18,7 +18,7 @@ import (
 // students with an old Go would see compiler errors instead of a request to upgrade.
 
 func main() {
-	output := flag.String("o", raftOutput, "the `file` to write")
+	output := flag.String("o", raftOutputFile, "the `file` to write")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
 			"usage: "+exampleCommand+" [-o raft.wasm] DIRECTORY")

@@ -45,7 +45,7 @@ func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
 		for _, function := range all {
 			isMake := function.Recv == nil && function.Name.Name == "Make"
 			if !isAdded[function] && (isMake ||
-				only.isOnlyCaller(function, uses[function.Name.Name])) {
+				only.isOnlyCalledFromMake(function, uses[function.Name.Name])) {
 				only.functions = append(only.functions, span{function.Pos(), function.End()})
 				isAdded[function], hasMore = true, true
 			}
@@ -54,9 +54,9 @@ func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
 	return only
 }
 
-// isOnlyCaller reports whether function is used, and every use is a call from code that runs only
-// in Make.
-func (o *makeOnlyCode) isOnlyCaller(function *ast.FuncDecl, uses []token.Pos) bool {
+// isOnlyCalledFromMake reports whether function is used, and every use is a call from code that
+// runs only in Make.
+func (o *makeOnlyCode) isOnlyCalledFromMake(function *ast.FuncDecl, uses []token.Pos) bool {
 	count := 0
 	for _, at := range uses {
 		if at == function.Name.Pos() {

@@ -78,7 +78,8 @@ func (rf *Raft) campaign()                 { rf.choice = rf.me }
 	}
 }
 
-// The kit calls GetState while a server holds its lock, so it must not wait for another goroutine.
+// The kit calls GetState while a server holds its lock, so GetState must not wait for another
+// goroutine.
 func TestDetectsBlockingGetState(t *testing.T) {
 	file := parseText(t, `package raft
 
@@ -100,8 +101,8 @@ func (rf *Raft) Term() int             { rf.log("!"); return 1 }
 	}
 }
 
-// Some lock helpers take a name, or return a ticket that must be passed to unlock.
-func TestGetStateCopiesUseAllVariables(t *testing.T) {
+// Some lock helpers take a name, or return a token that must be passed to unlock.
+func TestGetStateCopiesHaveNoUnusedVariables(t *testing.T) {
 	for _, locking := range []string{
 		"ticket := rf.lock(0); defer rf.unlock(ticket)",
 		"name := 1; rf.lock(name); defer rf.unlock(name)",
@@ -149,7 +150,7 @@ func (rf *Raft) forgets()              { rf.mu.Lock() }
 }
 
 // Many solutions record times for other purposes, such as measuring how long a lock is held.
-func TestOnlyAwaitedTimesAreElectionTimers(t *testing.T) {
+func TestUnawaitedTimestampsAreNotHookedAsTimers(t *testing.T) {
 	file := parseText(t, `package raft
 
 import "time"

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWindowsPaths(t *testing.T) {
+func TestHandlesWindowsPaths(t *testing.T) {
 	if got := lineDirective(`C:\my lab\raft.go`, 12); got != `//line C:\my lab\raft.go:12` {
 		t.Error(got)
 	}
@@ -28,7 +28,7 @@ func TestWindowsPaths(t *testing.T) {
 	}
 }
 
-func TestVersionsAndFlags(t *testing.T) {
+func TestParsesGoVersionAndFiltersFlags(t *testing.T) {
 	for version, want := range map[string]int{"go1.26.8": 26, "go1.24": 24, "go1.9rc1": 9,
 		"devel go1.28-abc": 28, "unknown": 1 << 30} {
 		if got := minorVersion(version); got != want {
@@ -62,11 +62,11 @@ func TestBuildErrorsAreActionable(t *testing.T) {
 
 func TestUnknownSchedulerIsNotPatched(t *testing.T) {
 	text := "package runtime\n" + readyFuncStart + "\tx()\n" + readyFuncEnd + "}\n"
-	changed, ok := patchReady(text)
+	changed, ok := patchReadyFunc(text)
 	if !ok || !strings.Contains(changed, "\tx()\n"+yieldAfterWakeSource) {
 		t.Error(changed)
 	}
-	if _, ok := patchReady(strings.Replace(text, "wakep", "wakeOne", 1)); ok {
+	if _, ok := patchReadyFunc(strings.Replace(text, "wakep", "wakeOne", 1)); ok {
 		t.Error("patched an unrecognized scheduler")
 	}
 }

@@ -44,7 +44,7 @@ func (l *lab) tryWorkaround(module string) bool {
 		return false
 	case !l.usesPortableTags:
 		l.usesPortableTags = true
-		l.arguments = append(l.arguments, "-tags="+portableTags+buildTags(l.flags))
+		l.arguments = append(l.arguments, "-tags="+portableTags+extractBuildTags(l.flags))
 	case l.modfile != "" && !l.isUpgraded[module]:
 		l.isUpgraded[module] = true
 		command := exec.Command(l.command, "get", "-modfile="+l.modfile, module+"@latest")
@@ -58,8 +58,8 @@ func (l *lab) tryWorkaround(module string) bool {
 	return l.listPackages() == nil
 }
 
-// buildTags returns the student's own build tags, each preceded by a comma.
-func buildTags(flags string) (tags string) {
+// extractBuildTags returns the student's own build tags, each preceded by a comma.
+func extractBuildTags(flags string) (tags string) {
 	for _, flag := range strings.Fields(flags) {
 		if name := strings.TrimLeft(flag, "-"); strings.HasPrefix(name, "tags=") {
 			tags += "," + strings.TrimPrefix(name, "tags=")

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Portable path handling. Platform differences are passed as parameters, so that all platforms can
-// be tested on one.
+// Portable path handling. Platform differences are passed as parameters, so that the behavior for
+// every platform can be tested on any machine.
 
 // lineDirective returns a directive that sets the position of the next line. Windows paths contain
 // a colon too, but only the last one is significant.
@@ -38,8 +38,8 @@ func joinGOPATH(separator rune, dirs ...string) (string, error) {
 	return strings.Join(all, string(separator)), nil
 }
 
-// displayPath formats a directory as the student would type it: relative to the working directory
-// if it is inside it.
+// displayPath formats a directory as the student would type it: as a relative path if it is below
+// the working directory, and unchanged otherwise.
 func displayPath(dir string) string {
 	here, err := os.Getwd()
 	if err != nil {

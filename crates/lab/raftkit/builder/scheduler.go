@@ -17,7 +17,7 @@ const (
 )
 
 // The code in runtime/preempt.go that decides whether a goroutine may be preempted.
-const canPreemptStart = "\nfunc canPreemptM(mp *m) bool {\n\treturn "
+const canPreemptFuncStart = "\nfunc canPreemptM(mp *m) bool {\n\treturn "
 
 const schedulerVariables = `
 // raftkitWake is the probability, in percent, that a goroutine yields after waking another.
@@ -47,14 +47,15 @@ const yieldAfterWakeSource = `	wakep()
 	releasem(mp)
 `
 
-// writeScheduler writes the patched copies of both runtime files.
-func (h *hooks) writeScheduler() error {
+// writeSchedulerPatches writes the patched copies of both runtime files.
+func (h *hooks) writeSchedulerPatches() error {
 	dir := filepath.Join(h.root, "src", "runtime")
 	ready, preempt := filepath.Join(dir, "proc.go"), filepath.Join(dir, "preempt.go")
 	readyText, _ := os.ReadFile(ready)
 	preemptText, _ := os.ReadFile(preempt)
-	changed, ok := patchReady(normalizeNewlines(string(readyText)))
-	if h.disabledHooks.scheduler || !ok || !strings.Contains(string(preemptText), canPreemptStart) {
+	changed, ok := patchReadyFunc(normalizeNewlines(string(readyText)))
+	if h.disabledHooks.scheduler || !ok ||
+		!strings.Contains(string(preemptText), canPreemptFuncStart) {
 		h.notes = append(h.notes, "the scheduler of this Go version cannot be patched. "+
 			"Fewer interleavings are tested, and some solutions may never elect a leader.")
 		return nil
@@ -62,12 +63,12 @@ func (h *hooks) writeScheduler() error {
 	if err := h.writeOverlay(ready, changed); err != nil {
 		return err
 	}
-	return h.writeOverlay(preempt, strings.Replace(string(preemptText), canPreemptStart,
-		canPreemptStart+"raftkitKept == 0 && ", 1))
+	return h.writeOverlay(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
+		canPreemptFuncStart+"raftkitKept == 0 && ", 1))
 }
 
-// patchReady patches proc.go if it contains the expected ready function.
-func patchReady(text string) (changed string, ok bool) {
+// patchReadyFunc patches proc.go if it contains the expected ready function.
+func patchReadyFunc(text string) (changed string, ok bool) {
 	begin := strings.Index(text, readyFuncStart)
 	if begin < 0 {
 		return "", false

@@ -17,7 +17,7 @@ const sectionName = "raftkit"
 // kitVersion must be incremented when the format of the section or the trace changes.
 const kitVersion = 1
 
-// A metadata is the metadata that the page reads before it runs a program.
+// metadata describes a program and its tests. The page reads it before running the program.
 type metadata struct {
 	Kit         int               `json:"kit"`
 	Go          string            `json:"go"`
@@ -28,9 +28,9 @@ type metadata struct {
 	Files       map[string]string `json:"files"`
 }
 
-// section returns the WebAssembly custom section that describes the program, and the number of
+// buildSection returns the WebAssembly custom section that describes the program, and the number of
 // tests.
-func (l *lab) section() (section []byte, tests int, err error) {
+func (l *lab) buildSection() (section []byte, tests int, err error) {
 	d := metadata{Kit: kitVersion, Go: l.version, Dir: filepath.Base(l.dir),
 		Tests: []string{}, Interactive: l.isInteractive, Files: map[string]string{}}
 	if l.tinykv != "" {
@@ -45,11 +45,11 @@ func (l *lab) section() (section []byte, tests int, err error) {
 			if err != nil {
 				return nil, 0, err
 			}
-			d.Tests = append(d.Tests, file.tests()...)
+			d.Tests = append(d.Tests, file.testNames()...)
 		}
 	}
 	d.Tests = append(d.Tests, l.added...)
-	sources, err := l.sources()
+	sources, err := l.sourcePaths()
 	if err != nil {
 		return nil, 0, err
 	}
@@ -64,8 +64,8 @@ func (l *lab) section() (section []byte, tests int, err error) {
 	return customSection(sectionName, text), len(d.Tests), err
 }
 
-// tests lists the tests in a file, using the same rules as "go test".
-func (f *sourceFile) tests() []string {
+// testNames lists the tests in a file, using the same rules as "go test".
+func (f *sourceFile) testNames() []string {
 	var all []string
 	for _, function := range f.functions() {
 		name := function.Name.Name

@@ -14,16 +14,16 @@ import (
 var errShards = errors.New("the sharding labs are not supported: " +
 	"pass the directory that contains your raft.go, or kvraft")
 
-// isService reports whether a directory contains a service and its tests. The lab fixes the name of
-// the client type and, since 2025, of the layer between the service and Raft.
-func isService(dir string, files []*ast.File) bool {
+// isServiceDir reports whether a directory contains a service and its tests. A service is
+// recognized by the type names that the lab prescribes: Clerk or, since 2025, RSM.
+func isServiceDir(dir string, files []*ast.File) bool {
 	tests, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
 	return len(tests) > 0 && (declaresType(files, "Clerk") || declaresType(files, "RSM"))
 }
 
-// hasShards reports whether a directory is one of the sharding labs: shardmaster, shardctrler,
+// isShardingLab reports whether a directory is one of the sharding labs: shardmaster, shardctrler,
 // shardkv, shardgrp and so on.
-func hasShards(dir string) bool { return strings.HasPrefix(filepath.Base(dir), "shard") }
+func isShardingLab(dir string) bool { return strings.HasPrefix(filepath.Base(dir), "shard") }
 
 func declaresType(files []*ast.File, name string) bool {
 	for _, file := range files {
@@ -39,14 +39,15 @@ func declaresType(files []*ast.File, name string) bool {
 	return false
 }
 
-// findRaft returns the directory of the student's Raft among the packages that the tests use, or
-// "".
-func (l *lab) findRaft() string {
-	if l.tinykv != "" || raftType(parseDir(l.dir)) != "" {
+// findRaftPackageDir returns the directory of the student's Raft among the packages that the tests
+// use, or "".
+func (l *lab) findRaftPackageDir() string {
+	if l.tinykv != "" || raftTypeName(parseDir(l.dir)) != "" {
 		return l.dir
 	}
 	for _, pkg := range l.packages {
-		if !coursePackagePattern.MatchString(pkg.ImportPath) && raftType(parseDir(pkg.Dir)) != "" {
+		if !coursePackagePattern.MatchString(pkg.ImportPath) &&
+			raftTypeName(parseDir(pkg.Dir)) != "" {
 			return pkg.Dir
 		}
 	}
@@ -56,25 +57,26 @@ func (l *lab) findRaft() string {
 // isServiceLab reports whether the tests are for a service built on Raft.
 func (l *lab) isServiceLab() bool { return l.raft != l.dir }
 
-// primaryDirs returns the directories whose files keep their names on the page.
+// primaryDirs returns the directories whose files are displayed without a directory prefix.
 func (l *lab) primaryDirs() []string {
 	if l.tinykv == "" {
 		return []string{l.dir, l.raft}
 	}
-	return []string{filepath.Join(l.tinykv, raftTests),
+	return []string{filepath.Join(l.tinykv, raftTestPackage),
 		filepath.Join(l.tinykv, filepath.FromSlash("kv/raftstore"))}
 }
 
-// sources lists the files that the page can display. The student's code can span several packages.
-func (l *lab) sources() ([]string, error) {
+// sourcePaths lists the files that the page can display. The student's code can span several
+// packages.
+func (l *lab) sourcePaths() ([]string, error) {
 	files, err := filepath.Glob(filepath.Join(l.dir, "*.go"))
 	isOwn := l.isStudentPackage
 	switch {
 	case l.tinykv != "":
-		// The test package belongs to the course.
+		// The test package belongs to the course, so include only its test files.
 		files, err = filepath.Glob(filepath.Join(l.dir, "*_test.go"))
 	case l.isServiceLab():
-		own := l.ownPackages()
+		own := l.studentPackages()
 		isOwn = func(pkg goPackage) bool { return own[pkg.ImportPath] }
 	default:
 		return files, err

@@ -19,7 +19,7 @@ func serviceDir(t *testing.T) string {
 // The trace contains client requests and results as well as the events of the underlying Raft.
 func TestServiceTracesClientsAndRaft(t *testing.T) {
 	file := buildOnce(t, serviceDir(t))
-	trace := run(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
+	trace := runWasm(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
 	if !trace.passed {
 		t.Fatal(trace.output)
 	}
@@ -52,9 +52,9 @@ func TestServiceTracesClientsAndRaft(t *testing.T) {
 	}
 }
 
-func TestSectionIncludesServiceAndRaft(t *testing.T) {
+func TestCustomSectionIncludesServiceAndRaft(t *testing.T) {
 	want := "client.go config.go server.go test_test.go mutex_config.go persister.go raft.go"
-	if got := packedFiles(t, serviceDir(t)); got != want {
+	if got := embeddedFileNames(t, serviceDir(t)); got != want {
 		t.Error(got)
 	}
 }

@@ -13,11 +13,11 @@ import (
 // channel, set a flag, or clear a tick counter.
 
 var (
-	// Code that starts an election.
+	// electionPattern matches code that starts an election.
 	electionPattern = regexp.MustCompile(`(?i)elect|candidat|campaign`)
-	// Code that sleeps or waits on a timer.
+	// sleepPattern matches code that sleeps or waits on a timer.
 	sleepPattern = regexp.MustCompile(`time\.(Sleep|After)\(|<-\s*[\w.]+\.C\b`)
-	// The name of a flag or counter that acts as a timer.
+	// timerName matches the name of a flag or counter that acts as a timer.
 	timerName = regexp.MustCompile(
 		`(?i)heart|beat|hb|heard|recei|recv|contact|rpc|reset|time|tick|elaps|idle`)
 )
@@ -34,7 +34,7 @@ type timerSignals struct {
 	goroutines []span
 }
 
-func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
+func (h *assignmentHooks) findTimerSignals(files []*sourceFile) *timerSignals {
 	s := &timerSignals{channels: map[types.Object]bool{}, expired: map[types.Object]string{},
 		counters: map[types.Object]bool{}, senders: map[types.Object]bool{}}
 	if h.types.pkg.Scope().Lookup("Make") == nil {
@@ -48,7 +48,7 @@ func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
 			ast.Inspect(function, func(node ast.Node) bool {
 				switch node := node.(type) {
 				case *ast.SelectStmt:
-					h.findChannels(f, function, node, s.channels, others)
+					h.classifyChannels(f, function, node, s.channels, others)
 				case *ast.GoStmt:
 					s.goroutines = append(s.goroutines, span{node.Pos(), node.End()})
 				case *ast.SendStmt:
@@ -74,8 +74,8 @@ func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
 	return s
 }
 
-// addFlag records a value that the ticker assigns to a flag. If it assigns both values, neither
-// means expired.
+// addFlag records a value that the ticker assigns to a flag. That value is taken to mean that the
+// timer has expired, unless the ticker assigns both values.
 func (s *timerSignals) addFlag(flag types.Object, value string) {
 	if old, isKnown := s.expired[flag]; isKnown && old != value {
 		value = ""
@@ -83,9 +83,9 @@ func (s *timerSignals) addFlag(flag types.Object, value string) {
 	s.expired[flag] = value
 }
 
-// findChannels adds to channels those that reset the election timeout in a select statement.
-// Channels that leave the timer running are added to others.
-func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
+// classifyChannels inspects the cases of a select statement. It adds the channels that reset the
+// election timer to channels, and those that leave the timer running to others.
+func (h *assignmentHooks) classifyChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
 	isNew, isElection, hasTimer := false, electionPattern.MatchString(in.Name.Name), false
 	for _, clause := range wait.Body.List {
@@ -97,15 +97,15 @@ func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *as
 	}
 	for _, clause := range wait.Body.List {
 		channel, ok := awaitedChannel(clause).(*ast.SelectorExpr)
-		if !ok || !hasTimer || h.field(channel.Sel) == nil {
+		if !ok || !hasTimer || h.serverField(channel.Sel) == nil {
 			continue
 		}
 		_, isSignal := clause.(*ast.CommClause).Comm.(*ast.ExprStmt)
 		switch restarts := isSignal && (isNew || resetsTimer(f, clause.(*ast.CommClause))); {
 		case !restarts:
-			others[h.field(channel.Sel)] = true
+			others[h.serverField(channel.Sel)] = true
 		case isElection:
-			channels[h.field(channel.Sel)] = true
+			channels[h.serverField(channel.Sel)] = true
 		}
 	}
 }
@@ -159,10 +159,10 @@ func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
 // nil otherwise.
 func (h *assignmentHooks) timerField(target ast.Expr) types.Object {
 	field, ok := target.(*ast.SelectorExpr)
-	if !ok || !timerName.MatchString(field.Sel.Name) || h.isRead[h.field(field.Sel)] {
+	if !ok || !timerName.MatchString(field.Sel.Name) || h.isRead[h.serverField(field.Sel)] {
 		return nil
 	}
-	return h.field(field.Sel)
+	return h.serverField(field.Sel)
 }
 
 var flagValues = map[string]string{"false": "0", "0": "0", "true": "1", "1": "1"}
@@ -226,7 +226,7 @@ func (h *assignmentHooks) signaledField(statement ast.Stmt) ast.Expr {
 		return h.signaledField(&ast.ExprStmt{X: statement.Call})
 	}
 	for _, channel := range channels {
-		if field, ok := channel.(*ast.SelectorExpr); ok && s.channels[h.field(field.Sel)] {
+		if field, ok := channel.(*ast.SelectorExpr); ok && s.channels[h.serverField(field.Sel)] {
 			return channel
 		}
 	}
@@ -242,9 +242,9 @@ func (h *assignmentHooks) callee(call *ast.CallExpr) types.Object {
 	return h.types.Uses[name]
 }
 
-// hookSignal inserts a hook call if a statement resets the election timer. format must contain a %s
-// for the call.
-func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
+// hookTimerSignal inserts a hook call if a statement resets the election timer. format must contain
+// a %s for the call.
+func (h *assignmentHooks) hookTimerSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
 	format string) {
 	signal := h.signaledField(statement)
 	if signal == nil {
@@ -260,7 +260,7 @@ func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token
 		return
 	}
 	timer := found.fields[0]
-	if h.signals.channels[h.field(signal.(*ast.SelectorExpr).Sel)] {
+	if h.signals.channels[h.serverField(signal.(*ast.SelectorExpr).Sel)] {
 		timer = "select" // leaders and candidates often use separate channels
 	}
 	f.insert(at, fmt.Sprintf(format, fmt.Sprintf("raftkit.TimerRestarted(%s, %q)", found.to, timer)))

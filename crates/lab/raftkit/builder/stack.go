@@ -2,12 +2,12 @@ package main
 
 import "path/filepath"
 
-// stackFile is the file that the kit adds to Go's runtime.
-const stackFile = "raftkit_stack.go"
+// stackHashFile is the file that the kit adds to Go's runtime.
+const stackHashFile = "raftkit_stack.go"
 
 // stackHashSource is the source of a function that hashes the return addresses of all frames. In
-// WebAssembly, each one is stored directly above its frame, whose size is determined by the program
-// counter.
+// WebAssembly, each return address is stored directly above its frame, whose size is determined by
+// the program counter.
 const stackHashSource = `package runtime
 
 import (
@@ -48,5 +48,5 @@ func (h *hooks) writeStackHash() error {
 	if h.disabledHooks.stackHash {
 		return nil
 	}
-	return h.writeOverlay(filepath.Join(h.root, "src", "runtime", stackFile), stackHashSource)
+	return h.writeOverlay(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
 }

@@ -8,17 +8,18 @@ import (
 
 // TinyKV's tests are in two packages, so the kit builds two programs.
 const (
-	// raftTests is the package with the tests of 2A and 3A, and some of 2B and 2C.
-	raftTests = "raft"
-	// storeTests is the package with the tests of 2B, 2C and 3B.
-	storeTests = "kv/test_raftstore"
-	// raftOutput is the default output file, and storeOutput is the one for the store tests.
-	raftOutput  = "raft.wasm"
-	storeOutput = "store.wasm"
+	// raftTestPackage is the package with the tests of 2A and 3A, and some of 2B and 2C.
+	raftTestPackage = "raft"
+	// storeTestPackage is the package with the tests of 2B, 2C and 3B.
+	storeTestPackage = "kv/test_raftstore"
+	// raftOutputFile is the default output file, and storeOutputFile is the output file for the
+	// store tests.
+	raftOutputFile  = "raft.wasm"
+	storeOutputFile = "store.wasm"
 )
 
-// findTinyKV returns the root of the TinyKV module that contains a directory, or "".
-func findTinyKV(path string) string {
+// findTinyKVRoot returns the root of the TinyKV module that contains a directory, or "".
+func findTinyKVRoot(path string) string {
 	dir, err := filepath.Abs(path)
 	if err != nil {
 		return ""
@@ -27,7 +28,7 @@ func findTinyKV(path string) string {
 		return ""
 	}
 	for {
-		if isDir(dir, raftTests) && isDir(dir, storeTests) {
+		if isDir(dir, raftTestPackage) && isDir(dir, storeTestPackage) {
 			return dir
 		}
 		if dir == filepath.Dir(dir) {
@@ -54,21 +55,22 @@ func buildTinyKV(module, path, output string) error {
 	below = strings.TrimPrefix(filepath.ToSlash(strings.TrimPrefix(below, module)), "/")
 	part := strings.SplitN(below, "/", 2)[0]
 	if part != "kv" {
-		dir := filepath.Join(module, raftTests)
-		if err := buildDir(dir, output); err != nil || part == raftTests {
+		dir := filepath.Join(module, raftTestPackage)
+		if err := buildDir(dir, output); err != nil || part == raftTestPackage {
 			return err
 		}
 	}
-	if part != "kv" || filepath.Base(output) == raftOutput {
-		output = filepath.Join(filepath.Dir(output), storeOutput)
+	if part != "kv" || filepath.Base(output) == raftOutputFile {
+		output = filepath.Join(filepath.Dir(output), storeOutputFile)
 	}
-	return buildDir(filepath.Join(module, filepath.FromSlash(storeTests)), output)
+	return buildDir(filepath.Join(module, filepath.FromSlash(storeTestPackage)), output)
 }
 
 // isStudentPackage reports whether a TinyKV package is one that the student implements.
 func (l *lab) isStudentPackage(pkg goPackage) bool {
 	path := l.packagePath(pkg)
-	return path == raftTests || path == "kv/raftstore" || strings.HasPrefix(path, "kv/raftstore/")
+	return path == raftTestPackage || path == "kv/raftstore" ||
+		strings.HasPrefix(path, "kv/raftstore/")
 }
 
 // packagePath returns a package's path within the TinyKV module, or "" if it is outside.

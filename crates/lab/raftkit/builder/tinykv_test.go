@@ -17,21 +17,21 @@ func tinykvDir(t *testing.T) string {
 }
 
 // TinyKV builds into two programs, because its tests are in two packages.
-func TestTinyKVRunsItsTests(t *testing.T) {
+func TestTinyKVBuildsAndPassesBothPrograms(t *testing.T) {
 	module, output := tinykvDir(t), t.TempDir()
 	raft := filepath.Join(output, "raft.wasm")
 	if err := build(module, raft); err != nil {
 		t.Fatal(err)
 	}
-	program, _ := os.ReadFile(filepath.Join(output, storeOutput))
-	if !bytes.Contains(program, []byte(stackFile)) {
+	program, _ := os.ReadFile(filepath.Join(output, storeOutputFile))
+	if !bytes.Contains(program, []byte(stackHashFile)) {
 		t.Error("the stack hash patch does not compile with this Go version, which slows down all runs")
 	}
-	alone := run(t, raft, "2AA", 1)
+	alone := runWasm(t, raft, "2AA", 1)
 	if !alone.passed || len(alone.lines) > 0 {
 		t.Errorf("%s, with %d lines of trace", alone.output, len(alone.lines))
 	}
-	stores := run(t, filepath.Join(output, storeOutput), "2B", 1, "RAFTKIT_DELAY=5000")
+	stores := runWasm(t, filepath.Join(output, storeOutputFile), "2B", 1, "RAFTKIT_DELAY=5000")
 	if !stores.passed {
 		t.Fatal(stores.output)
 	}
@@ -39,21 +39,21 @@ func TestTinyKVRunsItsTests(t *testing.T) {
 	checkDigests(t, stores)
 	t.Run("interactive", func(t *testing.T) {
 		checkInteractiveStores(t,
-			filepath.Join(output, storeOutput))
+			filepath.Join(output, storeOutputFile))
 	})
 	t.Run("regions", func(t *testing.T) {
 		checkInteractiveRegions(t,
-			filepath.Join(output, storeOutput))
+			filepath.Join(output, storeOutputFile))
 	})
 	t.Run("held messages", func(t *testing.T) {
-		checkInteractiveStoreMessages(t, filepath.Join(output, storeOutput))
+		checkInteractiveStoreMessages(t, filepath.Join(output, storeOutputFile))
 	})
 	t.Run("takeover", func(t *testing.T) {
-		checkTakeoverStopsStoreTester(t, filepath.Join(output, storeOutput))
+		checkTakeoverStopsStoreTester(t, filepath.Join(output, storeOutputFile))
 	})
 }
 
-func TestDuplicateResponseTracesBothLines(t *testing.T) {
+func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 	module := evalSymlinks(t, t.TempDir())
 	if err := os.CopyFS(module, os.DirFS(tinykvDir(t))); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestDuplicateResponseTracesBothLines(t *testing.T) {
 	if err := build(filepath.Join(module, "kv"), output); err != nil {
 		t.Fatal(err)
 	}
-	tr := run(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
+	tr := runWasm(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
 		operationCommand(1000, "scan", 0, "", ""), "@2000=end")
 	responses := tr.linesWith("responds")
 	if len(responses) != 2 || responses[0]["at"] != "router.go:15" ||
@@ -193,18 +193,19 @@ func checkPeerMessages(t *testing.T, tr trace) {
 func TestFindsTinyKVRoot(t *testing.T) {
 	module := tinykvDir(t)
 	for _, below := range []string{".", "raft", "kv/raftstore", "kv/raftstore/peer.go"} {
-		if found := findTinyKV(filepath.Join(module, filepath.FromSlash(below))); found != module {
+		found := findTinyKVRoot(filepath.Join(module, filepath.FromSlash(below)))
+		if found != module {
 			t.Errorf("%s: %q", below, found)
 		}
 	}
-	if found := findTinyKV(solutionDir(t, "mutex")); found != "" {
+	if found := findTinyKVRoot(solutionDir(t, "mutex")); found != "" {
 		t.Errorf("an MIT lab was detected as TinyKV at %q", found)
 	}
 }
 
-// The page must show the student's code, not the course's.
-func TestOnlyStudentFilesArePacked(t *testing.T) {
-	got := packedFiles(t, filepath.Join(tinykvDir(t), "kv", "test_raftstore"))
+// Only the student's source files are embedded for display, not the course's.
+func TestOnlyStudentFilesAreEmbedded(t *testing.T) {
+	got := embeddedFileNames(t, filepath.Join(tinykvDir(t), "kv", "test_raftstore"))
 	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go " +
 		"peer.go region.go router.go store.go"
 	if got != want {

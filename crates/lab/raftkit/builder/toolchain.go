@@ -47,9 +47,9 @@ func findToolchain(dir string) (toolchain, error) {
 	return found, nil
 }
 
-// linkOutOfModuleCache points GOROOT at a symlink if the toolchain is in the module cache, as it is
+// symlinkCachedGOROOT points GOROOT at a symlink if the toolchain is in the module cache, as it is
 // when go.mod selects it. Go does not allow overlays for files in the module cache.
-func (t *toolchain) linkOutOfModuleCache(temp string) (environment []string) {
+func (t *toolchain) symlinkCachedGOROOT(temp string) (environment []string) {
 	modules, err := filepath.EvalSymlinks(t.modules)
 	if err != nil || !strings.HasPrefix(t.root, modules+string(filepath.Separator)) {
 		return nil

@@ -14,11 +14,11 @@ func TestToolchainInModuleCacheIsSymlinked(t *testing.T) {
 		t.Fatal(err)
 	}
 	own := toolchain{command: "go", root: "/usr/local/go", modules: modules}
-	if environment := own.linkOutOfModuleCache(temp); environment != nil || own.command != "go" {
+	if environment := own.symlinkCachedGOROOT(temp); environment != nil || own.command != "go" {
 		t.Errorf("%v, %v", environment, own)
 	}
 	chosen := toolchain{command: "go", root: root, modules: modules}
-	environment := strings.Join(chosen.linkOutOfModuleCache(temp), " ")
+	environment := strings.Join(chosen.symlinkCachedGOROOT(temp), " ")
 	if environment != "GOROOT="+chosen.root+" GOTOOLCHAIN=local" ||
 		evalSymlinks(t, chosen.root) != root || strings.HasPrefix(chosen.root, modules) ||
 		chosen.command != filepath.Join(root, "bin", "go") {

@@ -20,7 +20,7 @@ func TestSolutionsPassAndTraceFullState(t *testing.T) {
 		file := buildOnce(t, solutionDir(t, solution))
 		t.Run(solution, func(t *testing.T) {
 			t.Parallel()
-			trace := run(t, file, "3[A-D]$", 1)
+			trace := runWasm(t, file, "3[A-D]$", 1)
 			passed := strings.Count(trace.output, "--- PASS: ")
 			if !trace.passed || passed != len(allTests) {
 				t.Fatal(trace.output)
@@ -116,9 +116,9 @@ func checkMessages(t *testing.T, trace trace) {
 	}
 }
 
-func TestRequestTracesCallerOfSender(t *testing.T) {
+func TestRequestTraceIncludesCallSites(t *testing.T) {
 	dir := solutionDir(t, "modules")
-	for _, line := range run(t, buildOnce(t, dir), "TestBasicAgree3B", 1).linesWith("call") {
+	for _, line := range runWasm(t, buildOnce(t, dir), "TestBasicAgree3B", 1).linesWith("call") {
 		if line["in"] != "requestVote" {
 			continue
 		}
@@ -135,7 +135,7 @@ func TestRunsAreDeterministicPerSeed(t *testing.T) {
 	file := buildOnce(t, solutionDir(t, "mutex"))
 	settings := []string{"RAFTKIT_DELAY=20000", "RAFTKIT_SHUFFLE=10"}
 	lines := func(seed int) string {
-		return fmt.Sprint(run(t, file, "TestPersist3C", seed, settings...).lines)
+		return fmt.Sprint(runWasm(t, file, "TestPersist3C", seed, settings...).lines)
 	}
 	first := lines(1)
 	if lines(1) != first {
@@ -150,7 +150,7 @@ func TestRunsAreDeterministicPerSeed(t *testing.T) {
 func TestAssignmentsAreTraced(t *testing.T) {
 	file := buildOnce(t, filepath.Join("testdata", "assignments"))
 	got, want := map[string]bool{}, map[string]bool{}
-	for _, line := range run(t, file, "TestAssignments", 1).linesWith("by") {
+	for _, line := range runWasm(t, file, "TestAssignments", 1).linesWith("by") {
 		for part, at := range line["by"].(map[string]interface{}) {
 			got[fmt.Sprint("by ", part, " ", at)] = true
 		}
@@ -237,11 +237,11 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 				}
 			}
 			file := buildOnce(t, filepath.Join(dest, "mutex"))
-			if starts := len(run(t, file, interactiveTestPattern, 1, "@100=end").
+			if starts := len(runWasm(t, file, interactiveTestPattern, 1, "@100=end").
 				linesWith("start")); starts != 5 {
 				t.Errorf("interactive mode started %d servers, want 5", starts)
 			}
-			trace := run(t, file, "TestBasicAgree3B", 1)
+			trace := runWasm(t, file, "TestBasicAgree3B", 1)
 			if !trace.passed {
 				t.Fatal(trace.output)
 			}

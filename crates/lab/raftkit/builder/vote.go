@@ -8,17 +8,17 @@ import (
 )
 
 var (
-	// Names of functions that handle votes.
+	// voteFuncName matches the names of functions that handle votes.
 	voteFuncName = regexp.MustCompile(`(?i)vot|ballot|elect|candidate`)
-	// Names of fields that identify the sender of a request.
+	// senderFieldName matches the names of fields that identify the sender of a request.
 	senderFieldName = regexp.MustCompile(
 		`(?i)candidate|^(me|my|from|who|id|sender|server|node|peer)(id)?$`)
 )
 
-// findVote returns the field that stores the vote, for solutions where its name is not recognized.
-// It is the field that is assigned both a candidate's ID, in a vote handler, and the server's own
-// ID.
-func (h *assignmentHooks) findVote(syntax []*ast.File) string {
+// findVoteField returns the field that stores the vote, for solutions where its name is not
+// recognized. It is the field that is assigned both a candidate's ID, in a vote handler, and the
+// server's own ID.
+func (h *assignmentHooks) findVoteField(syntax []*ast.File) string {
 	var candidateFields []types.Object
 	selfFields := map[types.Object]bool{}
 	for _, file := range syntax {
@@ -34,9 +34,9 @@ func (h *assignmentHooks) findVote(syntax []*ast.File) string {
 					if !isField || !isPart || !senderFieldName.MatchString(from.Sel.Name) {
 						continue
 					}
-					switch field := h.field(to.Sel); {
+					switch field := h.serverField(to.Sel); {
 					case field == nil:
-					case h.field(from.Sel) != nil:
+					case h.serverField(from.Sel) != nil:
 						selfFields[field] = true
 					case voteFuncName.MatchString(function.Name.Name):
 						candidateFields = append(candidateFields, field)

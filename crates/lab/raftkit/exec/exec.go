@@ -15,8 +15,8 @@ type Cmd struct {
 	args           []string
 }
 
-// A Process is identified by its server's endpoint names. Each of its sockets is named after one of
-// them.
+// A Process is identified by its server's endpoint names. Each of the process's sockets is named
+// after one of these endpoints.
 type Process struct{ ends []string }
 
 // firstEndpointArg is the position of the server's first endpoint in the arguments. It follows the

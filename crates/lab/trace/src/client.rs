@@ -15,7 +15,7 @@ pub enum Call {
     Append,
     /// Removes a key.
     Delete,
-    /// A range scan whose results are missing the value of this key.
+    /// A range scan whose results omit the requested key. Complete scans are not traced.
     Scan,
 }
 
@@ -82,9 +82,9 @@ pub type Row<'a> = (&'a str, Option<&'a str>, u64);
 /// The progress of an operation that the user submitted to a TinyKV cluster.
 #[derive(Debug, Clone)]
 pub enum OperationStep<'a> {
-    /// The kit has received this command.
+    /// The cluster has received the operation. Holds the text of the command.
     Begin(&'a str),
-    /// A request was sent to this store.
+    /// A request was sent to the store with this ID.
     Sent(u32),
     /// The operation has finished.
     End {

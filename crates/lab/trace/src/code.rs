@@ -39,7 +39,7 @@ impl Code {
         })
     }
 
-    /// The line that called this function, or `self` if no caller is known.
+    /// Returns the location of this function's call site, or `self` if no caller is known.
     #[must_use]
     pub fn into_caller(mut self) -> Self {
         match self.callers.first().and_then(|caller| Self::parse(caller)) {
@@ -52,7 +52,8 @@ impl Code {
     }
 }
 
-/// The code that caused an event. It is decoded on demand, because few events ever need it.
+/// The code that caused an event. It is decoded on demand, because it is only needed for a few
+/// events.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Causes<'a> {
     pub(crate) at: &'a str,
@@ -63,7 +64,7 @@ pub struct Causes<'a> {
 }
 
 impl Causes<'_> {
-    /// The assignment that changed a field, if the event records it.
+    /// The source location of the assignment that changed `field`, if the event records it.
     #[must_use]
     pub fn assignment(&self, field: Field) -> Option<Code> {
         let mut code = Code::parse(self.by?.object()?.text(field.name()))?;
@@ -75,7 +76,7 @@ impl Causes<'_> {
         Some(code)
     }
 
-    /// The line that was running, if the event records it.
+    /// The source line that was executing when the event occurred, if the event records it.
     #[must_use]
     pub fn location(&self) -> Option<Code> {
         let mut code = Code::parse(self.at)?;

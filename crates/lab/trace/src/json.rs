@@ -28,7 +28,7 @@ impl<'a> Object<'a> {
         Some((object, &text[stream.byte_offset()..]))
     }
 
-    /// All keys and values.
+    /// Iterates over the keys and values in source order.
     pub fn iter(&self) -> impl Iterator<Item = (&'a str, Raw<'a>)> {
         self.0.iter().copied()
     }
@@ -39,19 +39,22 @@ impl<'a> Object<'a> {
         Some(self.iter().find(|(name, _)| *name == key)?.1)
     }
 
-    /// An integer or a boolean, or `None` if it is missing or does not fit `T`.
+    /// Parses the value of `key` as an integer or a boolean. Returns `None` if the key is missing
+    /// or the value is not a valid `T`.
     #[must_use]
     pub fn get<T: FromStr>(&self, key: &str) -> Option<T> {
         self.raw(key)?.scalar()
     }
 
-    /// An array or an enum, or `None` if it is missing or does not fit `T`.
+    /// Deserializes the value of `key`, such as an array or an enum. Returns `None` if the key is
+    /// missing or the value is not a valid `T`.
     #[must_use]
     pub fn decode<T: Deserialize<'a>>(&self, key: &str) -> Option<T> {
         self.raw(key)?.decode()
     }
 
-    /// See [`Raw::text`]. Empty if the key is missing.
+    /// Returns the value of `key` as text (see [`Raw::text`]), or an empty string if the key is
+    /// missing.
     #[must_use]
     pub fn text(&self, key: &str) -> &'a str {
         self.raw(key).and_then(Raw::text).unwrap_or_default()
@@ -65,7 +68,8 @@ impl<'a> Raw<'a> {
         self.0
     }
 
-    /// An integer or a boolean. Faster than [`Raw::decode`], which allocates an error on mismatch.
+    /// Parses the value as an integer or a boolean. This is faster than [`Raw::decode`], which
+    /// allocates an error on a type mismatch.
     #[must_use]
     pub fn scalar<T: FromStr>(self) -> Option<T> {
         self.0.parse().ok()
@@ -77,13 +81,14 @@ impl<'a> Raw<'a> {
         serde_json::from_str(self.0).ok()
     }
 
-    /// The value as an object.
+    /// Parses the value as an object, or returns `None` if it is not an object.
     #[must_use]
     pub fn object(self) -> Option<Object<'a>> {
         self.0.starts_with('{').then(|| self.decode())?
     }
 
-    /// A scalar without quotes, so `1` and `"1"` are equal. Escape sequences are not decoded.
+    /// Returns the text of a scalar without its quotes, so `1` and `"1"` give the same result, or
+    /// `None` for an array or object. Escape sequences are not decoded.
     #[must_use]
     pub fn text(self) -> Option<&'a str> {
         match self.0.as_bytes() {
@@ -96,7 +101,7 @@ impl<'a> Raw<'a> {
 
 impl<'de> Deserialize<'de> for Object<'de> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        // Enough for the longest event of a trace.
+        // Reserve enough capacity for the trace event with the most keys.
         deserializer.deserialize_map(Self(Vec::with_capacity(16)))
     }
 }

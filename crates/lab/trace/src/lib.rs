@@ -1,8 +1,9 @@
 //! The trace format: the JSON lines that the Go kit writes about a student's servers
 //! (`docs/reference/trace-format.md`).
 //!
-//! [`Timed::parse`] is the only parser, and [`Line`] lists every event. The order of JSON keys has
-//! no meaning. `tests/golden.jsonl` is written by the kit's Go tests and read by this crate's.
+//! [`Timed::parse`] is the only parser, and [`Line`] lists every event. The order of JSON keys is
+//! not significant. `tests/golden.jsonl` is written by the kit's Go tests and read by this crate's
+//! tests.
 
 mod client;
 mod code;
@@ -26,26 +27,27 @@ pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, 
 /// Maximum number of TinyKV stores that a trace can distinguish. No lab has that many servers.
 pub const MAX_STORES: u32 = 16;
 
-/// The store of a peer. The second peer of a region on store 3 is number 19.
+/// Returns the store that hosts a peer. A peer number is the store ID plus a multiple of
+/// [`MAX_STORES`], so a region's first peer on store 3 is number 3, and its second is 19.
 #[must_use]
 pub const fn store_of(peer: u32) -> u32 {
     peer % MAX_STORES
 }
 
-/// The lines of a text, including their line breaks.
-pub fn lines_with_ends(mut text: &[u8]) -> impl Iterator<Item = &[u8]> {
+/// Splits `text` into lines, keeping the line terminators.
+pub fn lines_inclusive(mut text: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::from_fn(move || {
         let length = memchr::memchr(b'\n', text).map_or(text.len(), |end| end + 1);
         text.split_off(..length).filter(|line| !line.is_empty())
     })
 }
 
-/// The lines of a text, without their line breaks.
+/// Splits `text` into lines, removing the line terminators.
 pub fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    lines_with_ends(text).map(|line| line.strip_suffix(b"\n").unwrap_or(line))
+    lines_inclusive(text).map(|line| line.strip_suffix(b"\n").unwrap_or(line))
 }
 
-/// The events of a run, without the program's output.
+/// Parses the events in a trace, skipping lines of ordinary program output.
 pub fn events(text: &[u8]) -> impl Iterator<Item = Timed<'_>> {
     lines(text).filter_map(Timed::parse)
 }
@@ -60,7 +62,8 @@ pub fn from_hex(digits: &str) -> Vec<u8> {
         .collect()
 }
 
-/// FNV-1a, for comparing commands and names without storing them.
+/// Computes the FNV-1a hash of `text`, so that commands and names can be compared without being
+/// stored.
 #[must_use]
 pub fn hash(text: &[u8]) -> u64 {
     let add = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
@@ -72,9 +75,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_include_empty_and_unterminated_ones() {
+    fn splitting_keeps_empty_and_unterminated_lines() {
         assert!(lines(b"a\n\nb").eq([&b"a"[..], b"", b"b"]));
-        assert!(lines_with_ends(b"a\n").eq([b"a\n"]));
+        assert!(lines_inclusive(b"a\n").eq([b"a\n"]));
         assert_eq!(lines(b"").count(), 0);
     }
 }

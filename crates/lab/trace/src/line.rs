@@ -23,7 +23,7 @@ pub enum Line<'a> {
     State(StateLine<'a>),
     /// A server sends a request.
     Request(Request<'a>),
-    /// A request or its response makes progress.
+    /// An RPC reaches a new stage, such as being delivered or lost.
     Progress {
         /// The request ID.
         rpc: u64,
@@ -43,7 +43,7 @@ pub enum Line<'a> {
     /// A server starts.
     Start {
         server: u32,
-        /// The incarnation, which is unique to each start.
+        /// The incarnation number, which is different each time a server starts.
         incarnation: u64,
         /// The number of servers in the group.
         size: u32,
@@ -53,14 +53,14 @@ pub enum Line<'a> {
     /// A server is killed.
     Crash {
         server: u32,
-        /// The incarnation that ends.
+        /// The incarnation of the server that is killed.
         incarnation: u64,
         /// The line of the test that killed the server.
         causes: Causes<'a>,
     },
     /// A leader accepted a command.
     Command {
-        /// The leader.
+        /// The ID of the leader.
         server: u32,
         /// The log index assigned to the command.
         index: u64,
@@ -107,7 +107,7 @@ pub enum Line<'a> {
     /// A leader updates a follower's match index based on the response to a request from an earlier
     /// term.
     StaleMatch {
-        /// The leader.
+        /// The ID of the leader.
         server: u32,
         /// The leader's incarnation.
         incarnation: u64,
@@ -126,10 +126,10 @@ pub enum Line<'a> {
         server: u32,
         /// The server's incarnation.
         incarnation: u64,
-        /// The line in the request handler.
+        /// The line in the request handler that reset the timer.
         causes: Causes<'a>,
     },
-    /// The kit has misread the log indexes so far, and corrects them from here on.
+    /// The kit had inferred the wrong log index offset. Indexes in later events are correct.
     Shift {
         /// The offset to add to the earlier indexes.
         by: i64,
@@ -158,7 +158,7 @@ pub enum Line<'a> {
     },
     /// A goroutine has held a mutex of a server during two consecutive polls of the kit.
     LockHeld {
-        /// Its ID in Go's stack dumps.
+        /// The goroutine's ID, as shown in Go's stack dumps.
         goroutine: u64,
         /// The line that locked the mutex.
         causes: Causes<'a>,
@@ -179,7 +179,7 @@ pub enum Line<'a> {
         /// Whether `rows` is the entire content of the database.
         is_whole: bool,
     },
-    /// An operation that the user submitted to a TinyKV cluster makes progress.
+    /// An operation that the user submitted to a TinyKV cluster reaches a new stage.
     Operation {
         /// The operation's sequence number, starting at 1.
         number: usize,
@@ -190,7 +190,8 @@ pub enum Line<'a> {
 }
 
 impl Line<'_> {
-    /// Whether the event is outside the Raft groups: it neither changes one nor advances its clock.
+    /// Whether the event is auxiliary, meaning that it neither changes a Raft group nor advances
+    /// the group's clock.
     #[must_use]
     pub const fn is_auxiliary(&self) -> bool {
         matches!(
@@ -225,8 +226,8 @@ pub struct WaitingWorker<'a> {
     pub since: u64,
     /// The goroutine state reported by Go, for example `chan send`.
     pub state: &'a str,
-    /// The course's function in which it is blocked, or empty if it is blocked in the student's
-    /// code.
+    /// The course-provided function in which the worker is blocked, or empty if the worker is
+    /// blocked in the student's code.
     pub calls: &'a str,
     /// The innermost line of the student's code.
     pub causes: Causes<'a>,
@@ -237,7 +238,8 @@ pub struct WaitingWorker<'a> {
 pub struct Response<'a> {
     /// The peer number; see [`crate::store_of`].
     pub server: u32,
-    /// `None` for the first of two responses to the same request.
+    /// The reason why the response is invalid, or `None` if this is the first of two responses to
+    /// the same request.
     pub flaw: Option<ResponseFlaw>,
     /// How long before this event the response was sent, in microseconds.
     pub ago: u64,
@@ -258,7 +260,7 @@ pub enum ResponseFlaw {
     NoTxn,
 }
 
-/// The dominant failure in a TinyKV region that is not serving requests.
+/// The request failure that accounts for most of an outage in a TinyKV region.
 #[derive(Debug, Clone)]
 pub struct Unserved<'a> {
     /// The store that the failed requests were sent to.
@@ -307,12 +309,13 @@ pub enum Saved<'a> {
         commit: Option<u64>,
         /// The number of keys set.
         rows: u64,
-        /// The key count and checksum of the region after the write. `None` unless all committed
-        /// entries are applied.
+        /// The key count and checksum of the region after the write, or `None` if some committed
+        /// entries are not yet applied.
         digest: Option<(u64, u64)>,
         /// Whether the write also sets keys of another region on this store.
         has_strays: bool,
-        /// The persisted last index. `None` unless it precedes a snapshot that was just persisted.
+        /// The persisted last log index if it is lower than the index of a snapshot that was just
+        /// persisted, or `None` otherwise.
         last: Option<u64>,
     },
 }
@@ -371,6 +374,6 @@ pub enum Applied {
         /// The last index in the snapshot, or `None` in editions of the lab that do not report it.
         index: Option<u64>,
     },
-    /// Anything else.
+    /// A message that is neither a command nor a snapshot.
     Other,
 }

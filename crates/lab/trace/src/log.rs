@@ -3,8 +3,8 @@
 /// A log, represented by the first index of each term and the last index.
 ///
 /// The first entry is excluded from comparisons, because many solutions keep a placeholder with an
-/// arbitrary term there after a snapshot. So are entries with term 0, which no real entry has. The
-/// `reported_` methods include both and are meant for display.
+/// arbitrary term there after a snapshot. Entries with term 0 are also excluded, because they can
+/// only be placeholders. The `reported_` methods include both and are meant for display.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Log {
     /// The first index of each term, paired with the term, in index order. Empty if the log is
@@ -28,7 +28,7 @@ pub struct TermSpan {
 }
 
 impl Log {
-    /// Whether the event included a valid log.
+    /// Whether the log is known, meaning that the trace event included a valid log.
     #[must_use]
     pub fn is_known(&self) -> bool {
         !self.terms.is_empty()
@@ -78,7 +78,8 @@ impl Log {
         spans.map(|((from, term), to)| (*from, to, *term))
     }
 
-    /// The term at an index, even of a placeholder. `None` if the index is outside the log.
+    /// The term at `index`, including placeholder entries, or `None` if the index is outside the
+    /// log.
     #[must_use]
     pub fn reported_term(&self, index: u64) -> Option<u64> {
         let after = self.terms.partition_point(|(from, _)| *from <= index);
@@ -117,7 +118,7 @@ impl Log {
 mod tests {
     use super::*;
 
-    fn log(terms: &[(u64, u64)], last: u64) -> Log {
+    fn new_log(terms: &[(u64, u64)], last: u64) -> Log {
         let terms = terms.to_vec();
         let mut log = Log { terms, last };
         log.clear_if_invalid();
@@ -126,7 +127,7 @@ mod tests {
 
     #[test]
     fn first_entry_is_never_compared() {
-        let log = log(&[(100, 0), (101, 5), (104, 7)], 104);
+        let log = new_log(&[(100, 0), (101, 5), (104, 7)], 104);
         assert_eq!(log.term(100), None);
         assert_eq!(log.term(101), Some(5));
         assert_eq!(log.term(104), Some(7));
@@ -155,28 +156,28 @@ mod tests {
     }
 
     #[test]
-    fn same_term_placeholder_hides_term_start() {
-        let log = log(&[(10, 5), (14, 7)], 20);
+    fn term_start_is_unknown_if_placeholder_has_same_term() {
+        let log = new_log(&[(10, 5), (14, 7)], 20);
         let first = log.spans(u64::MAX).next().expect("log should have a span");
         assert_eq!((first.from, first.to, first.starts_term), (11, 13, false));
     }
 
     #[test]
-    fn conflict_returns_first_index_with_different_terms() {
-        let one = log(&[(0, 0), (1, 1), (4, 2)], 6);
+    fn first_conflict_finds_first_term_mismatch() {
+        let one = new_log(&[(0, 0), (1, 1), (4, 2)], 6);
         assert_eq!(
-            one.first_conflict(&log(&[(0, 0), (1, 1), (5, 3)], 5)),
+            one.first_conflict(&new_log(&[(0, 0), (1, 1), (5, 3)], 5)),
             Some(4)
         );
-        assert_eq!(one.first_conflict(&log(&[(0, 0), (1, 1)], 3)), None);
-        assert_eq!(one.first_conflict(&log(&[(4, 9), (5, 2)], 9)), None);
-        assert_eq!(one.first_conflict(&log(&[(4, 9)], 9)), Some(5));
+        assert_eq!(one.first_conflict(&new_log(&[(0, 0), (1, 1)], 3)), None);
+        assert_eq!(one.first_conflict(&new_log(&[(4, 9), (5, 2)], 9)), None);
+        assert_eq!(one.first_conflict(&new_log(&[(4, 9)], 9)), Some(5));
     }
 
     #[test]
     fn invalid_logs_are_cleared() {
-        assert!(!log(&[(0, 0), (7, 1)], 3).is_known());
-        assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_known());
-        assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_known());
+        assert!(!new_log(&[(0, 0), (7, 1)], 3).is_known());
+        assert!(!new_log(&[(0, 0), (7, 1), (7, 2)], 9).is_known());
+        assert!(!new_log(&[(u64::MAX, 1)], u64::MAX).is_known());
     }
 }

@@ -8,7 +8,7 @@ use crate::json::Raw;
 /// Maximum nesting depth of the structs that are flattened.
 const MAX_DEPTH: u8 = 3;
 
-/// The fields of a request or response, under the student's names.
+/// The fields of a request or response, with the names that they have in the student's code.
 #[derive(Debug, Clone, Default)]
 pub struct Fields<'a>(Vec<Leaf<'a>>);
 
@@ -30,7 +30,7 @@ pub enum Value {
     Flag(bool),
     /// Log entries, run-length encoded as pairs of count and term.
     Entries(Vec<(u64, u64)>),
-    /// Anything else.
+    /// A value of any other type.
     Other,
 }
 
@@ -43,7 +43,7 @@ pub enum Kind {
     Append,
     /// A request to install a snapshot.
     Snapshot,
-    /// Anything else.
+    /// A request of any other type.
     Other,
 }
 
@@ -114,7 +114,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The value of the only integer field that matches, or `None` if none or several do.
-    fn only_number(&self, matches: impl Fn(&Leaf<'_>) -> bool) -> Option<i64> {
+    fn find_unique_number(&self, matches: impl Fn(&Leaf<'_>) -> bool) -> Option<i64> {
         let mut numbers = self.0.iter().filter_map(|leaf| match leaf.value {
             Value::Number(number) if matches(leaf) => Some(number),
             _ => None,
@@ -134,7 +134,7 @@ impl<'a> Fields<'a> {
         const EXCLUDED_WORDS: [&str; 10] = [
             "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
         ];
-        let term = self.only_number(|leaf| {
+        let term = self.find_unique_number(|leaf| {
             let has = |word| contains_ignore_case(leaf.name, word);
             leaf.depth <= depth && has("term") && !EXCLUDED_WORDS.into_iter().any(has)
         });
@@ -144,18 +144,19 @@ impl<'a> Fields<'a> {
     /// The index that precedes the request's entries, or `None` unless exactly one field matches.
     #[must_use]
     pub fn prev_log_index(&self) -> Option<i64> {
-        self.only_index("prev")
+        self.find_unique_index("prev")
     }
 
     /// The candidate's last log index, or `None` unless exactly one field matches.
     #[must_use]
     pub fn last_log_index(&self) -> Option<u64> {
-        u64::try_from(self.only_index("last")?).ok()
+        u64::try_from(self.find_unique_index("last")?).ok()
     }
 
-    /// The only non-term integer field whose name contains `word`.
-    fn only_index(&self, word: &str) -> Option<i64> {
-        self.only_number(|leaf| {
+    /// The value of the only integer field whose name contains `word` but not "term", or `None`
+    /// unless exactly one field matches.
+    fn find_unique_index(&self, word: &str) -> Option<i64> {
+        self.find_unique_number(|leaf| {
             contains_ignore_case(leaf.name, word) && !contains_ignore_case(leaf.name, "term")
         })
     }
@@ -196,7 +197,8 @@ impl<'a> Fields<'a> {
         for (name, value) in self.iter() {
             let is_named = words.iter().any(|word| contains_ignore_case(name, word));
             match *value {
-                // These flags have inverted meaning.
+                // A flag such as `Reject` is true on failure, so it makes the other flags
+                // ambiguous.
                 Value::Flag(_)
                     if NEGATIVE_WORDS
                         .iter()

@@ -1,4 +1,4 @@
-//! Turns a line of text into an event.
+//! Parses a line of a trace into an event.
 
 use crate::json::{Object, Raw};
 use crate::{
@@ -30,7 +30,8 @@ impl<'a> Timed<'a> {
     }
 }
 
-/// Each kind of event has one key that no other kind uses. `tag` is the value of that key.
+/// Parses an event by its identifying `key`, which no other kind of event uses. `tag` is the value
+/// of that key.
 fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
         "us" | "group" => return None,
@@ -199,7 +200,8 @@ fn parse_causes<'a>(fields: &Object<'a>) -> Causes<'a> {
 }
 
 fn parse_state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
-    // If the kit miscounts, indexes can be negative. The other fields are still valid.
+    // Indexes can be negative if the kit inferred the wrong log offset. The other fields are still
+    // valid.
     let terms = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
     let members: Option<Vec<u64>> = fields.decode("peers");
     let log = terms.zip(fields.get("last"));

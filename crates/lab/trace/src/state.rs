@@ -13,7 +13,8 @@ use crate::{Causes, Log};
 pub struct ServerState {
     /// The current term.
     pub term: u64,
-    /// The raw vote; see [`VoteEncoding`]. A value that is not a server ID means no vote.
+    /// The raw value of the student's vote field; see [`VoteEncoding`]. A value that is not a
+    /// server ID means that the server has not voted.
     pub vote: Option<i64>,
     /// Whether the server is the leader.
     pub leads: Option<bool>,
@@ -23,7 +24,8 @@ pub struct ServerState {
     pub applied: Option<u64>,
     /// The index of the last entry.
     pub last: Option<u64>,
-    /// Empty if unknown. [`Self::known_log`] distinguishes that from a log without entries.
+    /// The server's log, which is empty if it is unknown. Use [`Self::known_log`] to distinguish an
+    /// unknown log from a log without entries.
     pub log: Log,
     /// The server's configuration, if membership can change.
     pub members: Option<Members>,
@@ -44,7 +46,7 @@ impl ServerState {
 
     /// Formats a numeric field. Returns `None` if the field is unknown or not numeric.
     #[must_use]
-    pub fn number(&self, field: Field) -> Option<String> {
+    pub fn format_field(&self, field: Field) -> Option<String> {
         match field {
             Field::Term => Some(self.term.to_string()),
             Field::Vote => self.vote.map(|vote| vote.to_string()),
@@ -80,7 +82,7 @@ impl ServerState {
 #[derive(Debug, Clone)]
 pub struct StateLine<'a> {
     pub server: u32,
-    /// The incarnation, which is unique to each start.
+    /// The incarnation number, which is different each time a server starts.
     pub incarnation: u64,
     pub state: ServerState,
     /// The code that changed the state.
@@ -104,14 +106,14 @@ pub struct VoteEncoding {
 
 impl VoteEncoding {
     /// Records the value that a candidate stored when it voted for itself.
-    pub fn learn(&mut self, candidate: u32, vote: i64) {
+    pub fn record_self_vote(&mut self, candidate: u32, vote: i64) {
         self.exact += u64::from(vote == i64::from(candidate));
         self.plus_one += u64::from(vote == i64::from(candidate) + 1);
     }
 
-    /// The server that a stored value stands for. The caller checks that the server exists.
+    /// Decodes a stored vote into a server ID. The caller must check that the server exists.
     #[must_use]
-    pub fn server(self, vote: i64) -> Option<u32> {
+    pub fn decode_vote(self, vote: i64) -> Option<u32> {
         let offset = u32::from(self.plus_one > self.exact);
         u32::try_from(vote).ok()?.checked_sub(offset)
     }
@@ -127,7 +129,7 @@ pub struct Disk {
     pub last: Option<(u64, u64)>,
 }
 
-/// The members of a group, according to one of them.
+/// The membership of a Raft group, as reported by one of its servers.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Members {
     /// The total number of members.
@@ -137,7 +139,8 @@ pub struct Members {
 }
 
 impl Members {
-    /// Collects member numbers. 0 stands for a member without a number.
+    /// Creates the set from member numbers. A 0 represents a member that has not been assigned a
+    /// number.
     #[must_use]
     pub fn from_ids(numbers: &[u64]) -> Self {
         let known = numbers.iter().filter(|number| (1..64).contains(*number));
@@ -159,9 +162,9 @@ impl Members {
 pub enum Field {
     /// The current term.
     Term,
-    /// The vote.
+    /// The server that this server voted for in the current term.
     Vote,
-    /// The role.
+    /// The server's role, which determines whether it is the leader.
     Leads,
     /// The commit index.
     Commit,
@@ -203,9 +206,9 @@ impl FieldNames {
         Some(&self.0.iter().find(|(known, _)| *known == field)?.1)
     }
 
-    /// The student's name for a field, or else its name in the trace.
+    /// The student's name for a field, falling back to the field's name in the trace format.
     #[must_use]
-    pub fn label(&self, field: Field) -> &str {
+    pub fn display_name(&self, field: Field) -> &str {
         self.get(field).unwrap_or(field.name())
     }
 }
@@ -222,11 +225,12 @@ mod tests {
         }
     }
 
-    const LEADER: &str = r#""term":2,"vote":0,"leads":true,"commit":3,"last":4,"log":[[1,2]]"#;
+    const LEADER_FIELDS: &str =
+        r#""term":2,"vote":0,"leads":true,"commit":3,"last":4,"log":[[1,2]]"#;
 
     #[test]
     fn update_keeps_last_known_indexes_and_log() {
-        let mut known = parse_state(LEADER);
+        let mut known = parse_state(LEADER_FIELDS);
         known.update(parse_state(r#""term":3"#));
         assert_eq!((known.term, known.vote, known.leads), (3, None, None));
         assert_eq!((known.commit, known.log.term(4)), (Some(3), Some(2)));
@@ -236,7 +240,7 @@ mod tests {
 
     #[test]
     fn restart_keeps_only_persistent_state() {
-        let mut known = parse_state(LEADER);
+        let mut known = parse_state(LEADER_FIELDS);
         known.restart();
         assert_eq!((known.term, known.vote, known.last), (2, Some(0), Some(4)));
         assert_eq!((known.leads, known.commit), (None, None));

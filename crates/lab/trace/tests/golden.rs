@@ -1,4 +1,5 @@
-//! The contract with the Go kit. `raftkit/golden_test.go` checks that the kit writes this file.
+//! Tests the parser against `golden.jsonl`. `raftkit/golden_test.go` checks that the Go kit writes
+//! the same file, which keeps the two in sync.
 
 use trace::json::Object;
 use trace::{
@@ -21,7 +22,7 @@ macro_rules! assert_events {
 }
 
 #[test]
-fn every_event_is_known() {
+fn every_golden_event_is_recognized() {
     for text in GOLDEN.lines() {
         assert!(!matches!(parse_line(text), Line::Unknown), "{text}");
     }
@@ -46,7 +47,7 @@ fn key_order_is_ignored() {
 fn parses_server_events() {
     assert_events! {
         Line::Start { server: 0, incarnation: 1, size: 2, .. },
-        Line::Kit(names) if names.label(Field::Term) == "currentTerm",
+        Line::Kit(names) if names.display_name(Field::Term) == "currentTerm",
         Line::State(line) if (line.term, line.vote, line.leads) == (0, Some(-1), Some(false)),
         Line::State(line) if (line.commit, line.applied) == (Some(1), Some(1)),
         Line::State(line) if line.known_log().is_some_and(|log| log.last == 1)

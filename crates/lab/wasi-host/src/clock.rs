@@ -1,27 +1,27 @@
-//! Virtual time. The clock jumps ahead when all goroutines sleep, and work has fixed costs. If work
-//! were free, a loop that polls the clock would never end.
+//! A virtual clock. It jumps ahead when all goroutines sleep, and each operation advances it by a
+//! fixed cost. Without these costs, a loop that polls the clock would never end.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Cost of reading the clock, in nanoseconds. Go reads it on every goroutine switch, so this is
 /// also the cost of a switch.
-const READ_NS: u64 = 500;
+const CLOCK_READ_COST_NS: u64 = 500;
 /// Minimum sleep duration. No real machine can sleep for just a few nanoseconds.
 const MIN_SLEEP_NS: u64 = 1_000;
 /// Exclusive upper bound of the random jitter added to each sleep. As on a real machine, two timers
 /// of the same duration do not always fire in the same order.
-const JITTER_NS: u64 = 50_000;
+const MAX_JITTER_NS: u64 = 50_000;
 /// Maximum time that an idle `sched_yield` takes. Go waits for signals in a loop that yields but
 /// never sleeps.
-const YIELD_NS: u64 = 100_000;
+const MAX_YIELD_NS: u64 = 100_000;
 /// Base cost of 256 iterations of a busy-wait loop. Such a loop is waiting for a timer, so the cost
 /// grows by up to a factor of [`MAX_SPIN_FACTOR`] until the next sleep.
-const SPIN_NS: u64 = 20_000;
+const SPIN_COST_NS: u64 = 20_000;
 const MAX_SPIN_FACTOR: u64 = 100;
 /// Cost of persisting one byte. If disk writes were free, a test that submits as many commands as
 /// it can in five seconds would never finish.
-const SAVE_NS: u64 = 40;
+const PERSIST_COST_NS_PER_BYTE: u64 = 40;
 
 /// The virtual clock of one run.
 #[derive(Debug, Clone)]
@@ -53,18 +53,18 @@ impl Clock {
         self.now_ns
     }
 
-    /// Reads the clock on behalf of the program, which advances it. Returns nanoseconds since the
-    /// start.
+    /// Reads the clock on behalf of the program. Each read advances the clock slightly. Returns
+    /// nanoseconds since the start.
     pub fn read(&mut self) -> u64 {
         self.reads += 1;
-        self.advance(READ_NS);
+        self.advance(CLOCK_READ_COST_NS);
         self.now_ns
     }
 
     /// Advances the clock by at least `ns`, plus jitter, while all goroutines sleep.
     pub fn sleep(&mut self, ns: u64) {
         self.spin_factor = 0;
-        let jitter = self.rng.next_u64() % JITTER_NS;
+        let jitter = self.rng.next_u64() % MAX_JITTER_NS;
         self.advance(ns.max(MIN_SLEEP_NS).saturating_add(jitter));
     }
 
@@ -73,20 +73,20 @@ impl Clock {
         let reads = self.reads - self.reads_at_yield;
         self.reads_at_yield = self.reads;
         if reads <= 1 {
-            let jump = 1 + self.rng.next_u64() % YIELD_NS;
+            let jump = 1 + self.rng.next_u64() % MAX_YIELD_NS;
             self.advance(jump);
         }
     }
 
-    /// Charges for 256 iterations of a busy-wait loop.
-    pub fn spin(&mut self) {
+    /// Advances the clock by the cost of 256 iterations of a busy-wait loop.
+    pub fn charge_spin(&mut self) {
         self.spin_factor = MAX_SPIN_FACTOR.min(self.spin_factor + 1);
-        self.advance(SPIN_NS * self.spin_factor);
+        self.advance(SPIN_COST_NS * self.spin_factor);
     }
 
-    /// Charges for persisting `bytes` bytes.
-    pub fn save(&mut self, bytes: u32) {
-        self.advance(SAVE_NS * u64::from(bytes));
+    /// Advances the clock by the cost of persisting `bytes` bytes.
+    pub fn charge_persist(&mut self, bytes: u32) {
+        self.advance(PERSIST_COST_NS_PER_BYTE * u64::from(bytes));
     }
 
     fn advance(&mut self, ns: u64) {
@@ -111,7 +111,7 @@ mod tests {
         };
         assert_eq!(sleep_durations(1), sleep_durations(1));
         assert_ne!(sleep_durations(1), sleep_durations(2));
-        let range = 10_000_000..10_000_000 + JITTER_NS;
+        let range = 10_000_000..10_000_000 + MAX_JITTER_NS;
         assert!(sleep_durations(1).iter().all(|slept| range.contains(slept)));
     }
 
@@ -141,12 +141,12 @@ mod tests {
         let mut clock = Clock::new(1);
         let spin = |clock: &mut Clock| {
             let before = clock.now_ns();
-            clock.spin();
+            clock.charge_spin();
             clock.now_ns() - before
         };
-        assert_eq!(spin(&mut clock), SPIN_NS);
-        assert_eq!(spin(&mut clock), 2 * SPIN_NS);
+        assert_eq!(spin(&mut clock), SPIN_COST_NS);
+        assert_eq!(spin(&mut clock), 2 * SPIN_COST_NS);
         clock.sleep(5_000);
-        assert_eq!(spin(&mut clock), SPIN_NS);
+        assert_eq!(spin(&mut clock), SPIN_COST_NS);
     }
 }

@@ -29,11 +29,11 @@ pub enum FileError {
 type Result<T> = std::result::Result<T, FileError>;
 
 /// File descriptor of the preopened root directory.
-const ROOT: u32 = 3;
+const ROOT_FD: u32 = 3;
 /// Directories that exist initially. The labs' testers expect to find their source directory.
 const INITIAL_DIRS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
 /// Capacity of the file system in bytes, including directory entries.
-const CAPACITY: usize = 64 << 20;
+const CAPACITY_BYTES: usize = 64 << 20;
 /// Bytes charged per directory entry, in addition to its path.
 const DIR_ENTRY_SIZE: usize = 128;
 /// Maximum path length in bytes.
@@ -41,12 +41,13 @@ const PATH_MAX: usize = 4_096;
 /// Maximum number of open files.
 const OPEN_MAX: usize = 4_096;
 
-/// WASI `oflags` and, for `APPEND`, `fdflags`.
-const CREATE: u32 = 1;
-const MUST_BE_DIR: u32 = 2;
-const MUST_BE_NEW: u32 = 4;
-const TRUNCATE: u32 = 8;
-const APPEND: u32 = 1;
+/// Flags for opening a file. `FDFLAGS_APPEND` is a WASI `fdflags` bit, and the others are `oflags`
+/// bits.
+const OFLAGS_CREAT: u32 = 1;
+const OFLAGS_DIRECTORY: u32 = 2;
+const OFLAGS_EXCL: u32 = 4;
+const OFLAGS_TRUNC: u32 = 8;
+const FDFLAGS_APPEND: u32 = 1;
 
 /// The file system and its open file descriptors.
 #[derive(Debug)]
@@ -111,13 +112,13 @@ impl Files {
         }
         if let Some(node) = files.names.get([].as_slice()) {
             let root = Open::new(*node, Vec::new(), 0);
-            files.open.insert(ROOT, root);
+            files.open.insert(ROOT_FD, root);
         }
         files
     }
 
     /// Resolves `name` relative to an open directory and returns the normalized full path.
-    pub(crate) fn path(&self, dir: u32, name: &[u8]) -> Result<Vec<u8>> {
+    pub(crate) fn resolve_path(&self, dir: u32, name: &[u8]) -> Result<Vec<u8>> {
         let open = self.descriptor(dir)?;
         if !open.node.is_dir {
             return Err(FileError::NotDir);
@@ -141,7 +142,7 @@ impl Files {
         Ok(self.stat_node(*node))
     }
 
-    pub(crate) fn stat_open(&self, file: u32) -> Result<Stat> {
+    pub(crate) fn stat_fd(&self, file: u32) -> Result<Stat> {
         Ok(self.stat_node(self.descriptor(file)?.node))
     }
 
@@ -161,18 +162,22 @@ impl Files {
         }
         let has = |flag| flags & flag != 0;
         let node = match self.names.get(&path) {
-            Some(_) if has(MUST_BE_NEW) => return Err(FileError::Exists),
-            Some(node) if has(MUST_BE_DIR) && !node.is_dir => return Err(FileError::NotDir),
-            Some(node) if has(TRUNCATE) && node.is_dir => return Err(FileError::IsDir),
+            Some(_) if has(OFLAGS_EXCL) => return Err(FileError::Exists),
+            Some(node) if has(OFLAGS_DIRECTORY) && !node.is_dir => return Err(FileError::NotDir),
+            Some(node) if has(OFLAGS_TRUNC) && node.is_dir => return Err(FileError::IsDir),
             Some(node) => *node,
-            None if has(CREATE) => self.create_node(path.clone(), false)?,
+            None if has(OFLAGS_CREAT) => self.create_node(path.clone(), false)?,
             None => return Err(FileError::NotFound),
         };
-        if let Some(file) = self.files.get_mut(&node.number).filter(|_| has(TRUNCATE)) {
+        if let Some(file) = self
+            .files
+            .get_mut(&node.number)
+            .filter(|_| has(OFLAGS_TRUNC))
+        {
             self.size -= file.bytes.len();
             file.bytes.clear();
         }
-        let last = self.open.keys().next_back().map_or(ROOT, |last| *last);
+        let last = self.open.keys().next_back().map_or(ROOT_FD, |last| *last);
         let number = last.checked_add(1).ok_or(FileError::TooManyOpen)?;
         self.open.insert(number, Open::new(node, path, mode));
         Ok(number)
@@ -180,7 +185,7 @@ impl Files {
 
     pub(crate) fn close(&mut self, file: u32) -> Result<()> {
         let open = self.open.remove(&file).ok_or(FileError::NotOpen)?;
-        self.release(open.node);
+        self.free_if_unused(open.node);
         Ok(())
     }
 
@@ -243,7 +248,7 @@ impl Files {
         let bytes = &mut file.ok_or(FileError::IsDir)?.bytes;
         let size = usize::try_from(size).map_err(|_| FileError::NoSpace)?;
         let others = self.size - bytes.len();
-        if size > CAPACITY.saturating_sub(others) {
+        if size > CAPACITY_BYTES.saturating_sub(others) {
             return Err(FileError::NoSpace);
         }
         bytes.resize(size, 0);
@@ -254,7 +259,7 @@ impl Files {
     /// Sets the file offset and returns it. `offset` is relative to the start (`from` is 0), the
     /// current offset (1) or the end (2).
     pub(crate) fn seek(&mut self, file: u32, offset: i64, from: u32) -> Result<u64> {
-        let size = self.stat_open(file)?.size;
+        let size = self.stat_fd(file)?.size;
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
         let start = match from {
             0 => 0,
@@ -288,7 +293,7 @@ impl Files {
         if let Some(file) = self.files.get_mut(&node.number) {
             file.is_linked = false;
         }
-        self.release(node);
+        self.free_if_unused(node);
         Ok(())
     }
 
@@ -378,7 +383,7 @@ impl Files {
 
     fn insert_node(&mut self, path: Vec<u8>, is_dir: bool) -> Result<Node> {
         let size = self.size + DIR_ENTRY_SIZE + path.len();
-        if size > CAPACITY {
+        if size > CAPACITY_BYTES {
             return Err(FileError::NoSpace);
         }
         self.last_inode = self.last_inode.checked_add(1).ok_or(FileError::NoSpace)?;
@@ -400,7 +405,7 @@ impl Files {
     }
 
     /// Frees a file if it is unlinked and no longer open.
-    fn release(&mut self, node: Node) {
+    fn free_if_unused(&mut self, node: Node) {
         let file = self.files.get(&node.number);
         if let Some(file) = file.filter(|file| !file.is_linked)
             && !self.open.values().any(|open| open.node == node)
@@ -417,7 +422,7 @@ impl Open {
             node,
             path,
             at: 0,
-            appends: mode & APPEND != 0,
+            appends: mode & FDFLAGS_APPEND != 0,
         }
     }
 }
@@ -432,7 +437,7 @@ mod tests {
 
     /// Opens a path relative to the root.
     fn open(files: &mut Files, name: &str, flags: u32) -> Result<u32> {
-        let path = files.path(ROOT, name.as_bytes())?;
+        let path = files.resolve_path(ROOT_FD, name.as_bytes())?;
         files.open(path, flags, 0)
     }
 
@@ -444,13 +449,13 @@ mod tests {
     }
 
     fn write_text(files: &mut Files, name: &str, text: &str) -> Result<()> {
-        let file = open(files, name, CREATE | TRUNCATE)?;
+        let file = open(files, name, OFLAGS_CREAT | OFLAGS_TRUNC)?;
         files.write(file, None, text.as_bytes(), 5)?;
         files.close(file)
     }
 
-    fn names(files: &mut Files, dir: &str) -> Vec<String> {
-        let dir = open(files, dir, MUST_BE_DIR).expect("directory operation should succeed");
+    fn list_names(files: &mut Files, dir: &str) -> Vec<String> {
+        let dir = open(files, dir, OFLAGS_DIRECTORY).expect("directory operation should succeed");
         let names = files.list(dir, 0).expect("directory should be listable");
         let names = names
             .into_iter()
@@ -476,9 +481,7 @@ mod tests {
         assert_eq!(files.seek(file, -4, 2), Ok(6));
         assert_eq!(files.read(file, None, 100), Ok(b"\0you".as_slice()));
         assert_eq!(files.read(file, None, 100), Ok([].as_slice()));
-        let stat = files
-            .stat_open(file)
-            .expect("file operation should succeed");
+        let stat = files.stat_fd(file).expect("file operation should succeed");
         assert_eq!((stat.size, stat.modified_ns), (10, 9));
         files
             .set_size(file, 4)
@@ -493,7 +496,7 @@ mod tests {
         let mut files = Files::new();
         for text in ["one ", "two"] {
             let file = files
-                .open(b"log".to_vec(), CREATE, APPEND)
+                .open(b"log".to_vec(), OFLAGS_CREAT, FDFLAGS_APPEND)
                 .expect("file operation should succeed");
             files
                 .write(file, None, text.as_bytes(), 0)
@@ -517,8 +520,8 @@ mod tests {
             .rename(b"ab", b"tmp/e/b/c")
             .expect("file operation should succeed");
         assert_eq!(read_text(&mut files, "tmp/e/b/c").as_deref(), Ok("2"));
-        assert_eq!(names(&mut files, "tmp/e"), ["b"]);
-        assert_eq!(names(&mut files, ""), ["tmp", "src"]);
+        assert_eq!(list_names(&mut files, "tmp/e"), ["b"]);
+        assert_eq!(list_names(&mut files, ""), ["tmp", "src"]);
     }
 
     #[test]
@@ -544,7 +547,7 @@ mod tests {
     fn removed_file_is_readable_until_closed() {
         let mut files = Files::new();
         let before = files.size;
-        let file = open(&mut files, "a", CREATE).expect("file operation should succeed");
+        let file = open(&mut files, "a", OFLAGS_CREAT).expect("file operation should succeed");
         files
             .write(file, None, b"1", 0)
             .expect("file system should have space");
@@ -560,21 +563,21 @@ mod tests {
     #[test]
     fn resource_limits_are_enforced() {
         let mut files = Files::new();
-        let file = open(&mut files, "a", CREATE).expect("file operation should succeed");
+        let file = open(&mut files, "a", OFLAGS_CREAT).expect("file operation should succeed");
         assert_eq!(
             files.write(file, Some(u64::MAX), b"1", 0),
             Err(FileError::NoSpace)
         );
         assert_eq!(files.set_size(file, 1 << 40), Err(FileError::NoSpace));
         assert_eq!(files.seek(file, i64::MIN, 0), Err(FileError::Invalid));
-        let most = u64::try_from(CAPACITY - 100_000).expect("size should fit in u64");
+        let most = u64::try_from(CAPACITY_BYTES - 100_000).expect("size should fit in u64");
         files
             .set_size(file, most)
             .expect("file system should have space");
-        let other = open(&mut files, "b", CREATE).expect("file operation should succeed");
+        let other = open(&mut files, "b", OFLAGS_CREAT).expect("file operation should succeed");
         assert_eq!(files.set_size(other, most), Err(FileError::NoSpace));
         let long = vec![b'a'; PATH_MAX + 1];
-        assert_eq!(files.path(ROOT, &long), Err(FileError::Invalid));
+        assert_eq!(files.resolve_path(ROOT_FD, &long), Err(FileError::Invalid));
         let last = (0..).find_map(|_| open(&mut files, "a", 0).err());
         assert_eq!(last, Some(FileError::TooManyOpen));
         let names = (0_u32..).map(|number| [&long[9..], &number.to_le_bytes()].concat());

@@ -10,7 +10,7 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use crate::files::FileError;
 use crate::imports::{Import, ImportError, KIT, WASI, check_imports};
 use crate::memory::Memory;
-use crate::system::{End, List, NOT_SUPPORTED, Settings, System};
+use crate::system::{ERRNO_NOSYS, End, List, Settings, System};
 
 /// Number of host calls between checks of the resource limits.
 const LIMIT_CHECK_INTERVAL: u32 = 256;
@@ -107,7 +107,7 @@ impl Program {
             let function: Function = get(name)?.dyn_into()?;
             function.call0(&JsValue::NULL)?;
         }
-        // Programs built by older kits export the second name.
+        // Programs built by older kits export this function as `raftkit_obey`.
         let names = ["raftkit_take_orders", "raftkit_obey"].into_iter();
         let take_orders = names.flat_map(get).find_map(|it| it.dyn_into().ok());
         self.exports = Some(Exports { step, take_orders });
@@ -117,24 +117,24 @@ impl Program {
     /// Runs the program for at least `us` microseconds of virtual time. Returns how it ended, or
     /// `None` if it is still running.
     pub fn step(&mut self, us: u32) -> Option<End> {
-        self.call(|exports| exports.step.call1(&JsValue::NULL, &JsValue::from(us)))
+        self.call_export(|exports| exports.step.call1(&JsValue::NULL, &JsValue::from(us)))
     }
 
     /// Sends commands to the kit, which executes them at the start of the next step. Returns how
     /// the program ended, or `None` if it is still running.
-    pub fn order(&mut self, lines: &str) -> Option<End> {
+    pub fn send_commands(&mut self, lines: &str) -> Option<End> {
         self.system().push_stdin(lines.as_bytes());
-        self.call(|exports| match &exports.take_orders {
+        self.call_export(|exports| match &exports.take_orders {
             Some(take_orders) => take_orders.call0(&JsValue::NULL),
             None => Ok(JsValue::UNDEFINED),
         })
     }
 
-    fn call(&self, function: impl Fn(&Exports) -> Result<JsValue, JsValue>) -> Option<End> {
+    fn call_export(&self, function: impl Fn(&Exports) -> Result<JsValue, JsValue>) -> Option<End> {
         let exports = self
             .exports
             .as_ref()
-            .filter(|_| self.system().end().is_none());
+            .filter(|_| self.system().end_reason().is_none());
         if let Some(exports) = exports {
             // The program calls back into the host, so `self.host` must not be borrowed here.
             let result = function(exports);
@@ -142,10 +142,10 @@ impl Program {
             if let Err(error) = result {
                 host.system.finish(trap_from_error(&error));
             }
-            host.memory.refresh();
+            host.memory.refresh_views();
             host.system.check_limits(&host.memory);
         }
-        self.system().end().cloned()
+        self.system().end_reason().cloned()
     }
 
     /// Virtual time since the start, in nanoseconds.
@@ -164,8 +164,8 @@ impl Program {
     }
 }
 
-/// Converts an exception to a trap. The host throws only after it has recorded the end, so its own
-/// exceptions are never reported.
+/// Converts an exception to a trap. The host throws only after it has recorded why the run ended,
+/// so its own exceptions are never reported.
 fn trap_from_error(error: &JsValue) -> End {
     let Some(js_error) = error.dyn_ref::<js_sys::Error>() else {
         return End::Trap(format!("{error:?}"));
@@ -179,11 +179,11 @@ fn trap_from_error(error: &JsValue) -> End {
 fn build_imports(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
     let all = Object::new();
     let set = |object: &Object, name: &str, value: &JsValue| {
-        // This fails only for frozen objects.
+        // `Reflect::set` fails only for frozen objects, so the result can be ignored.
         let _ = Reflect::set(object, &JsValue::from_str(name), value);
     };
     let groups = [(WASI, Object::new()), (KIT, Object::new())];
-    let unsupported = Closure::<dyn Fn() -> u32>::new(|| NOT_SUPPORTED).into_js_value();
+    let unsupported = Closure::<dyn Fn() -> u32>::new(|| ERRNO_NOSYS).into_js_value();
     for import in imports {
         let group = groups.iter().find(|(module, _)| *module == import.module);
         if let Some((_, group)) = group {
@@ -214,7 +214,7 @@ impl Host {
 
 impl GuestMemory {
     /// Recreates the views if the memory has grown, which detaches the old buffer.
-    fn refresh(&mut self) {
+    fn refresh_views(&mut self) {
         if let Some(memory) = &self.memory
             && self.bytes.length() == 0
         {
@@ -275,23 +275,23 @@ impl Memory for GuestMemory {
 /// Converts the result of a host function to a return code. The program ignores the code of a
 /// function that has no result.
 trait ReturnCode {
-    fn code(self) -> u32;
+    fn return_code(self) -> u32;
 }
 
 impl ReturnCode for u32 {
-    fn code(self) -> u32 {
+    fn return_code(self) -> u32 {
         self
     }
 }
 
 impl ReturnCode for () {
-    fn code(self) -> u32 {
+    fn return_code(self) -> u32 {
         0
     }
 }
 
 impl ReturnCode for Result<(), FileError> {
-    fn code(self) -> u32 {
+    fn return_code(self) -> u32 {
         self.err().map_or(0, |error| error as u32)
     }
 }
@@ -307,13 +307,13 @@ fn handle_call<T: ReturnCode>(
         memory,
         calls,
     } = &mut *host.borrow_mut();
-    memory.refresh();
-    let code = handler(system, memory).code();
+    memory.refresh_views();
+    let code = handler(system, memory).return_code();
     *calls = calls.wrapping_add(1);
     if calls.is_multiple_of(LIMIT_CHECK_INTERVAL) {
         system.check_limits(memory);
     }
-    match system.end() {
+    match system.end_reason() {
         Some(_) => Err(JsValue::NULL),
         None => Ok(code),
     }
@@ -331,9 +331,9 @@ macro_rules! function {
     (@ $type:ty) => { $type };
 }
 
-/// Creates `path_open`. Its nine parameters exceed the limit of `Closure`, so a proxy passes them
-/// as an array.
-fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
+/// Creates the `path_open` host function. It has nine parameters, more than `Closure` supports, so
+/// a proxy passes them as an array.
+fn path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
     let host = Rc::clone(host);
     let open = move |_target: JsValue, _this: JsValue, all: Array| {
         let number = |nth| {
@@ -348,14 +348,14 @@ fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
     };
     let open = Closure::<dyn Fn(JsValue, JsValue, Array) -> Result<u32, JsValue>>::new(open);
     let handler = Object::new();
-    // This fails only for frozen objects.
+    // `Reflect::set` fails only for frozen objects, so the result can be ignored.
     let _ = Reflect::set(&handler, &JsValue::from_str("apply"), &open.into_js_value());
     // A proxy is callable only if its target is a function.
     let function = Closure::<dyn Fn()>::new(|| ()).into_js_value();
     Proxy::new(&function, &handler).into()
 }
 
-/// The implemented host functions. All others return `NOT_SUPPORTED`.
+/// The implemented host functions. All others return `ERRNO_NOSYS`.
 fn host_functions(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
     let mut all = process_functions(host).to_vec();
     all.extend(fd_functions(host));
@@ -370,16 +370,16 @@ fn process_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] 
         ("spin", function!(host, [], |system, _| system.spin())),
         ("save", function!(host, [bytes], |system, _| system.save(bytes))),
         ("args_sizes_get", function!(host, [count, size], |system, memory| {
-            system.list_sizes(List::Arguments, memory, count, size)
+            system.write_list_sizes(List::Arguments, memory, count, size)
         })),
         ("args_get", function!(host, [pointers, buffer], |system, memory| {
-            system.list_get(List::Arguments, memory, pointers, buffer)
+            system.write_list_strings(List::Arguments, memory, pointers, buffer)
         })),
         ("environ_sizes_get", function!(host, [count, size], |system, memory| {
-            system.list_sizes(List::Environment, memory, count, size)
+            system.write_list_sizes(List::Environment, memory, count, size)
         })),
         ("environ_get", function!(host, [pointers, buffer], |system, memory| {
-            system.list_get(List::Environment, memory, pointers, buffer)
+            system.write_list_strings(List::Environment, memory, pointers, buffer)
         })),
         ("clock_time_get", function!(host, [clock, _precision: u64, at], |system, memory| {
             system.clock_time_get(memory, clock, at)
@@ -444,7 +444,7 @@ fn fd_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
 #[rustfmt::skip]
 fn path_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 6] {
     [
-        ("path_open", path_open(host)),
+        ("path_open", path_open_function(host)),
         ("path_filestat_get", function!(host, [file, _flags, name, size, at], |system, memory| {
             system.path_filestat_get(memory, file, [name, size], at)
         })),

@@ -12,11 +12,11 @@ use crate::memory::Memory;
 mod file_calls;
 
 /// WASI `errno` values.
-const SUCCESS: u32 = 0;
-const INVALID: u32 = 28;
+const ERRNO_SUCCESS: u32 = 0;
+const ERRNO_INVAL: u32 = 28;
 /// `ENOSYS`, returned by every function that is not implemented.
 #[cfg(target_arch = "wasm32")]
-pub(crate) const NOT_SUPPORTED: u32 = 52;
+pub(crate) const ERRNO_NOSYS: u32 = 52;
 
 /// The base wall-clock time of a run: 2024-01-01, in nanoseconds since the Unix epoch.
 const BASE_TIME_NS: u64 = 1_704_067_200_000_000_000;
@@ -114,7 +114,7 @@ impl System {
 
     /// How the run ended, or `None` if it is still running.
     #[must_use]
-    pub const fn end(&self) -> Option<&End> {
+    pub const fn end_reason(&self) -> Option<&End> {
         self.end.as_ref()
     }
 
@@ -125,14 +125,14 @@ impl System {
         for mut partial in std::mem::take(&mut self.partial) {
             if !partial.is_empty() {
                 partial.push(b'\n');
-                self.print(&partial);
+                self.append_output(&partial);
             }
         }
     }
 
     /// Appends whole lines of standard output or standard error. A line that could be mistaken for
     /// a trace event, such as a student's own JSON log with a `us` key, is indented by a space.
-    fn print(&mut self, lines: &[u8]) {
+    fn append_output(&mut self, lines: &[u8]) {
         for line in lines.split_inclusive(|byte| *byte == b'\n') {
             if line.starts_with(b"{") && line.windows(4).any(|key| key == b"\"us\"") {
                 self.output.push(b' ');
@@ -177,26 +177,32 @@ impl System {
         }
     }
 
-    /// `raftkit.spin`: see [`Clock::spin`].
+    /// Implements `raftkit.spin`, which reports a busy-wait loop. See [`Clock::charge_spin`].
     pub fn spin(&mut self) {
-        self.clock.spin();
+        self.clock.charge_spin();
     }
 
-    /// `raftkit.save`: see [`Clock::save`].
+    /// Implements `raftkit.save`, which reports persisted bytes. See [`Clock::charge_persist`].
     pub fn save(&mut self, bytes: u32) {
-        self.clock.save(bytes);
+        self.clock.charge_persist(bytes);
     }
 
     /// Implements `args_sizes_get` and `environ_sizes_get`.
-    pub fn list_sizes(&self, which: List, memory: &mut impl Memory, count: u32, size: u32) -> u32 {
-        let list = self.list(which);
+    pub fn write_list_sizes(
+        &self,
+        which: List,
+        memory: &mut impl Memory,
+        count: u32,
+        size: u32,
+    ) -> u32 {
+        let list = self.list_strings(which);
         memory.write_u32(count, length_u32(list.len()));
         memory.write_u32(size, length_u32(list.iter().map(Vec::len).sum()));
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
     /// Implements `args_get` and `environ_get`.
-    pub fn list_get(
+    pub fn write_list_strings(
         &self,
         which: List,
         memory: &mut impl Memory,
@@ -204,15 +210,15 @@ impl System {
         buffer: u32,
     ) -> u32 {
         let mut at = buffer;
-        for (nth, text) in (0..).zip(self.list(which)) {
+        for (nth, text) in (0..).zip(self.list_strings(which)) {
             memory.write_u32(pointers.wrapping_add(4 * nth), at);
             memory.write(at, text);
             at = at.wrapping_add(length_u32(text.len()));
         }
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
-    fn list(&self, which: List) -> &[Vec<u8>] {
+    fn list_strings(&self, which: List) -> &[Vec<u8>] {
         match which {
             List::Arguments => &self.arguments,
             List::Environment => &self.environment,
@@ -224,29 +230,29 @@ impl System {
         let now = self.clock.read();
         let base = if clock == 0 { self.start_ns } else { 0 };
         memory.write_u64(at, base.saturating_add(now));
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
     /// Reports a resolution of one nanosecond for every clock.
     pub fn clock_res_get(&self, memory: &mut impl Memory, at: u32) -> u32 {
         memory.write_u64(at, 1);
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
     /// The wall-clock time in nanoseconds since the Unix epoch.
-    const fn time_of_day(&self) -> u64 {
+    const fn wall_clock_ns(&self) -> u64 {
         self.start_ns.saturating_add(self.clock.now_ns())
     }
 
     /// Fills a buffer from the seeded RNG.
     pub fn random_get(&mut self, memory: &mut impl Memory, at: u32, size: u32) -> u32 {
         if u64::from(size) > memory.size() {
-            return INVALID;
+            return ERRNO_INVAL;
         }
         let mut bytes = vec![0; size as usize];
         self.random.fill_bytes(&mut bytes);
         memory.write(at, &bytes);
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
     /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked. Files are
@@ -259,7 +265,7 @@ impl System {
     ) -> u32 {
         let [subscriptions, events, count] = request;
         if count > MAX_LIST_LEN {
-            return INVALID;
+            return ERRNO_INVAL;
         }
         let mut wait: Option<u64> = None;
         for nth in 0..count {
@@ -281,13 +287,13 @@ impl System {
             self.clock.sleep(ns);
         }
         memory.write_u32(result_ptr, count);
-        SUCCESS
+        ERRNO_SUCCESS
     }
 
-    /// `sched_yield`: see [`Clock::yield_now`].
+    /// Implements `sched_yield`. See [`Clock::yield_now`].
     pub fn sched_yield(&mut self) -> u32 {
         self.clock.yield_now();
-        SUCCESS
+        ERRNO_SUCCESS
     }
 }
 
@@ -315,7 +321,7 @@ mod tests {
     use super::*;
 
     /// Creates a system and a small program memory.
-    pub(super) fn system() -> (System, Vec<u8>) {
+    pub(super) fn new_system() -> (System, Vec<u8>) {
         let settings = Settings {
             seed: 7,
             arguments: vec!["raft.test".to_owned(), "-test.v".to_owned()],
@@ -326,25 +332,25 @@ mod tests {
         (System::new(&settings), vec![0; 512])
     }
 
-    fn text(memory: &[u8], at: u32) -> String {
+    fn read_c_string(memory: &[u8], at: u32) -> String {
         let bytes = memory[at as usize..].iter().take_while(|byte| **byte != 0);
         String::from_utf8(bytes.copied().collect()).expect("output should be UTF-8")
     }
 
     #[test]
     fn program_receives_arguments_and_environment() {
-        let (system, mut memory) = system();
-        system.list_sizes(List::Arguments, &mut memory, 0, 4);
+        let (system, mut memory) = new_system();
+        system.write_list_sizes(List::Arguments, &mut memory, 0, 4);
         assert_eq!((memory.read_u32(0), memory.read_u32(4)), (2, 18));
-        system.list_get(List::Arguments, &mut memory, 8, 100);
-        assert_eq!(text(&memory, memory.read_u32(12)), "-test.v");
-        system.list_get(List::Environment, &mut memory, 8, 200);
-        assert_eq!(text(&memory, 200), "RAFTKIT_DELAY=20000");
+        system.write_list_strings(List::Arguments, &mut memory, 8, 100);
+        assert_eq!(read_c_string(&memory, memory.read_u32(12)), "-test.v");
+        system.write_list_strings(List::Environment, &mut memory, 8, 200);
+        assert_eq!(read_c_string(&memory, 200), "RAFTKIT_DELAY=20000");
     }
 
     #[test]
     fn output_and_trace_lines_do_not_interleave() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         let mut print = |system: &mut System, text: &[u8]| {
             memory.write(100, text);
             memory.write_u32(0, 100);
@@ -360,19 +366,19 @@ mod tests {
         system.finish(End::Exit(0));
         let output = String::from_utf8(system.take_output()).expect("output should be UTF-8");
         assert_eq!(output, "one\n{\"us\":0,\"id\":3}\ntwo\nthree\n");
-        assert_eq!(system.end(), Some(&End::Exit(0)));
+        assert_eq!(system.end_reason(), Some(&End::Exit(0)));
     }
 
     #[test]
     fn printed_json_is_not_mistaken_for_trace_event() {
-        let (mut system, _) = system();
-        system.print(b"{\"id\":3,\"us\":7}\n{1 2}\n");
+        let (mut system, _) = new_system();
+        system.append_output(b"{\"id\":3,\"us\":7}\n{1 2}\n");
         assert_eq!(system.take_output(), b" {\"id\":3,\"us\":7}\n{1 2}\n");
     }
 
     #[test]
     fn poll_sleeps_until_earliest_timeout() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         for (nth, ns) in [(0, 5_000_000), (1, 2_000_000)] {
             memory.write_u64(48 * nth, u64::from(nth) + 70);
             memory.write_u64(48 * nth + 24, ns);
@@ -385,43 +391,43 @@ mod tests {
 
     #[test]
     fn run_ends_when_limit_is_exceeded() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         system.check_limits(&memory);
-        assert_eq!(system.end(), None);
+        assert_eq!(system.end_reason(), None);
         system.clock.sleep(2_000_000_000);
         system.check_limits(&memory);
-        assert_eq!(system.end(), Some(&End::TimeLimit));
-        let (mut other, _) = self::system();
+        assert_eq!(system.end_reason(), Some(&End::TimeLimit));
+        let (mut other, _) = new_system();
         memory.resize(2_000, 0);
         other.check_limits(&memory);
-        assert_eq!(other.end(), Some(&End::MemoryLimit));
-        let (mut printer, memory) = self::system();
+        assert_eq!(other.end_reason(), Some(&End::MemoryLimit));
+        let (mut printer, memory) = new_system();
         printer.output.resize(MAX_OUTPUT_BYTES + 1, b'\n');
         printer.check_limits(&memory);
-        assert_eq!(printer.end(), Some(&End::OutputLimit));
+        assert_eq!(printer.end_reason(), Some(&End::OutputLimit));
     }
 
     #[test]
     fn invalid_addresses_and_sizes_do_not_panic() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         for at in [500, u32::MAX] {
             system.trace(&memory, at, 40);
             system.clock_time_get(&mut memory, 0, at);
-            system.list_get(List::Arguments, &mut memory, at, at);
+            system.write_list_strings(List::Arguments, &mut memory, at, at);
             let _ = system.fd_write(&mut memory, 1, [at, 2], at);
             system.poll_oneoff(&mut memory, [at, at, 3], at);
         }
-        assert_eq!(system.random_get(&mut memory, 0, u32::MAX), INVALID);
+        assert_eq!(system.random_get(&mut memory, 0, u32::MAX), ERRNO_INVAL);
         assert_eq!(
             system.poll_oneoff(&mut memory, [0, 0, u32::MAX], 0),
-            INVALID
+            ERRNO_INVAL
         );
     }
 
     #[test]
     fn random_bytes_are_deterministic_per_seed() {
         let bytes = |seed| {
-            let (mut system, mut memory) = system();
+            let (mut system, mut memory) = new_system();
             if seed != 7 {
                 let settings = Settings {
                     seed,

@@ -11,14 +11,14 @@ use std::path::Path;
 
 use mutants::RULE_REGISTRIES;
 use protocol::course::CourseTest;
-use scenario::course::{TestRun, read, run_test, run_test_with};
+use scenario::course::{TestRun, parse_tests, run_test, run_test_with};
 
 fn load_tests() -> Vec<CourseTest> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/course");
     let files = ["tinykv.toml", "mit6824.toml"].map(|name| {
         let text =
             std::fs::read_to_string(dir.join(name)).expect("failed to read the course tests");
-        read(name, &text).unwrap_or_else(|error| panic!("{error}"))
+        parse_tests(name, &text).unwrap_or_else(|error| panic!("{error}"))
     });
     files.concat()
 }

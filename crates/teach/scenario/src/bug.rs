@@ -9,7 +9,7 @@ use cluster::{
     sim::{Simulation, SimulationConfig},
 };
 use protocol::Difference;
-use symptoms::{Demo, FIRST_SEED, Step, Target};
+use symptoms::{DEFAULT_SEED, Demo, Step, Target};
 use types::{
     action::Action,
     codec,
@@ -72,7 +72,7 @@ pub fn run_until_visible(
 /// # Errors
 ///
 /// Returns [`RunError::Recording`] if the recording cannot be decoded.
-pub fn record(
+pub fn record_demo(
     demo: &Demo,
     has_bug: bool,
     rule_registries: RuleRegistries,
@@ -88,7 +88,8 @@ pub fn record(
     })
 }
 
-/// Returns the first fact that differs between two runs, ignoring the bug injection itself.
+/// Returns the first reported state change (fact) that differs between two runs, ignoring the bug
+/// injection itself.
 #[must_use]
 pub fn first_difference(left: &[Frame], right: &[Frame]) -> Option<Difference> {
     let facts = |frames: &[Frame]| {
@@ -174,7 +175,7 @@ pub fn current_leader(frame: &Frame) -> Option<StoreId> {
     leaders.max_by_key(|store| store.term).map(|store| store.id)
 }
 
-/// Runs the steps of a demo on a cluster configured like the page's.
+/// Runs the steps of a demo on a cluster with the same configuration as in the web UI.
 pub struct BugRun {
     /// The underlying simulation.
     pub sim: Simulation<Server>,
@@ -192,8 +193,9 @@ impl BugRun {
     /// Creates a cluster and runs all steps of the demo.
     fn from_demo(demo: &Demo, has_bug: bool, rule_registries: RuleRegistries) -> Self {
         let mut run = Self::new(demo, has_bug, demo.seed, rule_registries, WARMUP_MS);
-        run.pause_seed = (demo.seed != FIRST_SEED).then_some(demo.seed);
-        // Trailing writes only show that the effect persists.
+        run.pause_seed = (demo.seed != DEFAULT_SEED).then_some(demo.seed);
+        // Trailing writes only show that the effect persists, so start checking for the effect at
+        // the last step that is not a write.
         let last = demo.steps.iter().rposition(|step| *step != Step::Write);
         for (index, step) in demo.steps.iter().enumerate() {
             if index == last.unwrap_or_default() {
@@ -221,7 +223,7 @@ impl BugRun {
         rule_registries: RuleRegistries,
         begin_ms: u64,
     ) -> Self {
-        // Only a changed membership needs stores without a replica.
+        // Spare stores without a replica are only needed if a step changes the membership.
         let changes_membership = |step: &Step| {
             use Step::{Add, Remove, RemoveLeader, RemoveTwo, RemoveUnheard};
             matches!(
@@ -271,7 +273,7 @@ impl BugRun {
             // until the bug takes effect.
             if demo.is_everywhere || store == target {
                 let name = has_bug.then(|| demo.bug.clone());
-                run.act(Action::Rule { store, name });
+                run.apply_action(Action::Rule { store, name });
             }
         }
         run
@@ -282,8 +284,8 @@ impl BugRun {
         self.sim.conductor_mut().frame()
     }
 
-    fn act(&mut self, action: Action) {
-        // Ignore the error: the page disables steps that no longer apply.
+    fn apply_action(&mut self, action: Action) {
+        // A step that no longer applies is disabled in the UI, so ignore it here too.
         drop(self.sim.act(action));
     }
 
@@ -331,7 +333,7 @@ impl BugRun {
             Step::FillDisk => vec![Action::FillDisk { store, full: true }],
             Step::FreeDisk => vec![Action::FillDisk { store, full: false }],
             Step::Campaign => admin(store, AdminCommand::Campaign),
-            Step::HoldVote => self.hold_vote(&frame, leader_id),
+            Step::HoldVote => self.hold_vote_actions(&frame, leader_id),
             Step::Lead => frame.region.peer_on(store).map_or_else(Vec::new, |peer| {
                 let command = AdminCommand::TransferLeader { to: peer.id };
                 admin(leader_id.unwrap_or(store), command)
@@ -350,14 +352,14 @@ impl BugRun {
         };
         self.written += 3;
         for action in actions {
-            self.act(action);
+            self.apply_action(action);
         }
         self.pause_between_steps();
     }
 
     /// Starts an election on the target store. The leader receives the store's messages, but its
     /// responses are held, and the store is disconnected from all other stores.
-    fn hold_vote(&self, frame: &Frame, leader: Option<StoreId>) -> Vec<Action> {
+    fn hold_vote_actions(&self, frame: &Frame, leader: Option<StoreId>) -> Vec<Action> {
         let store = self.store;
         let Some(leader) = leader.filter(|leader| *leader != store) else {
             return Vec::new();
@@ -420,7 +422,7 @@ impl BugRun {
         let region = frame.region.id;
         let request = AdminRequest { region, command };
         let store = peer.store;
-        self.act(Action::Admin { store, request });
+        self.apply_action(Action::Admin { store, request });
         for _ in 0..STEP_PAUSE_MS {
             self.sim.run_ms(1);
             let frame = self.frame();
@@ -431,7 +433,7 @@ impl BugRun {
             {
                 let others = frame.stores.iter().map(|node| node.id);
                 let others = others.filter(|other| *other != store).collect();
-                self.act(Action::Partition {
+                self.apply_action(Action::Partition {
                     groups: vec![vec![store], others],
                 });
                 break;

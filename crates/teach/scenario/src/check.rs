@@ -41,7 +41,7 @@ pub enum CheckError {
         error: RunError,
     },
     /// A step's end condition already holds when the step starts.
-    #[error("{place}: {condition:?} held before the step began")]
+    #[error("{place}: {condition:?} was true before the step")]
     Early {
         /// The affected step.
         place: Section,
@@ -70,14 +70,14 @@ pub enum CheckError {
 #[derive(Clone, Copy)]
 enum Part<'a> {
     Line(&'a Line),
-    /// None of these may hold yet.
+    /// Asserts that none of these conditions holds yet.
     NotYet(&'a [Condition]),
     Until(&'a [Condition]),
-    /// Runs on a clone, so later steps are unaffected.
+    /// Runs these lines on a clone of the cluster, so later steps are unaffected.
     Expect(&'a [Line]),
 }
 
-/// The parts that run on one cluster, up to the next restart.
+/// The actions and assertions that run on one cluster, until a step recreates it.
 struct Segment<'a> {
     settings: Settings,
     parts: Vec<(Section, Part<'a>)>,
@@ -96,13 +96,13 @@ pub fn check(
 ) -> Result<(), Vec<CheckError>> {
     let mut without_effect = BTreeSet::new();
     let mut needed = BTreeSet::new();
-    for segment in segments(scenario) {
+    for segment in split_into_segments(scenario) {
         let mut run = Run::new(segment.settings, rule_registries);
         for (index, (place, part)) in segment.parts.iter().enumerate() {
             if let Part::Line(Line::Do(instruction)) = part {
                 let name = (*place, index);
                 let rest = &segment.parts[index + 1..];
-                if !needed.contains(&name) && !passes(run.clone(), rest) {
+                if !needed.contains(&name) && !runs_without_error(run.clone(), rest) {
                     needed.insert(name);
                 } else if !needed.contains(&name) {
                     without_effect.insert((name, instruction.text.clone()));
@@ -131,13 +131,13 @@ pub fn check(
     }
 }
 
-fn passes(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
+fn runs_without_error(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
     parts
         .iter()
         .all(|(place, part)| part.execute(*place, &mut run).is_ok())
 }
 
-fn segments(scenario: &Scenario) -> Vec<Segment<'_>> {
+fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
     let new_segment = |changes: &Changes| Segment {
         settings: scenario
             .settings(changes)
@@ -194,8 +194,10 @@ impl Part<'_> {
 
     fn expects_violation(&self) -> bool {
         match self {
-            Part::Line(Line::Wait(conditions)) => conditions.iter().any(Condition::tests_violation),
-            Part::Until(conditions) => conditions.iter().any(Condition::tests_violation),
+            Part::Line(Line::Wait(conditions)) => {
+                conditions.iter().any(Condition::is_violation_check)
+            }
+            Part::Until(conditions) => conditions.iter().any(Condition::is_violation_check),
             Part::Line(_) | Part::NotYet(_) | Part::Expect(_) => false,
         }
     }

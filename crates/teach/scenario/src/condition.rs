@@ -66,7 +66,8 @@ enum Predicate {
     Down(Vec<StoreId>),
     /// These stores are running.
     Up(Vec<StoreId>),
-    /// These stores have stopped on their own, as opposed to being crashed.
+    /// These stores have stopped on their own, for example after a panic, rather than by an
+    /// injected crash.
     Stopped(Vec<StoreId>),
     /// All running stores have identical logs.
     SameLogs,
@@ -116,7 +117,7 @@ enum OperationOutcome {
     Refused,
 }
 
-const OUTCOMES: [(&str, OperationOutcome); 5] = [
+const OUTCOME_KEYWORDS: [(&str, OperationOutcome); 5] = [
     ("open", OperationOutcome::Open),
     ("done", OperationOutcome::Done),
     ("unknown", OperationOutcome::Unknown),
@@ -149,7 +150,7 @@ impl<'de> Deserialize<'de> for Condition {
     }
 }
 
-/// Parses `for 2 s: TEST within 30 s` into the duration, the timeout and the test.
+/// Parses `for 2 s: TEST within 30 s` into the hold duration, the timeout and the predicate.
 fn parse_condition(text: &str) -> Result<(u64, u64, Predicate), String> {
     let (text, timeout_ms) = match text.rsplit_once(" within ") {
         Some((text, limit)) => (text, parse_duration_ms(limit)?),
@@ -183,7 +184,7 @@ fn parse_alternatives(text: &str) -> Result<Predicate, String> {
     })
 }
 
-/// Splits `text` on `word`, except inside parentheses: `op(tea or milk)` is a single test.
+/// Splits `text` on `word`, except inside parentheses: `op(tea or milk)` is a single predicate.
 fn split_top_level<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
     let (mut parts, mut begin, mut is_inside) = (Vec::new(), 0, false);
     for (at, ch) in text.char_indices() {
@@ -340,7 +341,7 @@ fn sorted_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
 }
 
 fn parse_outcome(text: &str) -> Option<OperationOutcome> {
-    let mut all = OUTCOMES.iter();
+    let mut all = OUTCOME_KEYWORDS.iter();
     all.find(|(name, _)| *name == text)
         .map(|(_, outcome)| *outcome)
 }
@@ -349,7 +350,7 @@ fn parse_outcome(text: &str) -> Option<OperationOutcome> {
 fn parse_invariants(text: &str) -> Result<Vec<Invariant>, String> {
     let named = |text: &str| {
         let has_name =
-            |item: &&Invariant| format!("{}{}", item.letter(), item.number()) == text.trim();
+            |item: &&Invariant| format!("{}{}", item.label_prefix(), item.number()) == text.trim();
         let found = Invariant::ALL.iter().find(has_name).copied();
         found.ok_or_else(|| format!("unknown invariant {text:?}"))
     };
@@ -359,14 +360,14 @@ fn parse_invariants(text: &str) -> Result<Vec<Invariant>, String> {
 impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
-    pub fn tests_violation(&self) -> bool {
-        self.tests()
+    pub fn is_violation_check(&self) -> bool {
+        self.predicates()
             .any(|test| matches!(test, Predicate::Broken(_)))
     }
 
     /// Returns whether the condition depends on the linearizability checker.
-    pub(crate) fn tests_linearizability(&self) -> bool {
-        let mut tests = self.tests();
+    pub(crate) fn is_linearizability_check(&self) -> bool {
+        let mut tests = self.predicates();
         tests.any(
             |test| matches!(test, Predicate::Broken(all) if all.contains(&Invariant::Linearizable)),
         )
@@ -383,8 +384,8 @@ impl Condition {
         self.test.holds(frame)
     }
 
-    /// Iterates over the top-level test and its `and`/`or` operands.
-    fn tests(&self) -> impl Iterator<Item = &Predicate> {
+    /// Iterates over the top-level predicate and its `and`/`or` operands.
+    fn predicates(&self) -> impl Iterator<Item = &Predicate> {
         let groups = match &self.test {
             Predicate::Any(groups) => groups.as_slice(),
             _ => &[],
@@ -465,7 +466,7 @@ impl Predicate {
             Self::Read(key, expected) => {
                 latest_read(frame, key).is_some_and(|item| match expected {
                     Ok(expected) => outcome_of(&item.state) == *expected,
-                    Err(value) => returned_value(&item.state, value.as_deref()),
+                    Err(value) => has_returned_value(&item.state, value.as_deref()),
                 })
             }
             Self::Partition(groups) => sorted_groups(frame.cut.clone()) == *groups,
@@ -557,7 +558,7 @@ fn has_persisted(store: &StoreFrame, index: u64, term: u64) -> bool {
         && entries.any(|entry| entry.index.get() == index && entry.term.get() == term)
 }
 
-/// Compares `found` with `wanted` as sets. `wanted` must be sorted.
+/// Compares `found` with `expected` as sets. `expected` must be sorted.
 fn compare_sets(
     found: impl Iterator<Item = StoreId>,
     comparison: Comparison,
@@ -617,7 +618,7 @@ const fn outcome_of(state: &OperationState) -> OperationOutcome {
     }
 }
 
-fn returned_value(state: &OperationState, expected: Option<&str>) -> bool {
+fn has_returned_value(state: &OperationState, expected: Option<&str>) -> bool {
     match state {
         OperationState::Done {
             result: CommandResult::Get { value },

@@ -16,7 +16,7 @@ use types::{
     verdict::Violation,
 };
 
-pub use file::read;
+pub use file::parse_tests;
 
 use crate::{Run, RunError};
 use runner::Runner;
@@ -61,7 +61,7 @@ pub fn run_test_with(
     seed: u64,
     rule_registries: RuleRegistries,
 ) -> Result<TestRun, RunError> {
-    let settings = test_settings(test, seed)?;
+    let settings = settings_for_test(test, seed)?;
     let mut runner = Runner::new(settings, rule_registries, bug);
     let (mut begins, mut failure) = (Vec::<VirtualTime>::new(), None);
     for step in &test.steps {
@@ -85,7 +85,7 @@ pub fn run_test_with(
     })
 }
 
-fn test_settings(test: &CourseTest, seed: u64) -> Result<Settings, SettingError> {
+fn settings_for_test(test: &CourseTest, seed: u64) -> Result<Settings, SettingError> {
     let mut settings = Settings::default();
     for (name, value) in &test.settings {
         let spec = SettingSpec::by_name(name)?;

@@ -37,7 +37,7 @@ const HEADER: &str = r#"# For the format, see docs/reference/scenarios.md.
 ///
 /// Panics if the recording's settings are invalid. Decoded recordings always have valid settings.
 #[must_use]
-pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
+pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) -> String {
     let mut text = String::from(HEADER);
     let Some(segment) = recording.segments.last() else {
         return text;
@@ -95,7 +95,7 @@ fn write_settings(text: &mut String, settings: Settings) {
     for spec in TABLE {
         let value = spec.get(&settings);
         if value != spec.get(&Settings::default()) {
-            let value = match spec.names() {
+            let value = match spec.option_names() {
                 [] => value.to_string(),
                 _ => toml_string(&spec.format(value)),
             };
@@ -155,7 +155,7 @@ fn matching_line(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(S
 /// Formats an action as a scenario line, falling back to its kind and store if there is no syntax
 /// for it.
 #[must_use]
-pub fn line_of(action: &Action, frame: &Frame) -> String {
+pub fn action_to_line(action: &Action, frame: &Frame) -> String {
     format_action(action, frame).unwrap_or_else(|| {
         let kind: &str = action.into();
         let store = action
@@ -316,7 +316,7 @@ const fn describe_unsupported(action: &Action) -> &'static str {
         Action::CorruptRow { .. } => "a row was corrupted on a disk",
         Action::Drift { .. } => "a clock's speed was changed",
         Action::Link { .. } => "a link's settings were changed",
-        Action::Message { .. } => "one of several messages was handled",
+        Action::Message { .. } => "an action on an individual message",
         Action::Submit { .. } => "an unsupported client operation",
         Action::Admin { .. } | Action::Operator { .. } => {
             "an uncommon command, or one for another region"

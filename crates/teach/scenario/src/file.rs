@@ -22,11 +22,11 @@ pub struct Scenario {
     /// Overrides of the default settings.
     #[serde(default, deserialize_with = "deserialize_changes")]
     pub settings: Changes,
-    /// The heading above the stage.
+    /// The heading shown above the cluster diagram.
     pub title: Option<Text>,
     /// A sentence below the title that states what to observe or what to do.
     pub caption: Option<Text>,
-    /// The source text of a valid [`Goal`]. Makes the scenario an exercise.
+    /// The source text of a valid [`Goal`]. A scenario with a goal is an exercise.
     pub goal: Option<String>,
     /// The reader's permissions, in the format of [`Permission::parse_list`]. `None` allows
     /// everything.
@@ -34,7 +34,7 @@ pub struct Scenario {
     /// The script that runs before the cluster is displayed.
     #[serde(default)]
     pub before: Vec<Line>,
-    /// The script that continues a scene after its key moment. The page plays it back.
+    /// The script that runs after `before`. The UI plays it back while the reader watches.
     #[serde(default)]
     pub after: Vec<Line>,
     /// Lesson metadata, or `None` for a scene.
@@ -57,7 +57,7 @@ struct SpannedScripts {
 }
 
 /// Returns the 1-based line number of byte offset `at`.
-fn line_at(text: &str, at: usize) -> u32 {
+fn line_number_at(text: &str, at: usize) -> u32 {
     let before = text.bytes().take(at);
     before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
@@ -78,12 +78,14 @@ pub struct LessonStep {
     /// The script that runs automatically before the step is shown.
     #[serde(default)]
     pub setup: Vec<Line>,
-    /// The script equivalent of the reader's task.
+    /// A script that performs the reader's task, used when the reader skips the step or asks for a
+    /// demonstration.
     #[serde(default)]
     pub todo: Vec<Line>,
     /// Playback speed, in permille of real time. Defaults to 50.
     pub speed: Option<u32>,
-    /// The step ends when all of these hold, whether the reader or the script caused it.
+    /// The step ends when all of these conditions hold, whether as a result of the reader's actions
+    /// or of the script.
     #[serde(default)]
     pub until: Vec<Condition>,
     /// Test-only assertions that are checked after the step's script has run. They may include
@@ -219,13 +221,13 @@ impl ReadError {
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: impl fmt::Display) -> Self {
         Self::Invalid {
             file: file.to_owned(),
-            line: line_at(text, at),
+            line: line_number_at(text, at),
             problem: problem.to_string(),
         }
     }
 
     /// Converts a TOML parse error.
-    pub(crate) fn toml(file: &str, text: &str, error: &toml::de::Error) -> Self {
+    pub(crate) fn from_toml_error(file: &str, text: &str, error: &toml::de::Error) -> Self {
         let at = error.span().map_or(0, |span| span.start);
         Self::at(file, text, at, error.message())
     }
@@ -268,8 +270,8 @@ impl Location {
 }
 
 /// Returns the line number of `line` within the given step, falling back to the start of the step.
-pub(crate) fn line_in_step(text: &str, step: usize, line: &str) -> u32 {
-    line_at(text, Location::Line(Some(step), line.to_owned()).find(text))
+pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
+    line_number_at(text, Location::Line(Some(step), line.to_owned()).find(text))
 }
 
 impl Scenario {
@@ -279,11 +281,13 @@ impl Scenario {
     ///
     /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
-        let to_read_error = |error| ReadError::toml(file, text, &error);
+        let to_read_error = |error| ReadError::from_toml_error(file, text, &error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
         let SpannedScripts { before, after } = toml::from_str(text).map_err(to_read_error)?;
         let lines = before.iter().chain(&after);
-        scenario.line_numbers = lines.map(|line| line_at(text, line.span().start)).collect();
+        scenario.line_numbers = lines
+            .map(|line| line_number_at(text, line.span().start))
+            .collect();
         scenario
             .validate()
             .map_err(|(part, problem)| ReadError::at(file, text, part.find(text), problem))?;
@@ -373,7 +377,7 @@ impl LessonStep {
     fn validation_error(&self) -> Option<&'static str> {
         let right = self.answers.iter().filter(|answer| answer.right).count();
         if !self.answers.is_empty() && right != 1 {
-            Some("exactly one answer must be right")
+            Some("exactly one answer must be correct")
         } else if !self.answers.is_empty() && !self.todo.is_empty() {
             Some("a question cannot have `todo`; move it to the next step")
         } else if !self.todo.is_empty() && self.until.is_empty() {

@@ -24,7 +24,8 @@ pub struct Goal {
 #[derive(Debug, Clone)]
 struct Always {
     condition: Condition,
-    /// Whether the condition has ever held. Needed because no store is up while the cluster boots.
+    /// Whether the condition has ever held. The condition is only enforced from then on, because no
+    /// store is up while the cluster starts.
     has_held: bool,
 }
 
@@ -71,7 +72,7 @@ impl Goal {
         all.flat_map(Condition::stores).collect()
     }
 
-    /// Processes the next frame. Returns `None` while the goal is neither reached nor missed.
+    /// Processes the next frame. Returns `None` while the goal is neither reached nor failed.
     pub fn evaluate(&mut self, frame: &Frame) -> Option<GoalResult> {
         for item in &mut self.always {
             let holds = item.condition.holds(frame);
@@ -138,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn or_requires_only_one_alternative() {
+    fn or_condition_holds_if_any_operand_holds() {
         let lines = ["run 100 ms", "campaign S2", "leads(S2)"];
         for (goal, is_reached) in [
             ("leads(S1) or leads(S2)", true),
@@ -154,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn always_accepts_alternatives() {
+    fn always_condition_supports_or_operator() {
         const GOAL: &str = "leads(S3); always up(S1) or up(S2)";
         let single = ["run 100 ms", "crash S1", "campaign S3", "leads(S3)"];
         assert_eq!(first_result(GOAL, &single), Some(GoalResult::Reached));

@@ -48,31 +48,37 @@ type StoreVerb = (&'static str, fn(StoreId) -> Action);
 pub(crate) const STORE_VERBS: [StoreVerb; 14] = [
     ("crash", |store| Action::Crash { store }),
     ("crash-before-vote", |store| {
-        crash_at(store, Some(CrashMoment::BeforeVote))
+        crash_at_action(store, Some(CrashMoment::BeforeVote))
     }),
     ("crash-after-append", |store| {
-        crash_at(store, Some(CrashMoment::AfterAppend))
+        crash_at_action(store, Some(CrashMoment::AfterAppend))
     }),
     ("crash-in-snapshot", |store| {
-        crash_at(store, Some(CrashMoment::InSnapshot))
+        crash_at_action(store, Some(CrashMoment::InSnapshot))
     }),
-    ("cancel-crash", |store| crash_at(store, None)),
+    ("cancel-crash", |store| crash_at_action(store, None)),
     ("restart", |store| Action::Start { store }),
     ("pause", |store| Action::Pause { store }),
     ("resume", |store| Action::Resume { store }),
     ("stall", |store| Action::StallDisk { store }),
     ("fill", |store| Action::FillDisk { store, full: true }),
     ("clear", |store| Action::FillDisk { store, full: false }),
-    ("slow-clock", |store| drift(store, ClockRate::HALF)),
-    ("fast-clock", |store| drift(store, ClockRate::DOUBLE)),
-    ("true-clock", |store| drift(store, ClockRate::NORMAL)),
+    ("slow-clock", |store| {
+        clock_drift_action(store, ClockRate::HALF)
+    }),
+    ("fast-clock", |store| {
+        clock_drift_action(store, ClockRate::DOUBLE)
+    }),
+    ("true-clock", |store| {
+        clock_drift_action(store, ClockRate::NORMAL)
+    }),
 ];
 
-const fn crash_at(store: StoreId, moment: Option<CrashMoment>) -> Action {
+const fn crash_at_action(store: StoreId, moment: Option<CrashMoment>) -> Action {
     Action::CrashAt { store, moment }
 }
 
-const fn drift(store: StoreId, rate: ClockRate) -> Action {
+const fn clock_drift_action(store: StoreId, rate: ClockRate) -> Action {
     Action::Drift { store, rate }
 }
 
@@ -82,8 +88,8 @@ enum Verb {
     Act(Vec<Action>),
     /// Start an election.
     Campaign(StoreId),
-    /// Transfer leadership to the first store. The request goes to the second, or else to the
-    /// first.
+    /// Transfer leadership to the first store. The request is sent to the second store if one is
+    /// given, and to the first store otherwise.
     Transfer(StoreId, Option<StoreId>),
     /// Submit a client command, optionally via one of these stores (see `pick_target_store`).
     Submit(Command, Vec<StoreId>),
@@ -93,7 +99,8 @@ enum Verb {
     Split(Option<String>),
     /// Ask a store to split the displayed region.
     SplitAt(String, StoreId),
-    /// Add (`true`) or remove a peer on the first store. The second is the leader or the scheduler.
+    /// Add (`true`) or remove (`false`) a peer on the first store. The request is sent to the
+    /// second store, which is the leader or the scheduler.
     Change(bool, StoreId, StoreId),
     /// Replace the voters of a region, via the given store or else the region's leader.
     ChangeJointly(RegionId, Vec<StoreId>, Option<StoreId>),
@@ -101,7 +108,7 @@ enum Verb {
     Messages(MessageAction, StoreId, StoreId),
     /// Override the settings of these links. An empty list restores the cluster's settings.
     Link(Vec<(StoreId, StoreId)>, Vec<(String, u64)>),
-    /// Clog (`true`) or unclog a link.
+    /// Clog (`true`) or unclog (`false`) a link. A clogged link buffers its messages.
     Clog(bool, StoreId, StoreId),
 }
 
@@ -167,7 +174,7 @@ impl Line {
 impl Verb {
     fn stores(&self) -> Vec<StoreId> {
         match self {
-            Self::Act(actions) => actions.iter().flat_map(stores_of).collect(),
+            Self::Act(actions) => actions.iter().flat_map(referenced_stores).collect(),
             Self::Submit(_, on) => on.clone(),
             Self::Campaign(on) | Self::Compact(on) | Self::SplitAt(_, on) => vec![*on],
             Self::Transfer(to, via) => std::iter::once(*to).chain(*via).collect(),
@@ -181,7 +188,7 @@ impl Verb {
     }
 }
 
-fn stores_of(action: &Action) -> Vec<StoreId> {
+fn referenced_stores(action: &Action) -> Vec<StoreId> {
     match action {
         Action::Partition { groups } => groups.concat(),
         Action::Block { ways } => ways.iter().flat_map(|(from, to)| [*from, *to]).collect(),
@@ -344,7 +351,7 @@ fn parse_workload(text: &str) -> Result<Option<Workload>, String> {
     match workload.invalid_parameter() {
         Some(parameter) => {
             let (min, max) = parameter.range();
-            Err(format!("{} is {min} to {max}", parameter.name))
+            Err(format!("{} must be {min} to {max}", parameter.name))
         }
         None => Ok(Some(workload)),
     }

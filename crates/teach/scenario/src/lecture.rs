@@ -30,7 +30,10 @@ struct Playlist {
 /// # Errors
 ///
 /// Returns [`ReadError`] if the file failed to load, is too large or is invalid.
-pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLesson, ReadError> {
+pub fn parse_scenario_or_playlist(
+    address: Option<&str>,
+    text: Option<&str>,
+) -> Result<FromLesson, ReadError> {
     let name = address.map_or(DEFAULT_FILE_NAME, |address| split_url(address).1);
     // Some servers respond with an HTML page when the file does not exist.
     let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
@@ -81,7 +84,7 @@ fn split_url(address: &str) -> (&str, &str) {
 
 fn parse_playlist(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>, ReadError> {
     let Playlist { chapters } =
-        toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
+        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, &error))?;
     if !(1..=MAX_CHAPTERS).contains(&chapters.get_ref().len()) {
         let problem = format!("a playlist must have 1 to {MAX_CHAPTERS} chapters");
         return Err(ReadError::at(name, text, chapters.span().start, problem));
@@ -115,10 +118,10 @@ fn resolve_chapter(chapter: &str, playlist: Option<&str>) -> Result<String, Stri
 mod tests {
     use super::*;
 
-    const URL: &str = "https://uni.example/ds/week5.toml?v=2/3";
+    const FILE_URL: &str = "https://uni.example/ds/week5.toml?v=2/3";
 
     fn error_message(address: Option<&str>, text: Option<&str>) -> String {
-        read_for_page(address, text)
+        parse_scenario_or_playlist(address, text)
             .expect_err("the file should be rejected")
             .to_string()
     }
@@ -127,7 +130,8 @@ mod tests {
     fn parses_single_language_exercise_with_line_numbers() {
         let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
             before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
-        let Ok(FromLesson::File(file)) = read_for_page(Some(URL), Some(text)) else {
+        let Ok(FromLesson::File(file)) = parse_scenario_or_playlist(Some(FILE_URL), Some(text))
+        else {
             panic!("expected a scenario");
         };
         assert_eq!((&*file.name, &*file.title.en), ("week5.toml", "week5"));
@@ -148,7 +152,10 @@ mod tests {
             "https://other.example/b.toml",
         ];
         let expected = FromLesson::Playlist(expected.map(str::to_owned).into());
-        assert_eq!(read_for_page(Some(URL), Some(text)).ok(), Some(expected));
+        assert_eq!(
+            parse_scenario_or_playlist(Some(FILE_URL), Some(text)).ok(),
+            Some(expected)
+        );
     }
 
     #[test]
@@ -165,7 +172,7 @@ mod tests {
                 "line 2: unknown field `goal`",
             ),
         ] {
-            let error_message = error_message(Some(URL), Some(text));
+            let error_message = error_message(Some(FILE_URL), Some(text));
             assert!(
                 error_message.starts_with(&format!("week5.toml, {expected}")),
                 "{error_message}"
@@ -178,7 +185,7 @@ mod tests {
     #[test]
     fn rejects_missing_html_and_oversized_files() {
         for text in [None, Some("\n<!doctype html>")] {
-            assert!(error_message(Some(URL), text).contains("could not be loaded"));
+            assert!(error_message(Some(FILE_URL), text).contains("could not be loaded"));
         }
         let long = "#".repeat(MAX_FILE_BYTES + 1);
         assert!(error_message(None, Some(&long)).contains("at most 256 KB"));

@@ -26,11 +26,11 @@ mod script;
 
 pub use check::{CheckError, Section, check};
 pub use condition::{Condition, DEFAULT_TIMEOUT_MS, Progress};
-pub use export::{line_of, write};
+pub use export::{action_to_line, export_recording};
 pub use file::{Changes, LessonStep, ReadError, Scenario, SettingText};
 pub use goal::Goal;
 pub use instruction::{Instruction, Line};
-pub use lecture::read_for_page;
+pub use lecture::parse_scenario_or_playlist;
 pub use parse::SyntaxError;
 pub use player::{LessonPlayer, Reaction};
 pub use requests::Requests;
@@ -84,7 +84,7 @@ impl Scenario {
     ///
     /// Panics if the scene's file is invalid. A test parses all built-in scenes.
     #[must_use]
-    pub fn named(id: &str) -> Option<Self> {
+    pub fn built_in(id: &str) -> Option<Self> {
         let (_, text) = SCENES.iter().find(|(name, _)| *name == id)?;
         Some(Self::read(id, text).expect("invalid built-in scene"))
     }

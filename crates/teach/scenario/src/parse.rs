@@ -33,7 +33,7 @@ where
         type Value = T;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a line in quotes")
+            f.write_str("a quoted line")
         }
 
         fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {

@@ -18,19 +18,19 @@ use types::{
 
 use crate::{
     Changes, DEFAULT_TIMEOUT_MS, LessonStep, Line, Progress, ReadError, Scenario,
-    condition::max_timeout_us, file::line_in_step,
+    condition::max_timeout_us, file::line_number_in_step,
 };
 
 /// Default playback speed, slow enough to follow messages. In permille of real time.
 const DEFAULT_SPEED: u32 = 50;
-/// Playback speed while only waiting for time to pass.
+/// Playback speed while the step is only waiting for time to pass, in permille of real time.
 const FAST_FORWARD_SPEED: u32 = 1_000;
 /// Time after a reader's action at which an unfinished step speeds up, because individual messages
 /// are no longer of interest. In virtual microseconds.
 const FAST_FORWARD_AFTER_US: u64 = 400 * US_PER_MS;
 /// Timeout multiplier for lines that run while the reader watches, to allow for late frames.
 const TIMEOUT_FACTOR: u64 = 3;
-/// Number of subsequent steps for which a prediction remains visible.
+/// Number of steps after a question during which the reader's answer remains visible.
 const PREDICTION_STEPS: usize = 2;
 
 /// Start of the player's request ID range. The page uses lower IDs, and the page's scripts use IDs
@@ -63,20 +63,20 @@ pub struct LessonPlayer {
     mode: Mode,
     /// The remaining lines to run on the reader's behalf.
     todo: VecDeque<Line>,
-    /// Progress of the line or step being waited for.
+    /// Tracks how long the conditions of the current line or step have held.
     progress: Progress,
-    /// When the current line or the reader's step started waiting.
+    /// The virtual time at which the player started waiting for the current line or step.
     since: Option<VirtualTime>,
     /// Whether the step has exceeded the timeout of its conditions.
     is_late: bool,
     /// Whether the step is complete but stays on screen, because the next step would replace the
     /// cluster before the reader sees the result.
     is_finished: bool,
-    /// The index of the question's step and of the chosen answer.
+    /// The reader's answer to a question, as the step index and the answer index.
     prediction: Option<(usize, usize)>,
     /// The step last performed on the reader's behalf, and its actions.
     done: (usize, Vec<Action>),
-    /// Number of pending `Renew` requests. While it is nonzero, messages come from an old cluster.
+    /// Number of pending `Reset` requests. While it is nonzero, messages come from an old cluster.
     pending_resets: u32,
     /// IDs of the last action sent and the last one acknowledged. While they differ, frames do not
     /// reflect all actions.
@@ -176,7 +176,7 @@ impl LessonPlayer {
             FromConductor::Frame(frame)
                 if self.pending_resets == 0 && self.last_acked_id == self.last_request_id =>
             {
-                self.observe(frame, &mut out);
+                self.on_frame(frame, &mut out);
             }
             _ => {}
         }
@@ -201,10 +201,10 @@ impl LessonPlayer {
                 self.emit_view(&mut out);
             }
             Press::Answer(_) => {}
-            Press::Next if !is_open => self.next_step(&mut out),
+            Press::Next if !is_open => self.advance_to_next_step(&mut out),
             Press::Next if has_acted => return self.jump_to(self.step + 1, Then::Read),
             Press::Next => {
-                let lines = skip_script(self.current_step());
+                let lines = script_for_skipping(self.current_step());
                 self.run_script(lines, Vec::new(), Then::Next, &mut out);
             }
             Press::DoIt if !is_open => {}
@@ -233,10 +233,10 @@ impl LessonPlayer {
         for (nth, step) in steps.iter().enumerate().skip(first.unwrap_or_default()) {
             lines.extend(step.setup.iter().map(Line::text));
             if nth < self.step {
-                lines.extend(skip_script(step));
+                lines.extend(script_for_skipping(step));
             }
             let new = lines[line_numbers.len()..].iter();
-            line_numbers.extend(new.map(|line| line_in_step(&self.file.1, nth, line)));
+            line_numbers.extend(new.map(|line| line_number_in_step(&self.file.1, nth, line)));
         }
         self.pending_resets += 1;
         self.last_acked_id = self.last_request_id;
@@ -249,8 +249,8 @@ impl LessonPlayer {
         out
     }
 
-    /// Has the conductor run a script. The cluster is paused before and after it. `line_numbers` is
-    /// empty unless the script starts on a fresh cluster.
+    /// Asks the conductor to run a script. The cluster is paused before and after it.
+    /// `line_numbers` is empty unless the script starts on a fresh cluster.
     fn run_script(
         &mut self,
         lines: Vec<String>,
@@ -271,7 +271,7 @@ impl LessonPlayer {
         out.push(Reaction::Send(Box::new(script)));
     }
 
-    /// Handles the end of a script. `succeeded` is whether it succeeded.
+    /// Handles the end of a script: continues the lesson if it `succeeded`, and aborts otherwise.
     fn on_script_finished(&mut self, succeeded: bool, out: &mut Vec<Reaction>) {
         let Mode::Preparing(then) = self.mode else {
             return;
@@ -280,12 +280,12 @@ impl LessonPlayer {
             _ if !succeeded => self.abort_script(out),
             Then::Read => self.wait_for_reader(out),
             Then::Do => self.perform_step(out),
-            Then::Next => self.next_step(out),
+            Then::Next => self.advance_to_next_step(out),
         }
     }
 
     /// Advances to the next step, if there is one.
-    fn next_step(&mut self, out: &mut Vec<Reaction>) {
+    fn advance_to_next_step(&mut self, out: &mut Vec<Reaction>) {
         let Some(next) = self.scenario.steps.get(self.step + 1) else {
             return;
         };
@@ -348,7 +348,7 @@ impl LessonPlayer {
         }
     }
 
-    fn observe(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
+    fn on_frame(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
         while let Some(line) = self.todo.front() {
             let is_done = match line {
                 Line::Do(instruction) => {
@@ -421,7 +421,7 @@ impl LessonPlayer {
                 self.set_speed(None, out);
                 self.emit_view(out);
             } else {
-                self.next_step(out);
+                self.advance_to_next_step(out);
             }
             return;
         }
@@ -500,13 +500,14 @@ impl LessonPlayer {
 }
 
 /// Returns the script for skipping a step: its task, then its end conditions. Linearizability
-/// conditions are omitted because that checker catches up on its own.
-fn skip_script(step: &LessonStep) -> Vec<String> {
+/// conditions are omitted because the linearizability checker runs asynchronously and reports its
+/// result later.
+fn script_for_skipping(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
     let until = step
         .until
         .iter()
-        .filter(|cond| !cond.tests_linearizability());
+        .filter(|cond| !cond.is_linearizability_check());
     let until = until.map(|condition| condition.text.as_str());
     let until = until.collect::<Vec<_>>().join("; ");
     todo.chain((!until.is_empty()).then_some(until)).collect()

@@ -1,4 +1,5 @@
-//! Handles requests from an embed's host page: script lines, and a goal for the reader.
+//! Handles requests from a page that embeds the playground: script lines to run, and a goal for the
+//! reader.
 //!
 //! The input comes from another site, so lines are validated as strictly as in a file and the
 //! number of pending lines is limited.
@@ -297,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn goal_reports_reached_or_missed_once() {
+    fn goal_result_is_reported_only_once() {
         const GOAL: &str = "leads(S3); always up(S1 S2 S3)";
         for (line, result) in [
             ("campaign S3", GoalResult::Reached),

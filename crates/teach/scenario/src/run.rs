@@ -24,7 +24,7 @@ const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
     /// The settings are invalid.
-    #[error("the settings: {0}")]
+    #[error("invalid settings: {0}")]
     Settings(#[from] SettingError),
     /// An action is invalid in the current state.
     #[error("{line:?}: {why}")]
@@ -54,7 +54,7 @@ pub enum RunError {
         error: Box<Self>,
     },
     /// The run cannot be recorded.
-    #[error("no recording: {reason}")]
+    #[error("cannot record: {reason}")]
     Recording {
         /// The underlying error message.
         reason: String,
@@ -90,7 +90,8 @@ pub fn run(
     }
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
-        // A position includes all actions at that time, so the next action must come later.
+        // Seeking to a position replays all actions at that time, so advance the clock to keep the
+        // actions of `after` out of the position at the end of `before`.
         run.sim.run_until(now.plus(1));
     }
     for line in &scenario.after {
@@ -146,7 +147,7 @@ impl Run {
     /// Returns [`RunError`] if an instruction has no target or is rejected, or a wait times out.
     pub fn execute(&mut self, line: &Line) -> Result<(), RunError> {
         match line {
-            Line::Do(instruction) => self.act(instruction),
+            Line::Do(instruction) => self.execute_instruction(instruction),
             Line::Run(us) => {
                 let until = self.sim.conductor().now().plus(*us);
                 while self.sim.advance(until) {
@@ -158,7 +159,7 @@ impl Run {
         }
     }
 
-    fn act(&mut self, instruction: &Instruction) -> Result<(), RunError> {
+    fn execute_instruction(&mut self, instruction: &Instruction) -> Result<(), RunError> {
         let line = || instruction.text.clone();
         let actions = instruction.actions(&self.frame());
         if actions.is_empty() {

@@ -1,5 +1,5 @@
 //! Runs a script on a cluster at full speed. The caller polls the script after each round, so that
-//! actions on in-flight messages are never too late.
+//! an action on an in-flight message runs before the message is delivered.
 
 use std::collections::VecDeque;
 
@@ -22,7 +22,7 @@ pub struct Script {
     line_numbers: Vec<u32>,
     /// Number of lines after the one that [`Script::next`] last processed.
     following: usize,
-    /// When the first line started waiting.
+    /// The virtual time at which the current line started waiting.
     since: Option<VirtualTime>,
     progress: Progress,
 }
@@ -62,7 +62,7 @@ impl Script {
     /// # Errors
     ///
     /// Returns the error message for the first invalid line.
-    pub fn sequel(lines: Vec<String>) -> Result<Self, String> {
+    pub fn read_continuation(lines: Vec<String>) -> Result<Self, String> {
         let mut script = Self::read(lines)?;
         script.lines.push_front(Line::Run(1));
         Ok(script)
@@ -102,7 +102,7 @@ impl Script {
                     if actions.is_empty() {
                         return Err(format!("{:?} has no target", instruction.text));
                     }
-                    self.pop();
+                    self.finish_line();
                     return Ok(ScriptStep::Act(actions));
                 }
                 Some(Line::Run(us)) => Some(since.plus(*us)),
@@ -118,7 +118,7 @@ impl Script {
             if let Some(until) = until.filter(|until| frame.now < *until) {
                 return Ok(ScriptStep::Advance(until));
             }
-            self.pop();
+            self.finish_line();
         }
     }
 
@@ -152,12 +152,12 @@ impl Script {
                 Line::Wait(all) if !self.progress.all_satisfied(all, frame) => {
                     return self.progress.next_deadline(all, frame.now);
                 }
-                Line::Run(_) | Line::Wait(_) => self.pop(),
+                Line::Run(_) | Line::Wait(_) => self.finish_line(),
             }
         }
     }
 
-    fn pop(&mut self) {
+    fn finish_line(&mut self) {
         self.lines.pop_front();
         (self.since, self.progress) = (None, Progress::default());
     }

@@ -1,5 +1,5 @@
-//! Tests the symptom finder's demos: on a cluster configured like the page's, each demo's steps
-//! show an effect with the injected bug and none without it.
+//! Tests the symptom finder's demos: on a cluster with the same configuration as in the web UI,
+//! each demo's steps show an effect with the injected bug and none without it.
 //!
 //! To run a single demo: `DEMO=half_commits cargo test -p scenario --test bugs -- --nocapture`.
 
@@ -19,7 +19,7 @@ use cluster::{
 use scenario::{
     Condition,
     bug::{
-        BugRun, SETTLE_MS, current_leader, find_other_schedule, first_difference, record,
+        BugRun, SETTLE_MS, current_leader, find_other_schedule, first_difference, record_demo,
         run_until_visible,
     },
 };
@@ -31,9 +31,10 @@ use types::{
     verdict::Violation,
 };
 
-use support::on_two_threads;
+use support::map_on_two_threads;
 
-/// The number of seeds in the default run, and the total including the ignored test.
+/// The number of seeds that the default test runs, and the total number including those of the
+/// slow, ignored test.
 const SEED_COUNTS: (u64, u64) = (2, 5);
 
 /// Summarizes the effects that a user could see on the page.
@@ -104,25 +105,25 @@ fn observed_effects(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_demo_shows_its_bug() {
-    assert_demos_show_bugs(1..=SEED_COUNTS.0);
+fn every_demo_reproduces_its_bug() {
+    assert_demos_reproduce_bugs(1..=SEED_COUNTS.0);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn every_demo_shows_its_bug_with_further_seeds() {
-    assert_demos_show_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
+fn every_demo_reproduces_its_bug_with_more_seeds() {
+    assert_demos_reproduce_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
 }
 
-fn assert_demos_show_bugs(seeds: RangeInclusive<u64>) {
+fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let only = std::env::var("DEMO").ok();
     let is_selected = |bug: &&str| only.as_ref().is_none_or(|only| only == bug);
     let bugs: Vec<&str> = library.demos().filter(is_selected).collect();
-    let results = on_two_threads(bugs, |bug| {
+    let results = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         assert!(
-            mutants::name(&demo.bug).is_some(),
+            mutants::static_bug_name(&demo.bug).is_some(),
             "unknown bug {}",
             demo.bug
         );
@@ -150,7 +151,7 @@ fn assert_demos_show_bugs(seeds: RangeInclusive<u64>) {
 fn demo_recording_includes_violation() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
-    let fired = on_two_threads(bugs, |bug| {
+    let fired = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         let (recording, violation) = run_until_visible(demo, true, RULE_REGISTRIES)
             .unwrap_or_else(|error| panic!("{error}"));
@@ -222,7 +223,7 @@ fn last_demo_frame_shows_described_effect() {
         !is_fatal && !INSPECTOR_ONLY_BUGS.contains(bug)
     };
     let bugs: Vec<&str> = library.demos().filter(is_shown).collect();
-    let lines = on_two_threads(bugs, |bug| {
+    let lines = map_on_two_threads(bugs, |bug| {
         let missing = missing_effects(library.demo(bug).expect("listed demo should exist"));
         (!missing.is_empty()).then(|| format!("{bug}: {missing:?}"))
     });
@@ -236,7 +237,7 @@ fn last_demo_frame_shows_described_effect() {
 
 /// Samples a frame of the run every 100 virtual milliseconds.
 fn sample_frames(demo: &Demo, has_bug: bool) -> Vec<Frame> {
-    let recording = record(demo, has_bug, RULE_REGISTRIES);
+    let recording = record_demo(demo, has_bug, RULE_REGISTRIES);
     let recording = recording.unwrap_or_else(|error| panic!("{error}"));
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     let (begin, end) = playback.span();
@@ -253,7 +254,7 @@ fn sample_frames(demo: &Demo, has_bug: bool) -> Vec<Frame> {
 fn buggy_run_diverges_only_after_injection() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
-    let found = on_two_threads(bugs, |bug| {
+    let found = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         let with_bug = std::panic::catch_unwind(|| sample_frames(demo, true));
         assert_eq!(with_bug.is_err(), demo.is_fatal, "{bug}");
@@ -264,16 +265,16 @@ fn buggy_run_diverges_only_after_injection() {
     // The bug is injected after two seconds.
     let is_early = |(_, at): &&(&str, Option<u64>)| at.is_some_and(|at| at < 2_000_000);
     assert_eq!(found.iter().find(is_early), None);
-    // Disk writes are not recorded as facts, so a few bugs produce no difference here.
+    // The comparison does not include disk writes, so a few bugs produce no difference here.
     let same = found.iter().filter(|(_, at)| at.is_none()).count();
     assert!(same * 10 < found.len(), "{found:?}");
 }
 
 #[test]
-fn other_schedule_violates_same_invariant() {
+fn alternative_schedule_violates_same_invariant() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
-    let results = on_two_threads(bugs, |bug| {
+    let results = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         let run = |demo| {
             run_until_visible(demo, true, RULE_REGISTRIES).expect("failed to record the demo")

@@ -22,7 +22,7 @@ use protocol::course::CourseTest;
 use raftstore::audit;
 use scenario::{
     Run,
-    course::{TestRun, read, run_test_with},
+    course::{TestRun, parse_tests, run_test_with},
 };
 use types::{
     action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
@@ -93,7 +93,7 @@ const FILES: [(&str, &str); 2] = [
 ];
 
 fn load_tests() -> Vec<CourseTest> {
-    let load = |(name, text)| read(name, text).unwrap_or_else(|error| panic!("{error}"));
+    let load = |(name, text)| parse_tests(name, text).unwrap_or_else(|error| panic!("{error}"));
     FILES.map(load).concat()
 }
 
@@ -139,8 +139,8 @@ fn assert_fails_only_with_bug(name: &str) {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn every_test_passes_with_another_seed() {
-    support::on_two_threads(load_tests(), |test| {
+fn every_course_test_passes_with_another_seed() {
+    support::map_on_two_threads(load_tests(), |test| {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
         let result =
             run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
@@ -170,7 +170,7 @@ fn check_run(result: TestRun) -> Result<(), String> {
         .conductor()
         .now()
         .plus(CONVERGENCE_TIMEOUT_MS * types::time::US_PER_MS);
-    while !replicas_converged(&mut cluster, &stores) {
+    while !have_replicas_converged(&mut cluster, &stores) {
         if cluster.sim_mut().conductor().now() >= end {
             return Err("the replicas did not converge".to_owned());
         }
@@ -194,7 +194,7 @@ fn check_run(result: TestRun) -> Result<(), String> {
 }
 
 /// Returns whether every member of every region has the same data as its leader.
-fn replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
+fn have_replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let sim = cluster.sim_mut();
     let nodes = stores
         .iter()
@@ -298,7 +298,7 @@ faults = []
         ),
         ("name = \"TestA\"\nclient = 1", "line 10"),
     ] {
-        let error = read("x.toml", &format!("{rounds}[[tests]]\n{test}"));
+        let error = parse_tests("x.toml", &format!("{rounds}[[tests]]\n{test}"));
         let error = error.expect_err("the file should be rejected").to_string();
         assert!(
             error.starts_with("x.toml") && error.contains(expected),

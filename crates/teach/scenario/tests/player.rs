@@ -124,7 +124,8 @@ impl Page {
         }
     }
 
-    /// Performs an action. The reader's actions use small `ask` IDs.
+    /// Performs an action and notifies the player. The player treats a small `id` as an action by
+    /// the reader.
     fn act(&mut self, id: RequestId, action: Action) {
         let result = self.run.sim_mut().act(action);
         self.on_message(&FromConductor::Acted { id, result });
@@ -144,7 +145,7 @@ impl Page {
         }
     }
 
-    fn show_frame(&mut self) {
+    fn deliver_frame(&mut self) {
         if let Some(script) = self.script.take() {
             let result = self.run_script(script);
             self.on_message(&FromConductor::Scripted(result.map(|()| false)));
@@ -163,7 +164,7 @@ impl Page {
             if predicate(self.view()) {
                 return;
             }
-            self.show_frame();
+            self.deliver_frame();
         }
         let LessonView { step, state, .. } = self.view();
         let (step, state) = (*step, *state);
@@ -222,7 +223,7 @@ fn every_lesson_plays_to_completion() {
 }
 
 #[test]
-fn automatic_actions_are_listed_until_next_step_ends() {
+fn scripted_actions_stay_listed_until_next_step_ends() {
     let mut page = Page::open("three-of-five", 3);
     page.wait_for_step(3);
     page.press(Press::DoIt);
@@ -288,7 +289,7 @@ fn stuck_step_times_out_and_can_be_retried() {
 }
 
 #[test]
-fn wrong_actions_time_out_promptly() {
+fn step_times_out_promptly_after_wrong_actions() {
     let mut page = Page::open("three-of-five", 3);
     page.wait_for_step(3);
     let acted_ms = page.real_ms;
@@ -296,7 +297,7 @@ fn wrong_actions_time_out_promptly() {
     let command = Command::put("drink", "juice");
     page.act(1, Action::Submit { command, via: None });
     for _ in 0..240 {
-        page.show_frame();
+        page.deliver_frame();
     }
     let store = StoreId::new(3);
     page.act(2, Action::Crash { store });
@@ -306,7 +307,7 @@ fn wrong_actions_time_out_promptly() {
 }
 
 #[test]
-fn action_during_setup_restarts_setup() {
+fn reader_action_during_setup_restarts_setup_script() {
     let mut page = Page::open("three-of-five", 4);
     assert_eq!(page.view().state, StepState::Preparing);
     let store = StoreId::new(1);
@@ -320,7 +321,7 @@ fn skipping_step_cancels_pending_actions() {
     let mut page = Page::open("partition", 2);
     page.wait_for_step(2);
     page.press(Press::DoIt);
-    page.show_frame();
+    page.deliver_frame();
     assert_eq!(
         page.action_count, 0,
         "no action should be sent before a leader exists"
@@ -329,13 +330,13 @@ fn skipping_step_cancels_pending_actions() {
     page.wait_for_step(3);
     (page.speed_permille, page.is_running) = (1_000, true);
     for _ in 0..120 {
-        page.show_frame();
+        page.deliver_frame();
     }
     assert_eq!(page.action_count, 0);
 }
 
 #[test]
-fn action_during_skip_still_applies_skipped_step() {
+fn skipped_step_is_applied_despite_reader_action() {
     let mut page = Page::open("partition", 0);
     page.wait_for_step(0);
     page.press(Press::Next);

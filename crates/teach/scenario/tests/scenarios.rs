@@ -102,7 +102,7 @@ fn find_invisible_numbers(
 }
 
 #[test]
-fn every_scenario_passes_check() {
+fn every_scenario_passes_validation() {
     let queue = Mutex::new(VecDeque::from(load_scenarios()));
     let (failed, rows) = (Mutex::new(Vec::new()), Mutex::new(BTreeSet::new()));
     std::thread::scope(|scope| {
@@ -201,12 +201,12 @@ after = ["put k = 2", "run 1 s"]"#,
 }
 
 #[test]
-fn scene_ids_match_protocol() {
+fn scene_ids_match_list_in_protocol_crate() {
     assert_eq!(SCENES.map(|(id, _)| id), protocol::SCENES);
 }
 
 /// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.
-fn check_errors(before: &str, step: &str) -> String {
+fn validation_errors(before: &str, step: &str) -> String {
     let text = format!(
         r#"
 before = ["campaign S1", "leads(S1)"{before}]
@@ -229,7 +229,7 @@ text = {{ en = "", zh = "" }}
 }
 
 #[test]
-fn check_errors_include_location() {
+fn validation_errors_include_location() {
     let put = r#"todo = ["put k = v"]"#;
     for (before, step, expected) in [
         ("", r#"todo = ["put k = v"]"#, None),
@@ -246,7 +246,7 @@ fn check_errors_include_location() {
         (
             r#", "put k = v", "op(v) = done""#,
             put,
-            Some(r#"step 1: "op(v) = done" held before the step began"#),
+            Some(r#"step 1: "op(v) = done" was true before the step"#),
         ),
         (
             r#", "crash S2 S3""#,
@@ -266,7 +266,7 @@ fn check_errors_include_location() {
     ] {
         let step = format!("{step}\nuntil = [\"op(v) = done\"]");
         assert_eq!(
-            check_errors(before, &step),
+            validation_errors(before, &step),
             expected.unwrap_or_default(),
             "{before} {step}"
         );
@@ -303,7 +303,7 @@ fn parse_errors_include_file_line_and_field() {
         ),
         (
             "before = []\nsettings = { stores = 50 }",
-            &["stores: 50 must be from 3 to 9"],
+            &["stores: 50 is out of range (3 to 9)"],
         ),
     ] {
         let error = Scenario::read("a test", text)
@@ -316,7 +316,7 @@ fn parse_errors_include_file_line_and_field() {
 }
 
 #[test]
-fn errors_point_to_correct_line() {
+fn parse_errors_report_correct_line_number() {
     const LESSON: &str = r#"
 [lesson]
 minutes = 5
@@ -395,12 +395,15 @@ fn runtime_errors_include_line_number() {
 }
 
 #[test]
-fn scene_reader_matches_toml_parser() {
+fn scene_parser_and_toml_parser_produce_same_run() {
     for (id, text) in SCENES {
         let scenario = Scenario::read(id, text).expect("invalid scene");
         let scene = Scene::parse(text).unwrap_or_else(|| panic!("failed to parse scene {id}"));
         assert_eq!(Ok(scene.settings), scenario.settings(&Changes::new()));
-        let parts = [Script::read(scene.lines), Script::sequel(scene.sequel)];
+        let parts = [
+            Script::read(scene.lines),
+            Script::read_continuation(scene.sequel),
+        ];
         let mut parts = parts.map(|part| part.expect("invalid script")).into_iter();
         let mut script = parts.next().expect("missing script");
         let mut run = Run::new(scene.settings, RULE_REGISTRIES);

@@ -102,7 +102,7 @@ fn lesson_texts_follow_style_rules() {
 fn course_test_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for file in ["course/tinykv.toml", "course/mit6824.toml"] {
-        let tests = scenario::course::read(file, &read_scenario_file(file));
+        let tests = scenario::course::parse_tests(file, &read_scenario_file(file));
         for test in tests.unwrap_or_else(|error| panic!("{error}")) {
             let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
             // `checks` has a higher limit because each fault adds a sentence to it.

@@ -2,7 +2,7 @@
 
 use mutants::RULE_REGISTRIES;
 use proptest::prelude::*;
-use scenario::{Line, Run, Scenario, run, write};
+use scenario::{Line, Run, Scenario, export_recording, run};
 use types::{action::Action, settings::Settings};
 
 /// Instructions for the property test to choose from.
@@ -55,7 +55,7 @@ const INSTRUCTIONS: [&str; 46] = [
     "workload off",
 ];
 
-fn settings(seed: u64) -> Settings {
+fn settings_with_seed(seed: u64) -> Settings {
     Settings {
         seed,
         scheduler: true,
@@ -79,7 +79,7 @@ proptest! {
         ),
         seed in 1..1_000_u64,
     ) {
-        let mut author = Run::new(settings(seed), RULE_REGISTRIES);
+        let mut author = Run::new(settings_with_seed(seed), RULE_REGISTRIES);
         author.execute(&Line::Run(1_500_000)).expect("failed to advance time");
         for (line, us) in script {
             let line = Line::try_from(line.to_owned()).expect("invalid line");
@@ -88,7 +88,7 @@ proptest! {
             author.execute(&Line::Run(us)).expect("failed to advance time");
         }
         let recording = author.recording().expect("failed to record");
-        let text = write(&recording, RULE_REGISTRIES);
+        let text = export_recording(&recording, RULE_REGISTRIES);
         let (_, after_head) = text.split_once("\nsettings").expect("missing settings");
         prop_assert!(!after_head.contains('#'), "{text}");
         let scenario = Scenario::read("written", &text);
@@ -100,8 +100,8 @@ proptest! {
 }
 
 #[test]
-fn resumed_cluster_exports_warning_and_relative_times() {
-    let mut author = Run::new(settings(1), RULE_REGISTRIES);
+fn export_of_resumed_run_has_warning_and_relative_times() {
+    let mut author = Run::new(settings_with_seed(1), RULE_REGISTRIES);
     author
         .execute(&Line::Run(5_000_000))
         .expect("failed to advance time");
@@ -110,7 +110,7 @@ fn resumed_cluster_exports_warning_and_relative_times() {
         .execute(&Line::Run(250_000))
         .expect("failed to advance time");
     let recording = author.recording().expect("failed to record");
-    let text = write(&recording, RULE_REGISTRIES);
+    let text = export_recording(&recording, RULE_REGISTRIES);
     assert!(
         text.contains("# A scenario starts with a new cluster"),
         "{text}"
@@ -120,11 +120,11 @@ fn resumed_cluster_exports_warning_and_relative_times() {
 
 #[test]
 fn unsupported_action_is_exported_as_comment() {
-    let mut author = Run::new(settings(1), RULE_REGISTRIES);
+    let mut author = Run::new(settings_with_seed(1), RULE_REGISTRIES);
     let added = author.sim_mut().act(Action::AddStore);
     added.expect("failed to add a store");
     let recording = author.recording().expect("failed to record");
-    let text = write(&recording, RULE_REGISTRIES);
+    let text = export_recording(&recording, RULE_REGISTRIES);
     assert!(
         text.contains("# Not supported in scenarios: a store was added"),
         "{text}"

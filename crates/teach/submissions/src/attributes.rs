@@ -1,15 +1,16 @@
 //! Parses the attributes of an embed element that an instructor pasted from the course page.
 
 const OPENING_TAG: &str = "<raft-playground";
-const ENTITIES: [(&str, &str); 4] = [
+const HTML_ENTITIES: [(&str, &str); 4] = [
     ("&lt;", "<"),
     ("&gt;", ">"),
     ("&quot;", "\""),
     ("&amp;", "&"),
 ];
 
-/// The names and values in the first element of `text`, or in `stores=3 seed="7"` without an
-/// element. Names have underscores in place of hyphens, as in an embed's URL.
+/// Parses the attribute names and values of the first `<raft-playground>` element in `text`, or of
+/// a bare attribute list such as `stores=3 seed="7"`. Hyphens in names are replaced with
+/// underscores, as in an embed's URL.
 pub(crate) fn parse_attributes(text: &str) -> Vec<(String, String)> {
     let mut rest = text.split_once(OPENING_TAG).map_or(text, |(_, rest)| rest);
     let mut attributes = Vec::new();
@@ -25,7 +26,7 @@ pub(crate) fn parse_attributes(text: &str) -> Vec<(String, String)> {
             None => ("", after),
         };
         let unescape = |text: String, (entity, ch): &(&str, &str)| text.replace(entity, ch);
-        let value = ENTITIES.iter().fold(value.to_owned(), unescape);
+        let value = HTML_ENTITIES.iter().fold(value.to_owned(), unescape);
         attributes.push((name.to_lowercase().replace('-', "_"), value));
     }
 }

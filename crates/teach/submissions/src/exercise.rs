@@ -28,14 +28,14 @@ const DISPLAY_ATTRIBUTES: [&str; 21] = [
 /// Name prefixes of attributes that affect neither the run nor its result.
 const DISPLAY_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
-/// Why links cannot be checked against a [`Task`].
+/// An error that prevents submissions from being checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
 pub enum ExerciseError {
     #[error("the exercise has no goal; add one, such as leads(S3)")]
     NoGoal,
-    #[error("the goal: {0}")]
+    #[error("invalid goal: {0}")]
     Goal(String),
-    #[error("allow = {0:?}: valid values: {words}", words = permission::VALID_NAMES)]
+    #[error("invalid allow = {0:?}; use {words}", words = permission::VALID_NAMES)]
     Allow(String),
     #[error("the exercise requires the file {0}; provide it as well")]
     NeedsFile(String),
@@ -43,7 +43,7 @@ pub enum ExerciseError {
     Attribute { name: String, value: String },
     #[error("lesson links cannot be checked; use a scene or an exercise")]
     Lesson,
-    #[error("with real disks a run depends on the student's computer; remove disks=\"real\"")]
+    #[error("runs with real disks are not reproducible; remove disks=\"real\"")]
     RealDisks,
     #[error(transparent)]
     Setting(#[from] SettingError),
@@ -53,7 +53,7 @@ pub enum ExerciseError {
     Start(String),
 }
 
-/// A prepared exercise, reusable for any number of links.
+/// An exercise whose setup has already run. It can be reused to check any number of submissions.
 #[derive(Debug, Clone)]
 pub struct Exercise {
     /// The source text of the goal.
@@ -62,11 +62,11 @@ pub struct Exercise {
     pub allow_text: Option<String>,
     pub(crate) goal: Goal,
     pub(crate) allowed: Option<Vec<Permission>>,
-    /// The cluster at the end of the prepared part.
+    /// The cluster after the exercise's setup, which is the state that students start from.
     pub(crate) host: Host,
-    /// The cluster before the prepared part.
+    /// The cluster before the exercise's setup.
     pub(crate) saved: SavedCluster,
-    /// The actions and single steps of the prepared part.
+    /// The actions and single steps recorded during the exercise's setup.
     pub(crate) prepared: Vec<RecordedInput>,
     /// The script that keeps running until the student acts.
     pub(crate) sequel: Option<Script>,
@@ -85,7 +85,7 @@ struct Embed {
     allow: Option<String>,
 }
 
-/// How an exercise begins.
+/// The source of an exercise's initial cluster state.
 enum Start {
     New(Box<Settings>),
     Scenario(Box<Scenario>),
@@ -93,14 +93,14 @@ enum Start {
 }
 
 impl Exercise {
-    /// Reads a task, and runs its prepared part.
+    /// Parses a task and runs the exercise's setup.
     ///
     /// # Errors
     ///
-    /// Returns [`ExerciseError`] if the task is invalid or its prepared part fails.
+    /// Returns [`ExerciseError`] if the task is invalid or its setup fails.
     pub fn open(task: &Task) -> Result<Self, ExerciseError> {
         let embed = Embed::read(&task.embed)?;
-        let start = embed.start(task.file.as_ref())?;
+        let start = embed.resolve_start(task.file.as_ref())?;
         let (file_goal, file_allow) = match &start {
             Start::Scenario(file) => (file.goal.clone(), file.allow.clone()),
             Start::New(_) | Start::Recorded(_) => (None, None),
@@ -114,9 +114,9 @@ impl Exercise {
             Permission::parse_list(text).ok_or_else(|| ExerciseError::Allow(text.clone()))
         };
         let allowed = allow_text.as_ref().map(read).transpose()?;
-        let (mut host, sequel) = start.prepare(embed.at)?;
+        let (mut host, sequel) = start.run_setup(embed.at)?;
         if let Some(region) = embed.region {
-            host.conductor.show(region);
+            host.conductor.select_region(region);
         }
         let mut recording = Recording::decode(&host.conductor.take_chunk()).map_err(start_error)?;
         let segment = recording.segments.remove(0);
@@ -181,7 +181,7 @@ impl Embed {
         Ok(embed)
     }
 
-    fn start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
+    fn resolve_start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
         let mut settings = protocol::scene::default_settings();
         for (name, value) in &self.settings {
             let spec = SettingSpec::by_name(name)?;
@@ -196,7 +196,7 @@ impl Embed {
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
             None => Ok(Start::New(Box::new(settings.validate()?))),
-            Some(name) => Scenario::named(name)
+            Some(name) => Scenario::built_in(name)
                 .map(|scene| Start::Scenario(Box::new(scene)))
                 .ok_or_else(|| ExerciseError::NeedsFile(name.clone())),
         }
@@ -205,7 +205,8 @@ impl Embed {
 
 impl Start {
     fn from_file(file: &File) -> Result<Self, ExerciseError> {
-        // Every recording has a zero byte, and no scenario has one.
+        // Detect the file type: a recording is binary and always contains a NUL byte, whereas a
+        // scenario is text and never does.
         if file.bytes.contains(&0) {
             let recording = Recording::decode_any(&file.bytes).map_err(start_error)?;
             return Ok(Self::Recorded(recording));
@@ -218,7 +219,7 @@ impl Start {
     }
 
     /// Returns the cluster in the student's starting state, and the remaining script.
-    fn prepare(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
+    fn run_setup(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
         let new = |settings| {
             let workload = None;
             Host::start(Conductor::create(ClusterConfig { settings, workload }))
@@ -228,7 +229,10 @@ impl Start {
             Self::Recorded(recording) => {
                 let run = Continuation::new(recording, RULE_REGISTRIES);
                 let run = run.and_then(|run| run.advance(MAX_INSTANT));
-                Ok((Host::take_over(run.map_err(start_error)?.finish()), None))
+                Ok((
+                    Host::from_continued_run(run.map_err(start_error)?.finish()),
+                    None,
+                ))
             }
             Self::Scenario(scenario) => {
                 let mut host = new(scenario.settings(&Changes::new())?);
@@ -250,7 +254,8 @@ fn run_scenario(
     let texts = |lines: &[Line]| lines.iter().map(Line::text).collect();
     let (first, later) = scenario.line_numbers.split_at(scenario.before.len());
     let mut script = Script::read(texts(&scenario.before))?.with_line_numbers(first);
-    let mut after = Some(Script::sequel(texts(&scenario.after))?.with_line_numbers(later));
+    let mut after =
+        Some(Script::read_continuation(texts(&scenario.after))?.with_line_numbers(later));
     loop {
         let frame = host.frame();
         let next_at = host.conductor.next_at();

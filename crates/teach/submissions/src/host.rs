@@ -26,8 +26,8 @@ impl Host {
         Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
     }
 
-    /// Continues the instructor's own recorded run.
-    pub(crate) fn take_over(run: Continued<Server>) -> Self {
+    /// Creates a host that continues from the end of the instructor's recorded run.
+    pub(crate) fn from_continued_run(run: Continued<Server>) -> Self {
         Self::new(run.conductor, run.host)
     }
 
@@ -57,21 +57,21 @@ impl Host {
         Ok(())
     }
 
-    /// Opens the next round up to `until`. If there is none, returns false and sets the clock to
-    /// `until`.
+    /// Starts the next round of events that is due by `until`. If no event is due, advances the
+    /// clock to `until` and returns `false`.
     pub(crate) fn open_round(&mut self, until: VirtualTime) -> bool {
         let next = |conductor: &mut Conductor| conductor.next(until);
         self.stores.open_round(&mut self.conductor, next)
     }
 
-    /// Opens a round with a single event. Returns false if there is none.
-    pub(crate) fn step(&mut self) -> bool {
+    /// Starts a round that contains only the next event. Returns `false` if no event is pending.
+    pub(crate) fn open_single_event_round(&mut self) -> bool {
         self.stores
             .open_round(&mut self.conductor, Conductor::step_one)
     }
 
-    /// The last write on a store's disk.
-    pub(crate) fn last_write(&mut self, store: StoreId) -> Cycle {
+    /// Returns the cycle number of the last write persisted on a store's disk.
+    pub(crate) fn last_persisted_cycle(&mut self, store: StoreId) -> Cycle {
         self.stores.open_disk(store).cycle()
     }
 

@@ -7,7 +7,8 @@
 //! * [`Exercise::check`] gives the [`Outcome`] of one link.
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
-//! This crate has no clock and no threads. The page and `cargo xtask check-links` provide them.
+//! This crate does not read the clock or spawn threads. Its callers, the web UI and
+//! `cargo xtask check-links`, handle timeouts and parallelism.
 
 mod attributes;
 mod exercise;

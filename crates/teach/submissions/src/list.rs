@@ -3,23 +3,24 @@
 use protocol::link::PREFIX as RUN;
 use serde::{Deserialize, Serialize};
 
-/// Longer names are truncated.
+/// Maximum length of a student's name, in characters. Longer names are truncated.
 const MAX_NAME_CHARS: usize = 80;
-const SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
+const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
 /// A first line without a link is a header row if it contains one of these words.
 const HEADER_KEYWORDS: [&str; 4] = ["link", "links", "url", "链接"];
 
-/// One line of the list.
+/// A student's submission, parsed from one line of the pasted list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Submission {
-    /// The cells before the link, or those after it if there are none. It may be empty.
+    /// The student's name: the cells before the link or, if the link comes first, the cells after
+    /// it. The name may be empty.
     pub name: String,
-    /// The different runs in the line, each as a URL fragment: `#run=…`. The rest of a
-    /// link is dropped, because it could lead to any site.
+    /// The distinct recorded runs in the line, each as a URL fragment (`#run=…`). The rest of each
+    /// URL is discarded, because it is untrusted and could point to any site.
     pub runs: Vec<String>,
 }
 
-/// Reads one submission per line. Blank lines between others are kept, so that the rows line up
+/// Reads one submission per line. Blank lines are kept, except at the end, so that the rows line up
 /// with the spreadsheet that the list came from.
 #[must_use]
 pub fn read_list(text: &str) -> Vec<Submission> {
@@ -44,25 +45,25 @@ fn is_header(first: &Submission) -> bool {
         && words.any(|word| HEADER_KEYWORDS.contains(&word.to_lowercase().as_str()))
 }
 
-/// The cells of the first line, and the other lines. A cell in quotes can hold line breaks, so a
-/// student cannot add a line for somebody else.
+/// Returns the cells of the first row and the remaining text. Line breaks within a quoted cell do
+/// not end the row, so a student cannot inject a row under another student's name.
 fn split_row(mut text: &str) -> (Vec<String>, &str) {
     let mut cells = Vec::new();
     loop {
         let (cell, rest) = split_quoted_cell(text).unwrap_or_else(|| {
-            let (cell, rest) = text.split_at(text.find(ends_cell).unwrap_or(text.len()));
+            let (cell, rest) = text.split_at(text.find(is_cell_delimiter).unwrap_or(text.len()));
             (cell.to_owned(), rest)
         });
         cells.push(cell);
-        match rest.strip_prefix(SEPARATORS) {
+        match rest.strip_prefix(CELL_SEPARATORS) {
             Some(rest) => text = rest,
             None => return (cells, rest.strip_prefix('\n').unwrap_or(rest)),
         }
     }
 }
 
-fn ends_cell(ch: char) -> bool {
-    ch == '\n' || SEPARATORS.contains(&ch)
+fn is_cell_delimiter(ch: char) -> bool {
+    ch == '\n' || CELL_SEPARATORS.contains(&ch)
 }
 
 /// Returns the first cell and the rest, or `None` unless the whole cell is quoted.
@@ -78,7 +79,7 @@ fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
                 return after
                     .chars()
                     .next()
-                    .is_none_or(ends_cell)
+                    .is_none_or(is_cell_delimiter)
                     .then_some((cell, after));
             }
         }

@@ -7,7 +7,7 @@ use types::{id::StoreId, permission::Permission, raft::Term, time::VirtualTime};
 pub enum Outcome {
     /// The link contains a valid run of the exercise.
     Played(Played),
-    /// The link cannot have come from an embed of the exercise.
+    /// The link is rejected, because an embed of the exercise could not have produced it.
     Refused(Refusal),
     /// The link could not be checked.
     Unchecked(Unchecked),
@@ -17,15 +17,16 @@ pub enum Outcome {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Played {
     pub ending: Ending,
-    /// When the goal was reached or broken; otherwise the end of the run.
+    /// The time at which the goal was reached or violated, or the end of the run if neither
+    /// happened.
     pub at: VirtualTime,
-    /// The student's own actions until then, as lines of a scenario.
+    /// The student's actions up to `at`, formatted as scenario lines.
     pub actions: Vec<String>,
-    /// The hash of these actions and their timing.
+    /// A hash of the student's actions and their timing, used to detect duplicate submissions.
     pub fingerprint: u64,
-    /// Whether one of them injects a bug.
+    /// Whether any of the student's actions injects a bug.
     pub injects_bug: bool,
-    /// The running leaders at that time.
+    /// The running leaders at time `at`, with their terms.
     pub leaders: Vec<(StoreId, Term)>,
 }
 
@@ -33,7 +34,7 @@ pub struct Played {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ending {
     Reached,
-    /// These conditions with `always` stopped holding.
+    /// These `always` conditions stopped holding.
     Violated(Vec<String>),
     /// These conditions were still unmet when the run ended.
     Unmet(Vec<String>),
@@ -42,17 +43,17 @@ pub enum Ending {
 /// Why a link is not a valid run of the exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refusal {
-    /// The first setting that differs.
+    /// The run's settings differ from the exercise's. Describes the first mismatch.
     Setting {
         name: &'static str,
         found: String,
         wanted: String,
     },
-    /// The run resumed a saved cluster, or its prepared part differs.
+    /// The run resumed a saved cluster, or its setup differs from the exercise's.
     OtherStart,
-    /// The run ends within the prepared part.
+    /// The run ends before the exercise's setup is complete.
     EndsEarly,
-    /// `allow` does not permit this action.
+    /// The run contains an action that the exercise's `allow` list does not permit.
     Forbidden {
         at: VirtualTime,
         action: String,
@@ -62,14 +63,14 @@ pub enum Refusal {
     OtherRun,
 }
 
-/// Why a link has no result.
+/// The reason why a link could not be checked.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unchecked {
     NoLink,
     SeveralLinks,
     /// The run cannot be decoded. Contains its length in characters.
     Damaged(usize),
-    /// The run requires this engine version.
+    /// The run was recorded with a different engine version, which this variant contains.
     OtherEngine(u32),
     /// The run has too many events or actions, or the check timed out.
     TooLong,

@@ -1,7 +1,7 @@
-//! Plays the actions of a link on an exercise.
+//! Replays the actions from a submitted link on an exercise's cluster.
 //!
-//! The link's settings, end and hash only have to agree with what the check finds itself. Its
-//! disk images, late answers and failed processes are never used.
+//! The link is untrusted. Its settings, end position and hash are only compared with those of the
+//! replay. Its recorded disk images, late responses and process failures are ignored.
 
 use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Segment};
 use protocol::{
@@ -25,17 +25,18 @@ use crate::{
     host::Host,
 };
 
-/// Longer runs are not checked. Five idle stores take over an hour to produce this many events.
+/// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
+/// hour to produce this many events.
 const MAX_EVENTS: u64 = 2_000_000;
 /// Maximum number of actions and single steps in a run.
 const MAX_INPUTS: usize = 20_000;
-/// A link that unpacks to more bytes is treated as corrupt.
+/// Maximum decompressed size of a link's recording. A larger recording is treated as corrupt.
 const MAX_UNPACKED_BYTES: usize = 1 << 20;
 /// Number of loop iterations between timeout checks.
 const TIMEOUT_CHECK_INTERVAL: u32 = 256;
 
-const OTHER_RUN: Outcome = Outcome::Refused(Refusal::OtherRun);
-const TOO_LONG: Outcome = Outcome::Unchecked(Unchecked::TooLong);
+const REPLAY_MISMATCH: Outcome = Outcome::Refused(Refusal::OtherRun);
+const RUN_TOO_LONG: Outcome = Outcome::Unchecked(Unchecked::TooLong);
 
 impl Exercise {
     /// Checks one submission. The check stops as soon as `is_overdue` returns true.
@@ -45,11 +46,16 @@ impl Exercise {
     /// Panics if a store panics, which some injected bugs cause.
     #[must_use]
     pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> Outcome {
-        let played = decode_segment(submission).and_then(|segment| self.play(&segment, is_overdue));
+        let played = decode_segment(submission)
+            .and_then(|segment| self.replay_segment(&segment, is_overdue));
         played.map_or_else(|outcome| outcome, Outcome::Played)
     }
 
-    fn play(&self, segment: &Segment, is_overdue: &dyn Fn() -> bool) -> Result<Played, Outcome> {
+    fn replay_segment(
+        &self,
+        segment: &Segment,
+        is_overdue: &dyn Fn() -> bool,
+    ) -> Result<Played, Outcome> {
         let end = Position {
             seq: segment.end.seq,
             closed: true,
@@ -75,14 +81,16 @@ impl Exercise {
             inputs = &inputs[count..];
         }
         player.run_to(end)?;
-        // Otherwise the link would open a different run from the one that was checked.
+        // If the hashes differ, opening the link would show a different run from the one that was
+        // just checked.
         if player.host.conductor.run_hash() != segment.end.run_hash {
-            return Err(OTHER_RUN);
+            return Err(REPLAY_MISMATCH);
         }
         Ok(player.finish())
     }
 
-    /// The inputs of a link after the prepared part, which must be that of the exercise.
+    /// Returns the inputs that follow the exercise's setup. Fails if the segment's settings or
+    /// setup differ from the exercise's.
     fn student_inputs<'a>(
         &self,
         segment: &'a Segment,
@@ -122,11 +130,11 @@ impl Exercise {
     }
 }
 
-/// The run in the link of a submission.
+/// Decodes the recorded run in a submission's link. The recording must have exactly one segment.
 fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
     let fragment = match &submission.runs[..] {
         [] => return Err(Outcome::Unchecked(Unchecked::NoLink)),
-        [only] if only.len() > MAX_LENGTH => return Err(TOO_LONG),
+        [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
         [only] => only,
         _ => return Err(Outcome::Unchecked(Unchecked::SeveralLinks)),
     };
@@ -139,7 +147,9 @@ fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
     }
     let recording = Recording::decode(&chunks).map_err(damaged)?;
     match <[Segment; 1]>::try_from(recording.segments) {
-        Ok([only]) if only.end.seq > MAX_EVENTS || only.inputs.len() > MAX_INPUTS => Err(TOO_LONG),
+        Ok([only]) if only.end.seq > MAX_EVENTS || only.inputs.len() > MAX_INPUTS => {
+            Err(RUN_TOO_LONG)
+        }
         Ok([only]) => Ok(only),
         Err(_) => Err(Outcome::Refused(Refusal::OtherStart)),
     }
@@ -150,12 +160,12 @@ struct Player<'a> {
     allowed: Option<&'a [Permission]>,
     host: Host,
     goal: Goal,
-    /// `None` after the student's first action.
+    /// The rest of the exercise's script, or `None` once the student has acted.
     sequel: Option<Script>,
-    /// The student's own actions until the goal is decided, each with its line.
+    /// The student's actions until the goal is reached or violated, each with its scenario line.
     actions: Vec<(RecordedInput, String)>,
     decided: Option<Played>,
-    /// The next time at which a duration in the goal or the sequel elapses.
+    /// The next time at which a duration in the goal or the remaining script elapses.
     next_wakeup: Option<VirtualTime>,
     is_overdue: &'a dyn Fn() -> bool,
     iterations: u32,
@@ -173,23 +183,26 @@ impl Player<'_> {
             ExternalInput::Act(action) => {
                 self.run_to(first.at)?;
                 if let Action::FillDisk { store, full: true } = *action {
-                    self.deliver_before_fill(store, inputs);
+                    self.deliver_response_before_disk_fill(store, inputs);
                 }
-                match self.match_sequel(inputs) {
+                match self.match_scripted_actions(inputs) {
                     Some((actions, used)) => {
                         count = used;
-                        actions.into_iter().try_for_each(|item| self.act(item))?;
+                        actions
+                            .into_iter()
+                            .try_for_each(|item| self.apply_action(item))?;
                     }
-                    None => self.act_as_student(first, action)?,
+                    None => self.apply_student_action(first, action)?,
                 }
             }
             ExternalInput::Step => {
                 self.run_to(first.at)?;
-                if !first.at.closed || !self.host.step() {
-                    return Err(OTHER_RUN);
+                if !first.at.closed || !self.host.open_single_event_round() {
+                    return Err(REPLAY_MISMATCH);
                 }
             }
-            // Older embeds could take a crash mid-round, before or after this answer.
+            // Older embeds could crash a store in the middle of a round, so preserve the recorded
+            // order of this response and the crash.
             ExternalInput::OutputReceived(store) if !self.is_past(first.at) => {
                 self.run_to(first.at)?;
                 self.host.deliver_response(*store);
@@ -200,11 +213,14 @@ impl Player<'_> {
         Ok(count)
     }
 
-    /// Older embeds could fill a disk mid-round, and did not record whether the store's write of
-    /// that round was already persisted. Both orders are honest. They differ only in what the store
-    /// loads at its next start, so the recorded load selects the order.
-    fn deliver_before_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
-        // The last answer would have closed the round.
+    /// Delivers the store's pending response before its disk is filled, if the recording requires
+    /// that order. Older embeds could fill a disk in the middle of a round without recording
+    /// whether the store's write in that round was already persisted. Both orders are valid, and
+    /// they differ only in what the store loads at its next start, so the order is inferred from
+    /// the recorded load.
+    fn deliver_response_before_disk_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
+        // Delivering the only pending response would have closed the round before the disk was
+        // filled.
         if self.host.conductor.pending_outputs().len() < 2 {
             return;
         }
@@ -214,14 +230,15 @@ impl Player<'_> {
             } if id == store => Some(cycle),
             _ => None,
         });
-        if loaded > Some(self.host.last_write(store)) {
+        if loaded > Some(self.host.last_persisted_cycle(store)) {
             self.host.deliver_response(store);
         }
     }
 
-    /// If the sequel's next actions are due and `inputs` starts with them, returns them and the
-    /// number of inputs consumed. They may be late, because the sequel pauses during single steps.
-    fn match_sequel(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
+    /// If the remaining script's next actions are due and `inputs` starts with them, returns those
+    /// actions and the number of inputs consumed. The actions may have been recorded late, because
+    /// the script pauses while the student single-steps.
+    fn match_scripted_actions(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
         let mut sequel = self.sequel.take().filter(Script::is_at_action)?;
         let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
             return None;
@@ -241,24 +258,28 @@ impl Player<'_> {
         Some((actions, used))
     }
 
-    fn act_as_student(&mut self, input: &RecordedInput, action: &Action) -> Result<(), Outcome> {
+    fn apply_student_action(
+        &mut self,
+        input: &RecordedInput,
+        action: &Action,
+    ) -> Result<(), Outcome> {
         let permission = action.permission();
         if self.allowed.is_some_and(|all| !all.contains(&permission)) {
             return Err(Outcome::Refused(Refusal::Forbidden {
                 at: input.at.now,
-                action: scenario::line_of(action, &self.host.frame()),
+                action: scenario::action_to_line(action, &self.host.frame()),
                 permission,
             }));
         }
         if self.decided.is_none() {
-            let line = scenario::line_of(action, &self.host.frame());
+            let line = scenario::action_to_line(action, &self.host.frame());
             self.actions.push((input.clone(), line));
         }
-        self.act(action.clone())
+        self.apply_action(action.clone())
     }
 
-    fn act(&mut self, action: Action) -> Result<(), Outcome> {
-        self.host.act(action).map_err(|_| OTHER_RUN)
+    fn apply_action(&mut self, action: Action) -> Result<(), Outcome> {
+        self.host.act(action).map_err(|_| REPLAY_MISMATCH)
     }
 
     fn is_past(&self, at: Position) -> bool {
@@ -266,17 +287,17 @@ impl Player<'_> {
         (conductor.event().seq, !conductor.is_round_open()) > (at.seq, at.closed)
     }
 
-    /// Runs up to a position. The clock never passes an event that is due.
+    /// Runs the cluster up to position `at`, without skipping any event that is due.
     fn run_to(&mut self, at: Position) -> Result<(), Outcome> {
         loop {
             self.iterations = self.iterations.wrapping_add(1);
             if self.iterations.is_multiple_of(TIMEOUT_CHECK_INTERVAL) && (self.is_overdue)() {
-                return Err(TOO_LONG);
+                return Err(RUN_TOO_LONG);
             }
             let conductor = &self.host.conductor;
             let (now, is_open) = (conductor.now(), conductor.is_round_open());
             if self.is_past(at) || now > at.now {
-                return Err(OTHER_RUN);
+                return Err(REPLAY_MISMATCH);
             }
             if (conductor.event().seq, !is_open, now) == (at.seq, at.closed, at.now) {
                 return Ok(());
@@ -287,13 +308,14 @@ impl Player<'_> {
             if is_open {
                 self.host.close_round();
             } else if !self.host.open_round(until) && now == at.now {
-                return Err(OTHER_RUN);
+                return Err(REPLAY_MISMATCH);
             }
             self.evaluate();
         }
     }
 
-    /// Evaluates the goal and the sequel against the current frame, unless a round is open.
+    /// Evaluates the goal and the remaining script against the current frame, unless a round is
+    /// open.
     fn evaluate(&mut self) {
         if self.host.conductor.is_round_open() {
             return;

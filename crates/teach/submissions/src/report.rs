@@ -18,9 +18,9 @@ const MAX_ACTIONS_SHOWN: usize = 3;
 /// Maximum characters per listed action.
 const MAX_ACTION_CHARS: usize = 60;
 
-/// The embedded texts of the checker.
+/// Loads the submission checker's built-in translations for `lang`.
 #[must_use]
-pub fn locale(lang: Lang) -> Locale {
+pub fn load_locale(lang: Lang) -> Locale {
     let texts = match lang {
         Lang::En => include_str!("../../../../www/locales/submissions.en.ftl"),
         Lang::Zh => include_str!("../../../../www/locales/submissions.zh-CN.ftl"),
@@ -30,7 +30,7 @@ pub fn locale(lang: Lang) -> Locale {
 
 /// The row of a submission that has not been checked yet.
 #[must_use]
-pub fn waiting(submission: &Submission, locale: &Locale) -> Row {
+pub fn pending_row(submission: &Submission, locale: &Locale) -> Row {
     Row {
         name: submission.name.clone(),
         verdict: locale.t("submissions-waiting"),
@@ -39,7 +39,7 @@ pub fn waiting(submission: &Submission, locale: &Locale) -> Row {
 }
 
 #[must_use]
-pub fn row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
+pub fn result_row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
     let (status, verdict, details) = match outcome {
         Outcome::Played(played) if played.ending == Ending::Reached => {
             (Status::Reached, "submissions-reached", played.messages())
@@ -85,9 +85,10 @@ pub fn row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
     row
 }
 
-/// Reports the progress, or once no row is waiting, the totals, duplicates and table.
+/// Builds the report. While any row is pending, the report only summarizes progress. Afterward, it
+/// includes the totals, duplicate markers and the spreadsheet table.
 #[must_use]
-pub fn report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Report {
+pub fn build_report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Report {
     let count = |status| rows.iter().filter(|row| row.status == status).count();
     let (waiting, unchecked) = (count(Status::Waiting), count(Status::Unchecked));
     let summary = match (waiting, unchecked) {
@@ -133,7 +134,7 @@ impl Played {
         }
         let count = self.actions.len();
         let last = &self.actions[count.saturating_sub(MAX_ACTIONS_SHOWN)..];
-        let last: Vec<String> = last.iter().map(|action| truncate(action)).collect();
+        let last: Vec<String> = last.iter().map(|action| truncate_action(action)).collect();
         let actions = Message::new(match count {
             0 => "submissions-no-actions",
             1..=MAX_ACTIONS_SHOWN => "submissions-actions",
@@ -172,7 +173,7 @@ impl Refusal {
                 let word = PERMISSIONS.iter().find(|(_, other)| other == permission);
                 Message::new("submissions-forbidden")
                     .with("at", format_seconds(*at))
-                    .with("action", truncate(action))
+                    .with("action", truncate_action(action))
                     .with("permission", word.map_or("", |(word, _)| word))
             }
             Self::OtherRun => Message::new("submissions-other-run"),
@@ -196,7 +197,7 @@ impl Unchecked {
 }
 
 impl ExerciseError {
-    /// Details of syntax errors are not translated.
+    /// Returns the localizable error message. Details of syntax errors are not translated.
     #[must_use]
     pub fn message(&self) -> Message {
         match self {
@@ -209,13 +210,13 @@ impl ExerciseError {
     }
 }
 
-/// Truncated to milliseconds, like the page's clock.
+/// Formats a time in seconds, truncated to milliseconds like the clock in the UI.
 fn format_seconds(at: VirtualTime) -> String {
     let ms = at.get() / 1_000;
     format!("{}.{:03}", ms / 1_000, ms % 1_000)
 }
 
-fn truncate(action: &str) -> String {
+fn truncate_action(action: &str) -> String {
     match action.char_indices().nth(MAX_ACTION_CHARS) {
         Some((end, _)) => format!("{}…", &action[..end]),
         None => action.to_owned(),
@@ -255,7 +256,7 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
     }
 }
 
-/// A header and one line per row, as tab-separated values.
+/// Formats the rows as tab-separated values with a header line.
 fn format_tsv(rows: &[Row], locale: &Locale) -> String {
     let header = [
         "submissions-name",

@@ -61,11 +61,11 @@ pub struct Question {
 pub struct Answer {
     /// The number of the question. Zero means that the worker is ready for the first one.
     pub number: u32,
-    /// The course of everything in `found` and `tests`, or `None` if the user has to select one.
+    /// The course that `found` and `tests` belong to, or `None` if the user has to select one.
     pub course: Option<Course>,
-    /// Other courses with better results for the text. If `course` is `None`, the candidates.
+    /// Other courses that match the text better, or the candidate courses if `course` is `None`.
     pub other_courses: Vec<Course>,
-    /// How `found` relates to the text.
+    /// The kind of match that produced `found`.
     pub outcome: Outcome,
     /// Matched symptoms or catalog entries.
     pub found: Vec<Found>,
@@ -111,13 +111,14 @@ pub struct Found {
     pub seen_in: String,
     /// What the line means.
     pub meaning: String,
-    /// A question that tells the causes apart, answered by [`Cause::sign`]. May be empty.
+    /// A diagnostic question that distinguishes the causes. Each [`Cause::sign`] is a possible
+    /// answer. May be empty.
     pub ask: String,
     /// The possible causes, in the order of the data file. This is not a ranking.
     pub causes: Vec<Cause>,
 }
 
-/// A part of a line.
+/// A segment of an error line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Piece {
     /// Whether this is a variable part, such as an index or a key.
@@ -134,15 +135,15 @@ pub struct Cause {
     pub title: String,
     /// What distinguishes this cause from the others. May be empty if there are no others.
     pub sign: String,
-    /// How to confirm it or rule it out.
+    /// How to confirm or rule out this cause.
     pub check: String,
-    /// What to change.
+    /// A description of the fix.
     pub fix: String,
     /// The fix as code. May be empty.
     pub code: Vec<CodeLine>,
-    /// The steps that reproduce it in a cluster, or `None` if no steps do so reliably.
+    /// The demo that reproduces this cause, or `None` if it cannot be reproduced reliably.
     pub demo: Option<Demo>,
-    /// The injected bug that makes this mistake. May be empty.
+    /// The name of the injected bug that simulates this mistake. May be empty.
     pub bug: String,
     /// The id of a related lesson. May be empty.
     pub lesson: String,

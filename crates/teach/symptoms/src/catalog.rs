@@ -55,13 +55,13 @@ pub(crate) struct Symptom {
     pub(crate) links: Vec<Link>,
 }
 
-/// Where a symptom is listed when the output contains several error lines.
+/// The sort priority of a symptom when the output contains several error lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// Other failures follow from this one.
+    /// A root cause of other failures, which is listed first.
     First,
     Normal,
-    /// Often printed when nothing is wrong.
+    /// A line that is often harmless, which is listed last.
     Last,
 }
 
@@ -69,7 +69,7 @@ enum Rank {
 #[derive(Debug)]
 pub(crate) struct Link {
     pub(crate) cause: Entry,
-    /// What distinguishes it from the symptom's other causes, in English and Chinese.
+    /// What distinguishes this cause from the symptom's other causes, in English and Chinese.
     pub(crate) sign: [&'static str; 2],
     pub(crate) demo: Option<Entry>,
 }
@@ -91,7 +91,7 @@ impl Catalog {
             Course::Mit => &[MIT_ERRORS, GO_ERRORS, BEHAVIORS],
             Course::Etcd => &[ETCD_ERRORS],
         })?;
-        // In a shared file, all causes of a symptom can belong to another course.
+        // Drop symptoms from shared files whose causes all belong to other courses.
         symptoms.retain(|entry| !entry.get("cause").is_empty());
         let symptoms = symptoms
             .into_iter()
@@ -117,7 +117,7 @@ impl Catalog {
 
     /// The symptoms whose error line is in the text, at most one per line. They are ordered by
     /// rank, then fatal lines first, then by position.
-    pub(crate) fn matches(&self, input: &Input) -> Vec<(&Symptom, Match)> {
+    pub(crate) fn find_matches(&self, input: &Input) -> Vec<(&Symptom, Match)> {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
             if let Some(matched) = symptom.find(input) {
@@ -138,7 +138,7 @@ impl Catalog {
     }
 
     /// The symptoms whose name, samples or description contain every word of the text.
-    pub(crate) fn with_keywords(&self, input: &Input) -> Vec<&Symptom> {
+    pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
         let has_words = |symptom: &&Symptom| {
             let entry = &symptom.entry;
             let texts = ["sample", "en", "zh"]
@@ -191,12 +191,12 @@ impl Symptom {
             "first" => Rank::First,
             "" => Rank::Normal,
             "last" => Rank::Last,
-            other => return Err(entry.invalid("rank", other)),
+            other => return Err(entry.value_error("rank", other)),
         };
-        let template = |text| Template::read(text).ok_or_else(|| entry.invalid("match", text));
+        let template = |text| Template::read(text).ok_or_else(|| entry.value_error("match", text));
         let named = |all: &[Entry], field, name: &'static str| {
             let found = all.iter().find(|entry| entry.name == name);
-            found.cloned().ok_or_else(|| entry.invalid(field, name))
+            found.cloned().ok_or_else(|| entry.value_error(field, name))
         };
         let link = |line: &'static str| {
             let mut parts = line.split('|').map(str::trim);
@@ -255,7 +255,7 @@ mod tests {
                 let has_sample = !symptom.entry.get("sample").is_empty();
                 assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
                 for sample in symptom.entry.all("sample") {
-                    let matches = catalog.matches(&Input::new(sample));
+                    let matches = catalog.find_matches(&Input::new(sample));
                     let names: Vec<_> = matches.iter().map(|(item, _)| item.entry.name).collect();
                     assert_eq!(names, [name], "{sample}");
                 }

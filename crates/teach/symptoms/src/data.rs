@@ -15,7 +15,7 @@ pub enum DataError {
         entry: &'static str,
         /// The name of the field.
         field: &'static str,
-        /// The invalid part of its value.
+        /// The invalid part of the field's value.
         value: &'static str,
     },
 }
@@ -42,7 +42,7 @@ impl Entry {
         self.all(field).flat_map(str::split_whitespace)
     }
 
-    pub(crate) const fn invalid(&self, field: &'static str, value: &'static str) -> DataError {
+    pub(crate) const fn value_error(&self, field: &'static str, value: &'static str) -> DataError {
         let entry = self.name;
         DataError::Value {
             entry,

@@ -15,7 +15,7 @@ pub struct Demo {
     pub bug: String,
     /// The store that the steps act on.
     pub target: Target,
-    /// Whether every store gets the bug, or only the target.
+    /// Whether the bug is injected into every store rather than only the target.
     pub is_everywhere: bool,
     /// Whether the bug makes a store panic. Only a live cluster survives this, because it runs each
     /// store in a separate worker.
@@ -27,16 +27,17 @@ pub struct Demo {
     /// Scenario conditions that end the demo as soon as they hold. Empty if the demo ends with an
     /// invariant violation.
     pub sees: Vec<String>,
-    /// The ID of the store to inspect at the end, or 0 if an invariant is violated.
+    /// The ID of the store to inspect at the end, or 0 if the demo ends with an invariant
+    /// violation.
     pub store: u64,
     /// The panel or inspector tab that shows the effect, or empty if the stage shows it.
     pub panel: String,
-    /// The seed of the run. Defaults to [`FIRST_SEED`]. Other seeds give different schedules.
+    /// The seed of the run. Defaults to [`DEFAULT_SEED`]. Other seeds give different schedules.
     pub seed: u64,
 }
 
 /// The default seed of a demo.
-pub const FIRST_SEED: u64 = 1;
+pub const DEFAULT_SEED: u64 = 1;
 
 /// The store that a demo's steps act on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,7 +121,7 @@ impl Step {
 
     /// Looks up a step by name.
     #[must_use]
-    pub fn named(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         let found = Self::ALL.into_iter().find(|(known, _)| *known == name);
         found.map(|(_, step)| step)
     }
@@ -139,9 +140,9 @@ impl Demo {
         let target = match on.trim_start_matches("all ") {
             "leader" => Target::Leader,
             "follower" => Target::Follower,
-            _ => return Err(entry.invalid("on", on)),
+            _ => return Err(entry.value_error("on", on)),
         };
-        let step = |name| Step::named(name).ok_or_else(|| entry.invalid("do", name));
+        let step = |name| Step::from_name(name).ok_or_else(|| entry.value_error("do", name));
         let sees = entry.get("see").split(';').map(str::trim);
         let sees = sees.filter(|condition| !condition.is_empty());
         let mut look = entry.words("look");
@@ -158,7 +159,7 @@ impl Demo {
             sees: sees.map(str::to_owned).collect(),
             store: store.unwrap_or_default(),
             panel: look.next().unwrap_or_default().to_owned(),
-            seed: FIRST_SEED,
+            seed: DEFAULT_SEED,
         })
     }
 }

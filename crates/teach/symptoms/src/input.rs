@@ -22,7 +22,8 @@ impl Input {
                     }
                     text.push('\n');
                 }
-                // Go and terminals print tabs or several spaces where others print one.
+                // Collapse whitespace, because the same message may be printed with tabs or several
+                // spaces.
                 _ if char.is_whitespace() => {
                     if !text.is_empty() && !text.ends_with([' ', '\n']) {
                         text.push(' ');

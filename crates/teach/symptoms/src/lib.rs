@@ -20,5 +20,5 @@ mod template;
 
 pub use answer::{Answer, Cause, CodeLine, Course, Found, Outcome, Piece, Question, TestGroup};
 pub use data::DataError;
-pub use demo::{Demo, FIRST_SEED, Step, Target, demo};
+pub use demo::{DEFAULT_SEED, Demo, Step, Target, demo};
 pub use library::Library;

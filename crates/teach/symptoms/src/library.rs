@@ -49,8 +49,8 @@ impl Library {
         })
     }
 
-    /// Looks up the text in the selected course. If none is selected, the text has to identify
-    /// one. Otherwise the answer only lists the candidates.
+    /// Looks up the text in the selected course, or else in the course that the text identifies. If
+    /// the course is ambiguous, the answer only lists the candidate courses.
     #[must_use]
     pub fn answer(&self, question: &Question) -> Answer {
         let mut answer = self
@@ -71,7 +71,8 @@ impl Library {
         self.demos.get(bug)
     }
 
-    /// If the text is the name of a demo, as for `?bug=NAME`, the cause that the demo reproduces.
+    /// Returns the cause that a demo reproduces, if the text is that demo's name (as in
+    /// `?bug=NAME`).
     fn lookup_bug(&self, question: &Question) -> Option<Answer> {
         let bug = &self.demo(&question.text)?.bug;
         let is_selected = |course| question.course.is_none_or(|selected| selected == course);
@@ -152,9 +153,9 @@ impl Library {
 
 impl<'a> Lookup<'a> {
     fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
-        let matches = catalog.matches(input).into_iter();
+        let matches = catalog.find_matches(input).into_iter();
         let mut found: Vec<Found> = matches
-            .map(|(symptom, matched)| symptom.show(input, Some(&matched), lang))
+            .map(|(symptom, matched)| symptom.to_found(input, Some(&matched), lang))
             .collect();
         let outcome = if input.text.trim().is_empty() {
             Outcome::Empty
@@ -162,7 +163,7 @@ impl<'a> Lookup<'a> {
             Outcome::Match
         } else {
             if input.text.len() <= MAX_QUERY_BYTES {
-                let symptoms = catalog.with_keywords(input).into_iter();
+                let symptoms = catalog.search_keywords(input).into_iter();
                 found.extend(symptoms.map(|symptom| symptom.to_catalog_entry(lang)));
             }
             if found.is_empty() {

@@ -10,8 +10,9 @@ use crate::{
     template::Match,
 };
 
-/// Maximum characters shown of a pasted line, and of one gap in it.
+/// Maximum number of characters shown of a pasted line.
 const MAX_LINE_CHARS: usize = 240;
+/// Maximum number of characters shown of the text that one placeholder captured.
 const MAX_GAP_CHARS: usize = 48;
 
 impl Symptom {
@@ -20,12 +21,12 @@ impl Symptom {
         let sample = Input::new(self.entry.get("sample"));
         Found {
             is_pasted: false,
-            ..self.show(&sample, self.find(&sample).as_ref(), lang)
+            ..self.to_found(&sample, self.find(&sample).as_ref(), lang)
         }
     }
 
-    /// The symptom with the line of `input` that it matched.
-    pub(crate) fn show(&self, input: &Input, matched: Option<&Match>, lang: Lang) -> Found {
+    /// Converts the symptom for display, including the line of `input` that it matched.
+    pub(crate) fn to_found(&self, input: &Input, matched: Option<&Match>, lang: Lang) -> Found {
         let text = |en, zh| self.entry.get(lang.pick(en, zh));
         Found {
             id: self.entry.name.to_owned(),
@@ -34,13 +35,13 @@ impl Symptom {
             seen_in: self.entry.get("seen").to_owned(),
             meaning: substitute_gaps(text("en", "zh"), input, matched),
             ask: text("ask.en", "ask.zh").to_owned(),
-            causes: self.links.iter().map(|link| link.show(lang)).collect(),
+            causes: self.links.iter().map(|link| link.to_cause(lang)).collect(),
         }
     }
 }
 
 impl Link {
-    fn show(&self, lang: Lang) -> Cause {
+    fn to_cause(&self, lang: Lang) -> Cause {
         let cause = &self.cause;
         let text = |en, zh| cause.get(lang.pick(en, zh)).to_owned();
         let code = |line: &str| CodeLine {

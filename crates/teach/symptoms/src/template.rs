@@ -1,4 +1,4 @@
-//! Error lines with gaps: `find no region for {h}`.
+//! Templates for error lines with placeholders ("gaps"), such as `find no region for {h}`.
 //!
 //! A template matches within one line and ignores the case of ASCII letters. The search takes
 //! linear time for any text. The gaps are `{n}` for an integer, `{h}` for a hexadecimal key or
@@ -26,11 +26,11 @@ struct Run {
     after_number: bool,
     /// The text that the search looks for.
     text: String,
-    /// The parts after it.
+    /// The parts that follow `text`.
     rest: Vec<Part>,
 }
 
-/// An error line with gaps.
+/// A pattern for an error line: literal text with placeholders ("gaps").
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Template {
     /// The parts between `{*}` gaps.
@@ -46,12 +46,12 @@ pub(crate) struct Match {
     pub(crate) gaps: Vec<Gap>,
 }
 
-/// The content of a gap.
+/// The text that a placeholder captured.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Gap {
-    /// The range of its text.
+    /// The byte range of the captured text.
     pub(crate) at: Range<usize>,
-    /// Whether it is a hexadecimal key or value.
+    /// Whether the captured text is a hexadecimal key or value.
     pub(crate) is_hex: bool,
 }
 
@@ -81,8 +81,8 @@ impl Template {
             if matches {
                 return Some(matched);
             }
-            // If a run is missing after this position, it is missing after all later ones in the
-            // line.
+            // Skip the rest of the line: a run that is not found after this position cannot be
+            // found after a later one either.
             from = end;
         }
         None
@@ -132,7 +132,7 @@ impl Run {
         }
     }
 
-    /// The match of the run if its text starts at `begin`.
+    /// Tries to match the run, given that its literal text starts at `begin`.
     fn match_at(&self, lower: &str, from: usize, begin: usize, end: usize) -> Option<Match> {
         let mut all = begin..begin + self.text.len();
         let mut gaps = Vec::new();
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn gaps_are_filled_in_order() {
+    fn placeholders_are_captured_in_order() {
         let index = "lastIndex {n} < appliedIndex {n}";
         let some = |all: &[&str]| Some(all.iter().map(ToString::to_string).collect());
         assert_eq!(

@@ -130,7 +130,7 @@ fn error_line_identifies_its_course() {
 }
 
 #[test]
-fn shared_panic_needs_a_course() {
+fn generic_go_panic_requires_course_selection() {
     let answer = lookup(NIL_POINTER, None);
     assert_eq!((answer.course, answer.found.len()), (None, 0));
     assert_eq!(answer.other_courses, [Course::TinyKv, Course::Mit]);
@@ -272,9 +272,9 @@ fn fatal_line_comes_first_in_colored_output() {
     assert_eq!(line, "panic: find no region for 6b313030");
 }
 
-/// Quadratic matching would not finish.
+/// The inputs are so large that this test would hang if matching took quadratic time.
 #[test]
-fn megabytes_of_near_misses_are_scanned() {
+fn large_input_is_scanned_in_linear_time() {
     for line in ["msgs = ", "key lastIndex 1 < \n", "Test", "Test ", "1"] {
         let text = line.repeat(3_000_000 / line.len()) + "\npanic: request timeout";
         assert_eq!(

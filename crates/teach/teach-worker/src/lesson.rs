@@ -30,7 +30,7 @@ fn on_message(
             Err(error) => return vec![FromLesson::Refused(error.to_string())],
         },
         (_, ToLesson::Read { address, text }) => {
-            let read = scenario::read_for_page(address.as_deref(), text.as_deref());
+            let read = scenario::parse_scenario_or_playlist(address.as_deref(), text.as_deref());
             return vec![read.unwrap_or_else(|error| FromLesson::Refused(error.to_string()))];
         }
         (_, ToLesson::List(text)) => {
@@ -40,7 +40,7 @@ fn on_message(
             }];
         }
         (_, ToLesson::Tests { file, text }) => {
-            return vec![match scenario::course::read(&file, &text) {
+            return vec![match scenario::course::parse_tests(&file, &text) {
                 Ok(tests) => FromLesson::Tests(tests),
                 Err(error) => FromLesson::Refused(error.to_string()),
             }];

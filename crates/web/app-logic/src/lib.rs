@@ -3,7 +3,7 @@
 //! * [`commands`]: the registry of everything that the user can do.
 //! * [`state`]: all of the page's state, and what is derived from it. [`update`] changes it.
 //! * [`motion`]: which messages move between two frames, and how far.
-//! * [`i18n`]: every text, from locale files.
+//! * [`i18n`]: localized UI strings, loaded from locale files.
 //!
 //! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
 //! and `log-check`.

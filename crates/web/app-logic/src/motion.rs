@@ -1,5 +1,5 @@
-//! What moves between two frames. Everything is a function of virtual time, and the page never
-//! shows an instant after the newest frame.
+//! Animation of messages and timers between two frames. All positions are a function of virtual
+//! time, and the page never shows an instant after the newest frame.
 //!
 //! Frames come a few times a second. The page *plays* each frame: the shown instant moves evenly to
 //! the frame's instant. A frame contains every message that arrived since the last frame, so even
@@ -20,7 +20,7 @@ use types::{
 pub const PLAY_MS: f64 = 185.0;
 /// A message that travels for less than this, in real milliseconds, is shown as a flash.
 const FLASH_MS: u64 = 100;
-/// With more messages than this at once, each is shown as a flash.
+/// Maximum number of messages drawn as moving dots. With more, each is shown as a flash.
 const MAX_DOTS: usize = 40;
 /// Above this speed, in thousandths, each message is shown as a flash.
 const MAX_DOT_SPEED: u32 = 4_000;
@@ -39,8 +39,8 @@ pub struct Play {
 impl Play {
     /// The fraction of the interval that has elapsed at `at`, from 0 to 1.
     #[must_use]
-    pub fn share(&self, at: VirtualTime) -> f64 {
-        share(self.from, self.to, at)
+    pub fn fraction_at(&self, at: VirtualTime) -> f64 {
+        fraction_at(self.from, self.to, at)
     }
 
     /// The virtual time after `ms` real milliseconds.
@@ -53,14 +53,14 @@ impl Play {
     }
 }
 
-/// A message that is drawn on its path.
+/// A message that is animated along its link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flight {
-    /// The message, as the frame contains it.
+    /// The message data from the frame.
     pub message: MessageFrame,
-    /// When it arrived or was lost, or `None` while it is in flight.
+    /// When the message arrived or was lost, or `None` while it is in flight.
     pub end: Option<VirtualTime>,
-    /// Whether it was lost at `end`.
+    /// Whether the message was lost at `end`.
     pub is_lost: bool,
 }
 
@@ -84,7 +84,7 @@ impl Flight {
     }
 }
 
-/// The messages and timers that move, and the instant that is shown.
+/// The animation state: in-flight messages, election timers and the playback position.
 #[derive(Debug, Default)]
 pub struct Motion {
     newest: Option<Rc<Frame>>,
@@ -183,16 +183,16 @@ impl Motion {
     /// Keyframes for a store's election timer during `play`, as `(fraction of play, fraction of
     /// timer)`. Values in between are interpolated linearly.
     #[must_use]
-    pub fn timer(&self, store: &StoreFrame, play: Play) -> Vec<(f64, f64)> {
+    pub fn timer_keyframes(&self, store: &StoreFrame, play: Play) -> Vec<(f64, f64)> {
         let Some((started, due)) = store.timer else {
             return Vec::new();
         };
         let mut keyframes = Vec::new();
         if started > play.from {
-            let reset = play.share(started);
+            let reset = play.fraction_at(started);
             let elapsed = |at| {
                 let (started, due) = self.timers.get(&store.id)?;
-                Some(share(*started, *due, at))
+                Some(fraction_at(*started, *due, at))
             };
             keyframes.extend([(0.0, elapsed(play.from)), (reset, elapsed(started))]);
         }
@@ -201,8 +201,8 @@ impl Motion {
             .map(|(at, elapsed)| (at, elapsed.unwrap_or_default()))
             .collect();
         let start = started.max(play.from);
-        keyframes.push((play.share(start), share(started, due, start)));
-        keyframes.push((1.0, share(started, due, play.to)));
+        keyframes.push((play.fraction_at(start), fraction_at(started, due, start)));
+        keyframes.push((1.0, fraction_at(started, due, play.to)));
         keyframes
     }
 }
@@ -220,17 +220,17 @@ pub const fn key(message: &MessageFrame) -> MessageKey {
 #[must_use]
 pub fn progress(message: &MessageFrame, shown: VirtualTime) -> f64 {
     let moved_until = message.held.map_or(shown, |held| held.since.min(shown));
-    share(message.sent, message.due, moved_until)
+    fraction_at(message.sent, message.due, moved_until)
 }
 
-/// Where `shown` lies between two instants, 0 to 1.
+/// The fraction of the interval from `from` to `to` that has elapsed at `shown`, from 0 to 1.
 #[must_use]
-pub fn share(from: VirtualTime, to: VirtualTime, shown: VirtualTime) -> f64 {
+pub fn fraction_at(from: VirtualTime, to: VirtualTime, shown: VirtualTime) -> f64 {
     let total = to.since(from).max(1) as f64;
     (shown.since(from) as f64 / total).clamp(0.0, 1.0)
 }
 
-/// The nearest of the three positions that messages have when the user prefers reduced motion.
+/// Snaps `progress` to one of three fixed positions, for users who prefer reduced motion.
 #[must_use]
 pub fn snap_progress(progress: f64) -> f64 {
     match progress {
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn lost_message_travels_until_lost_and_never_flashes() {
+    fn lost_message_is_drawn_as_dot_until_dropped() {
         let mut motion = Motion::default();
         motion.push_frame(Rc::new(slow_frame(1_000_000)), 0.0);
         let mut next = slow_frame(1_010_000);
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn reset_timer_runs_until_reset_then_restarts() {
+    fn timer_keyframes_restart_at_timer_reset() {
         let mut motion = Motion::default();
         let timer = |started, due| Some((VirtualTime::new(started), VirtualTime::new(due)));
         let mut first = frame(1_000_000);
@@ -363,7 +363,7 @@ mod tests {
         next.stores[0].timer = timer(1_050_000, 1_550_000);
         let store = next.stores[0].clone();
         motion.push_frame(Rc::new(next), 1_000.0);
-        let keyframes = motion.timer(&store, motion.play(1_000.0));
+        let keyframes = motion.timer_keyframes(&store, motion.play(1_000.0));
         assert_eq!(keyframes, [(0.0, 0.2), (0.5, 0.3), (0.5, 0.0), (1.0, 0.1)]);
     }
 }

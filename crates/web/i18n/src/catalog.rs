@@ -6,7 +6,7 @@
 
 use crate::Lang;
 
-/// The texts of one language.
+/// The Fluent messages of one language.
 pub(super) struct Catalog {
     lang: Lang,
     file: String,
@@ -50,7 +50,7 @@ impl Catalog {
         *self = Self::parse(self.lang, &format!("{}{text}", self.file));
     }
 
-    /// The value and the attributes of a message, with `    .` between them.
+    /// The raw source of message `name`: its value, followed by its attributes, each after `    .`.
     fn message(&self, name: &str) -> Option<&str> {
         let is_before = |offset: &usize| leading_key(&self.file[*offset..]) < name;
         let offset = *self.offsets.get(self.offsets.partition_point(is_before))?;
@@ -108,7 +108,8 @@ impl Catalog {
         out.push_str(pattern);
     }
 
-    /// The variant for a count. Each one begins on its own line, and the default has a star.
+    /// Selects the variant for `count`. Each variant starts on its own line, and `*` marks the
+    /// default.
     fn select_variant<'a>(&self, variants: &'a str, count: Option<u64>) -> &'a str {
         let (mut default, mut rest) = ("", variants.trim_start());
         while let Some((star, tail)) = rest.split_once('[') {

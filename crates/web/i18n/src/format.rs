@@ -51,7 +51,7 @@ pub fn display_bounds(start: &[u8], end: &[u8]) -> (String, String) {
     (start, end)
 }
 
-/// The first `limit` characters, with an ellipsis if there are more.
+/// Truncates `text` to `limit` characters, and appends an ellipsis if it was longer.
 #[must_use]
 pub fn clip(text: &str, limit: usize) -> String {
     match text.char_indices().nth(limit) {
@@ -60,7 +60,7 @@ pub fn clip(text: &str, limit: usize) -> String {
     }
 }
 
-/// Microseconds as seconds with three decimals.
+/// Formats microseconds as seconds with three decimals.
 #[must_use]
 pub fn seconds(us: u64) -> String {
     format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)

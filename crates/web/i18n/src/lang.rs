@@ -41,8 +41,8 @@ impl Lang {
         Self::ALL.into_iter().find(matches)
     }
 
-    /// Selects a field of a content file. Lessons and the symptom catalog are written in English
-    /// and Chinese, and other languages fall back to English.
+    /// Returns `zh` for Chinese and `en` for any other language. Lessons and the symptom catalog
+    /// exist only in English and Chinese.
     pub fn pick<T>(self, en: T, zh: T) -> T {
         if self == Self::Zh { zh } else { en }
     }

@@ -48,7 +48,7 @@ impl Locale {
         self.format(&message.key, &message.args)
     }
 
-    /// Formats a value on its own.
+    /// Formats a single argument, outside of any message.
     #[must_use]
     pub fn format_arg(&self, arg: &Arg) -> String {
         match arg {

@@ -1,4 +1,4 @@
-//! Text that is not translated yet.
+//! Localizable messages: a key and arguments, to be formatted later in the user's language.
 
 use std::borrow::Cow;
 

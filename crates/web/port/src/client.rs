@@ -1,4 +1,4 @@
-//! The owner's end of a worker.
+//! The client side of a worker connection, held by the page or worker that spawned the worker.
 
 use std::{marker::PhantomData, rc::Rc};
 
@@ -64,7 +64,8 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
         });
     }
 
-    /// Sends a value that cannot be encoded. The worker must use [`listen`](crate::listen).
+    /// Sends a JavaScript value that cannot be serialized. The worker must receive it with
+    /// [`listen`](crate::listen).
     pub fn send_value(&self, value: &JsValue) {
         log_post_error(self.connection.worker.post_message(value));
     }
@@ -87,7 +88,7 @@ impl Connection {
             }
         });
         let on_error = Closure::<dyn Fn(Event)>::new(move |event: Event| {
-            // Otherwise the browser would also report it as an error of the owner.
+            // Stop the browser from also reporting the error in the worker's owner.
             event.prevent_default();
             if accept_message() {
                 let message = error_message(&event);

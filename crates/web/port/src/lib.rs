@@ -21,10 +21,11 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue};
 
 pub use client::Client;
-pub use server::{Server, fail, listen, log, on_panic, post_value, real_us, scope};
+pub use server::{Server, fail, listen, log_error, on_panic, post_value, real_us, scope};
 pub use spawn::{role, script_url, spawn, spawn_child};
 
-/// Buffers up to this size are copied, in bytes. Transferring a small buffer takes twice as long.
+/// Buffers of up to this many bytes are copied, because transferring a small buffer takes twice as
+/// long.
 const MAX_COPIED_BYTES: u32 = 16_384;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -40,7 +41,7 @@ pub enum Error {
     Unreadable(String),
 }
 
-/// A thrown value.
+/// Converts a JavaScript exception.
 impl From<JsValue> for Error {
     fn from(error: JsValue) -> Self {
         let message = error_message(&error).or_else(|| error.as_string());
@@ -82,9 +83,10 @@ fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), 
     }
 }
 
-/// `postMessage` throws only for values that cannot be cloned, which is a bug in the caller.
+/// Logs a failed `postMessage`. It throws only for values that cannot be cloned, which is a bug in
+/// the caller.
 fn log_post_error(posted: Result<(), JsValue>) {
     if let Err(error) = posted {
-        log(&format!("postMessage failed: {}", Error::from(error)));
+        log_error(&format!("postMessage failed: {}", Error::from(error)));
     }
 }

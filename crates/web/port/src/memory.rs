@@ -31,7 +31,7 @@ thread_local! {
 
 /// Frees the memory of a buffer that is no longer used.
 pub fn free(buffer: &ArrayBuffer) {
-    // Older browsers lack this function.
+    // Ignore the error: older browsers lack `ArrayBuffer.transfer`.
     let _ = buffer.unchecked_ref::<Buffer>().transfer(0);
 }
 
@@ -40,8 +40,9 @@ pub fn collect_garbage_every(messages: u32) {
     GC_INTERVAL.set(Some(messages));
 }
 
-/// A large buffer triggers the collection. It uses no memory, because it is never written. It is
-/// kept for a while, because browsers collect incrementally.
+/// Counts a received message, and periodically triggers a garbage collection by allocating a large
+/// buffer. The buffer is never written, so it uses no physical memory. It is kept for a while,
+/// because browsers collect incrementally.
 pub(crate) fn count_message() {
     let Some(interval) = GC_INTERVAL.get() else {
         return;

@@ -1,4 +1,4 @@
-//! The worker's end.
+//! The server side of a worker connection, which runs inside the worker.
 
 use std::{cell::Cell, marker::PhantomData};
 
@@ -78,7 +78,7 @@ pub fn on_panic(report: fn(&str)) {
     std::panic::set_hook(Box::new(move |panic| {
         PANICKED.set(true);
         let message = panic.to_string();
-        log(&message);
+        log_error(&message);
         report(&message);
     }));
 }
@@ -96,7 +96,7 @@ pub fn scope() -> DedicatedWorkerGlobalScope {
 }
 
 /// Writes an error to the browser's console.
-pub fn log(line: &str) {
+pub fn log_error(line: &str) {
     web_sys::console::error_1(&line.into());
 }
 

@@ -53,7 +53,8 @@ pub fn role() -> String {
     name.split('|').next().unwrap_or_default().to_owned()
 }
 
-/// `worker.js` takes the program from the first message, and queues the others until it runs.
+/// Sends the compiled module to a new worker. `worker.js` expects the module as the first message,
+/// and queues later messages until the program runs.
 fn send_module(worker: Worker, module: &JsValue) -> Result<Worker, Error> {
     worker.post_message(module)?;
     Ok(worker)

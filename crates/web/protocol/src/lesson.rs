@@ -126,7 +126,7 @@ pub struct Path {
     pub lessons: Vec<String>,
 }
 
-/// An answer to a question.
+/// One of the choices in a multiple-choice question.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Answer {
@@ -158,9 +158,9 @@ pub enum ToLesson {
         /// The content of the file, or `None` if loading failed.
         text: Option<String>,
     },
-    /// The text of `scenarios/index.toml`.
+    /// Parses the list of lessons from the content of `scenarios/index.toml`.
     List(String),
-    /// A file of course tests.
+    /// Parses a file of course tests.
     Tests {
         /// The file name, for error messages.
         file: String,
@@ -198,7 +198,7 @@ pub enum Press {
 /// A message from the lesson worker to the page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromLesson {
-    /// A file cannot be used. The reason names the file, the line and the field.
+    /// A file is invalid. The error message includes the file name, the line and the field.
     Refused(String),
     /// The scenario of a [`ToLesson::Read`].
     File(Box<ScenarioFile>),
@@ -260,7 +260,7 @@ pub struct LessonView {
 pub enum StepState {
     /// The script is advancing the cluster to the start of the step.
     Preparing,
-    /// The reader reads, and chooses an answer if there is a question. [`Press::Next`] continues.
+    /// Waiting for the reader to read the text and answer any question. [`Press::Next`] continues.
     Reading,
     /// Waiting for the reader to act or for the cluster to progress. The step ends automatically.
     Open {

@@ -1,7 +1,7 @@
 //! The messages between the page and the conductor's worker.
 //!
-//! Both sides compare [`BUILD`] first. The `port` crate carries the messages. The page holds
-//! nothing that the cluster needs: it sends actions and queries, and shows the answers.
+//! Both sides compare [`BUILD`] first. The `port` crate carries the messages. The page holds no
+//! cluster state: it sends actions and queries, and displays the responses.
 
 pub mod course;
 pub mod lesson;
@@ -174,7 +174,7 @@ pub enum ToConductor {
         lines: Vec<String>,
         /// The lines that follow the key moment.
         sequel: Vec<String>,
-        /// For errors: see [`Scene::line_numbers`](scene::Scene::line_numbers).
+        /// Source line numbers for errors. See [`Scene::line_numbers`](scene::Scene::line_numbers).
         line_numbers: Vec<u32>,
         /// When to pause, or `None` to pause at the end of `lines`. The rest of the script runs as
         /// virtual time advances, until a user action cancels it.
@@ -336,8 +336,8 @@ pub enum ReplayJob {
 pub enum Goal {
     /// This instant, after all of its events.
     Time(VirtualTime),
-    /// Like [`Goal::Time`], but first shows each zero-latency message in flight. The two differ
-    /// only for runs of the user's own servers.
+    /// Like [`Goal::Time`], but stops first at each zero-latency message, to show it in flight. The
+    /// two differ only for runs of the user's own servers.
     Toward(VirtualTime),
     /// Immediately after this server's step at this time.
     AfterStep(VirtualTime, StoreId),
@@ -370,7 +370,7 @@ pub struct ReplayMoment {
 /// The result of a replay job.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayResult {
-    /// For [`ReplayJob::Replay`]: the hashes that a live cluster has there.
+    /// For [`ReplayJob::Replay`]: the state hashes at the replayed moment.
     pub hashes: Option<Hashes>,
     /// The resulting frame, or `None` if the job produces none. [`ReplayJob::Scene`] and
     /// [`ReplayJob::Scenario`] return the scene's key moment.
@@ -388,8 +388,8 @@ pub struct ReplayResult {
     pub link: Vec<u8>,
     /// For [`ReplayJob::Frames`]: the frames, oldest first.
     pub frames: Vec<Frame>,
-    /// For [`ReplayJob::Why`]: the reasons. For [`ReplayJob::Frames`]: the actions of users. Oldest
-    /// first.
+    /// For [`ReplayJob::Why`]: the chain of causes. For [`ReplayJob::Frames`]: the user's actions.
+    /// Both are ordered oldest first.
     pub happenings: Vec<TimelineItem>,
     /// For [`ReplayJob::Query`]: the answer.
     pub answer: Option<Result<Answer, QueryError>>,
@@ -433,7 +433,7 @@ pub enum ReplayError {
     /// The replay diverged from the recording.
     #[error("replay diverged from the recording: {reason}")]
     Diverged {
-        /// Where it differs, and how.
+        /// A description of where and how the replay diverged.
         reason: String,
     },
     /// The recording has no such event.
@@ -443,7 +443,7 @@ pub enum ReplayError {
         event: EventId,
     },
     /// [`Goal::Search`] found no match.
-    #[error("the recording has no such moment")]
+    #[error("that time is not in the recording")]
     NotFound {
         /// The search condition.
         until: Until,
@@ -516,9 +516,9 @@ pub enum Answer {
 /// State hashes at one moment. A replay reproduces them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hashes {
-    /// The last event before the hashes.
+    /// The last event processed before the hashes were computed.
     pub event: EventId,
-    /// The virtual time of the hashes.
+    /// The virtual time at which the hashes were computed.
     pub now: VirtualTime,
     /// The hash of the run so far.
     pub run: u64,
@@ -571,7 +571,7 @@ pub enum Hook {
         store: StoreId,
         /// Duration in wall-clock milliseconds.
         ms: u32,
-        /// Whether to write a marker row (`meta`, key `hook`) right after it.
+        /// Whether to write a marker row (`meta`, key `hook`) right after the loop ends.
         then_write: bool,
     },
     /// Makes a store's worker panic.
@@ -626,12 +626,12 @@ pub enum FromConductor {
     Opened {
         /// The cluster's name. It differs from the requested one only for [`NEW_CLUSTER`].
         cluster: ClusterName,
-        /// Whether it existed before.
+        /// Whether the cluster already existed.
         resumed: bool,
-        /// Where its disks are stored.
+        /// Where the cluster's disks are stored.
         disks: DiskKind,
     },
-    /// Browser storage is full, with the current usage. `None` once space is available again.
+    /// Reports the current usage when browser storage is full, and `None` once space is available.
     StorageFull(Option<StorageUse>),
     /// The cluster is open in another tab. `Open` with `take_over` takes it over.
     OpenElsewhere,
@@ -705,7 +705,7 @@ pub enum Notice {
     StoreStopped {
         /// The affected store.
         store: StoreId,
-        /// Why it stopped.
+        /// Why the store stopped.
         stop: Stop,
     },
     /// A message from the page could not be decoded.
@@ -736,7 +736,7 @@ pub enum OpenError {
     /// The saved cluster cannot be read.
     #[error("the saved cluster cannot be read: {reason}")]
     Corrupt {
-        /// What is wrong with it.
+        /// A description of the corruption.
         reason: String,
     },
     /// A browser API call failed.

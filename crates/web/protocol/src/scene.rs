@@ -23,15 +23,15 @@ pub struct ScenarioFile {
     pub name: String,
     /// The content of the file.
     pub text: String,
-    /// Defaults to the file name without `.toml`.
+    /// The scenario's title. Defaults to the file name without `.toml`.
     pub title: Text,
-    /// What to notice, or the task.
+    /// Text that tells the reader what to watch for or, in an exercise, what to do.
     pub caption: Option<Text>,
     /// The goal that the reader should reach. Only exercises have one.
     pub goal: Option<String>,
-    /// What the reader may do. `None` allows everything.
+    /// The actions that the reader may perform. `None` allows all of them.
     pub allowed: Option<Vec<Permission>>,
-    /// `None` for a lesson, which sets up its own cluster.
+    /// The scene to set up, or `None` for a lesson, which sets up its own cluster.
     pub scene: Option<Scene>,
 }
 
@@ -40,9 +40,9 @@ pub struct ScenarioFile {
 pub struct Scene {
     /// The cluster settings.
     pub settings: Settings,
-    /// The script up to the scene's key moment.
+    /// The script lines that lead up to the scene's key moment, where the cluster pauses.
     pub lines: Vec<String>,
-    /// The script after the key moment.
+    /// The script lines that run when the cluster resumes after the key moment.
     pub sequel: Vec<String>,
     /// The 1-based line number in the file of each item of `lines`, then of `sequel`. Empty for
     /// built-in scenes, which are covered by tests.

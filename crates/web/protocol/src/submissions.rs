@@ -4,7 +4,7 @@
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
 
-/// The only request to the worker.
+/// A request to check a list of submissions. It is the only message that the worker receives.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Job {
     pub task: Task,
@@ -19,13 +19,14 @@ pub type Response = Result<Report, String>;
 /// An exercise as the instructor specifies it. Empty strings mean "not set".
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Task {
-    /// The element from the course page, or only its attributes. They override the file.
+    /// The HTML of the `<raft-playground>` element on the course page, or only its attributes. The
+    /// attributes take precedence over the values in `file`.
     pub embed: String,
     /// The scenario or recording that the exercise starts from.
     pub file: Option<File>,
-    /// Overrides `embed` and `file`.
+    /// The goal that students must reach. If set, it overrides the goal in `embed` and `file`.
     pub goal: String,
-    /// Overrides `embed` and `file`.
+    /// The actions that students may use. If set, it overrides the list in `embed` and `file`.
     pub allow: String,
 }
 
@@ -37,11 +38,11 @@ pub struct File {
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Report {
-    /// The progress, or the totals once all rows are checked.
+    /// A summary line that shows the progress, or the totals once all rows are checked.
     pub summary: String,
     pub goal: String,
     pub allow: String,
-    /// In the order of the list.
+    /// One row per submission, in the order of the input list.
     pub rows: Vec<Row>,
     /// All rows as tab-separated values. Empty until all rows are checked.
     pub table: String,
@@ -66,15 +67,15 @@ pub enum Status {
 pub struct Row {
     pub name: String,
     pub status: Status,
-    /// The label of the status.
+    /// The translated label for `status`.
     pub verdict: String,
     /// When the goal was reached, in virtual seconds; otherwise empty.
     pub at: String,
     pub details: String,
-    /// Names other rows with the same fingerprint; empty if there are none.
+    /// A note that lists the other submissions with the same fingerprint. Empty if there are none.
     pub duplicate: String,
     /// The URL fragment that opens the run, or `None` if it cannot be opened.
     pub run: Option<String>,
-    /// The hash of the student's actions and their times, or `None` without actions.
+    /// A hash of the student's actions and their times, or `None` if the run has no actions.
     pub fingerprint: Option<u64>,
 }

@@ -55,7 +55,7 @@ pub fn object(properties: &[(&str, JsValue)]) -> Object {
 
 /// Formats a thrown or rejected value for logs and error messages.
 #[must_use]
-pub fn reason(value: &JsValue) -> String {
+pub fn error_message(value: &JsValue) -> String {
     if let Some(exception) = value.dyn_ref::<web_sys::DomException>() {
         return format!("{}: {}", exception.name(), exception.message());
     }

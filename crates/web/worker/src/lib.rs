@@ -26,7 +26,7 @@ mod stored_clusters;
 mod submissions;
 pub mod wire;
 
-/// The version of this engine: a hash over the sources of the crates that decide what a run is.
+/// The engine's build ID: a hash of the sources of all crates that affect the outcome of a run.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
 /// Number of messages after which a worker lets the browser collect garbage.

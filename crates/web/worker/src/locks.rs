@@ -17,14 +17,14 @@ use crate::js::{self, LockManager};
 /// Returns the prefix of all lock and database names. It includes the engine version, because all
 /// versions of a site share one origin and must not touch each other's clusters. `www/versions.js`
 /// also relies on these names.
-pub(crate) fn prefix() -> String {
+pub(crate) fn name_prefix() -> String {
     format!("rp-e{}/", cluster::ENGINE_VERSION)
 }
 
 /// Returns the name of a cluster's lock and database. The conductor holds this lock.
 #[must_use]
 pub fn cluster_name(cluster: &ClusterName) -> String {
-    prefix() + cluster.as_str()
+    name_prefix() + cluster.as_str()
 }
 
 /// Returns the name of a store's lock and database. The store's worker holds this lock.
@@ -75,13 +75,13 @@ impl Drop for Lock {
 /// # Errors
 ///
 /// Returns [`LockError`] if Web Locks are unsupported or denied, as in an opaque origin.
-pub async fn hold(
+pub async fn acquire(
     name: &str,
     mode: LockMode,
     on_stolen: impl FnOnce() + 'static,
 ) -> Result<Option<Lock>, LockError> {
     let to_lock_error = |error: &JsValue| LockError {
-        reason: js::reason(error),
+        reason: js::error_message(error),
     };
     let manager = lock_manager()?;
     let (held, release, _) = new_promise();
@@ -111,7 +111,7 @@ pub async fn hold(
 fn lock_manager() -> Result<LockManager, LockError> {
     let get = |target: &JsValue, name: &str| {
         Reflect::get(target, &JsValue::from_str(name)).map_err(|error| LockError {
-            reason: js::reason(&error),
+            reason: js::error_message(&error),
         })
     };
     let manager = get(&get(&js_sys::global(), "navigator")?, "locks")?;

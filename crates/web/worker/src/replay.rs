@@ -21,7 +21,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::{
     disk::DiskError,
-    stored_clusters::{NewCluster, save_new},
+    stored_clusters::{NewCluster, save_new_cluster},
     wire::{FromReplay, JobRecording, ToReplay},
 };
 
@@ -90,7 +90,7 @@ fn on_message(
             let result = run_job(&job, &recording, playback);
             let new = playback
                 .as_ref()
-                .and_then(|playback| new_cluster(job, playback));
+                .and_then(|playback| cluster_to_save(job, playback));
             let done = move |result| CONDUCTOR.send(&FromReplay::done(id, result));
             match (result, new) {
                 (Ok(_), Some(new)) => spawn_local(async move { done(save_cluster(new).await) }),
@@ -133,7 +133,10 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
 }
 
 /// Builds the cluster that a job should save, or returns `None` if the job does not save one.
-fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewCluster, ReplayError>> {
+fn cluster_to_save(
+    job: ReplayJob,
+    run: &Playback<Server>,
+) -> Option<Result<NewCluster, ReplayError>> {
     let new = match job {
         ReplayJob::OnRealDisks { stem, settings, .. } => run.saved().map(|(mut saved, disks)| {
             saved.settings = *settings;
@@ -151,7 +154,7 @@ fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewClust
                     stem: ClusterName::try_from(BRANCH_PREFIX.to_owned()).expect("a valid name"),
                     saved,
                     disks: Vec::new(),
-                    recording: Some(run.followed_by(actions).encode()),
+                    recording: Some(run.append_actions(actions).encode()),
                 })
         }
         _ => return None,
@@ -160,7 +163,7 @@ fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewClust
 }
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let cluster = save_new(new?)
+    let cluster = save_new_cluster(new?)
         .await
         .map_err(|error| to_save_error(&error))?;
     Ok(ReplayResult {
@@ -204,7 +207,7 @@ fn open_recording(
             let known = playback.take();
             let known =
                 known.ok_or_else(|| unreadable("no recording is open to continue".to_owned()))?;
-            let continued = known.continued(*next, chunks);
+            let continued = known.append_chunks(*next, chunks);
             *playback = Some(continued.map_err(|error| unreadable(error.to_string()))?);
         }
     }
@@ -235,7 +238,7 @@ fn open_recording(
         _ => return Ok(Findings::default()),
     };
     if has_bug && demo.is_fatal {
-        let reason = "its bug makes a store panic, which only a live cluster survives";
+        let reason = "a bug that makes a store panic needs a live cluster";
         return Err(prepare_error(reason.to_owned()));
     }
     let result = bug::run_until_visible(&demo, has_bug, RULE_REGISTRIES);
@@ -275,7 +278,7 @@ fn run_job(
             region,
             is_live,
         } => {
-            catch_up(playback, is_live)?;
+            seek_to_end_if_live(playback, is_live)?;
             let happenings = playback.explain(topic, region).map_err(to_replay_error)?;
             Ok(ReplayResult {
                 happenings,
@@ -283,7 +286,7 @@ fn run_job(
             })
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
-            catch_up(playback, is_live)?;
+            seek_to_end_if_live(playback, is_live)?;
             let excerpt = playback.excerpt().ok_or_else(no_position_error)?;
             Ok(ReplayResult {
                 link: encode_for_sharing(job, &excerpt),
@@ -292,10 +295,10 @@ fn run_job(
         }
         // The caller saves the new cluster.
         ReplayJob::OnRealDisks { is_live, .. } => {
-            catch_up(playback, is_live).map(|()| ReplayResult::default())
+            seek_to_end_if_live(playback, is_live).map(|()| ReplayResult::default())
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
-        ReplayJob::Follow => follow(playback).map(|()| ReplayResult::default()),
+        ReplayJob::Follow => follow_recording(playback).map(|()| ReplayResult::default()),
         ReplayJob::Frames
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)
@@ -303,7 +306,7 @@ fn run_job(
         | ReplayJob::OtherSchedule { .. }
         | ReplayJob::Test { .. } => overview_result(playback, found),
         ReplayJob::Compare { ref demo } => Ok(ReplayResult {
-            compared: Some(Box::new(compare(demo)?)),
+            compared: Some(Box::new(compare_demo_runs(demo)?)),
             ..ReplayResult::default()
         }),
         ReplayJob::Query(query) => Ok(ReplayResult {
@@ -338,7 +341,7 @@ fn overview_result(
 /// Encodes a run for sharing, as a scenario file or as a link payload.
 fn encode_for_sharing(job: &ReplayJob, run: &Recording) -> Vec<u8> {
     match job {
-        ReplayJob::Write { .. } => scenario::write(run, RULE_REGISTRIES).into_bytes(),
+        ReplayJob::Write { .. } => scenario::export_recording(run, RULE_REGISTRIES).into_bytes(),
         _ => run.encode_link(),
     }
 }
@@ -361,14 +364,14 @@ const fn exact_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
 }
 
 /// Seeks to the end of the recording if the job targets the live state.
-fn catch_up(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
+fn seek_to_end_if_live(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
     if is_live {
         seek(playback, Goal::End)?;
     }
     Ok(())
 }
 
-fn follow(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
+fn follow_recording(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
     seek(playback, Goal::End)?;
     playback.discard_compared_hashes();
     Ok(())
@@ -409,7 +412,7 @@ fn run_scenario(job: &ReplayJob) -> Result<(Recording, Goal), String> {
             Scenario::read("the file", text).map_err(|error| error.to_string())?
         }
         ReplayJob::Scene(id) => {
-            Scenario::named(id).ok_or_else(|| format!("unknown scene {id:?}"))?
+            Scenario::built_in(id).ok_or_else(|| format!("unknown scene {id:?}"))?
         }
         _ => return Err("this is not a scenario".to_owned()),
     };
@@ -445,9 +448,9 @@ fn sample_frames(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayEr
 }
 
 /// Runs a demo with and without its bug and finds the first difference.
-fn compare(demo: &Demo) -> Result<Compared, ReplayError> {
+fn compare_demo_runs(demo: &Demo) -> Result<Compared, ReplayError> {
     let sample = |has_bug| {
-        let run = scenario::bug::record(demo, has_bug, RULE_REGISTRIES);
+        let run = scenario::bug::record_demo(demo, has_bug, RULE_REGISTRIES);
         let recording = run.map_err(|error| ReplayError::Prepared {
             reason: error.to_string(),
         })?;
@@ -480,7 +483,7 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
             })?;
             Ok(Answer::Hashes(to_hashes(&end)))
         }
-        Query::Recording => Ok(Answer::Recording(playback.recording())),
+        Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
         Query::Disks => {
             let saved = playback.saved();
             Ok(Answer::Disks(

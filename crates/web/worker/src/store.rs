@@ -70,8 +70,8 @@ impl StoreWorker {
                 let worker = Rc::clone(self);
                 spawn_local(async move { worker.open(open).await });
             }
-            ToStore::Call(request) => self.call(&request, false),
-            ToStore::CallAndCrashAtVote(request) => self.call(&request, true),
+            ToStore::Call(request) => self.handle_request(&request, false),
+            ToStore::CallAndCrashAtVote(request) => self.handle_request(&request, true),
             ToStore::View(question) => {
                 let server = self.server.borrow();
                 let store = server.as_ref().and_then(Server::store);
@@ -123,7 +123,7 @@ impl StoreWorker {
         }
     }
 
-    fn call(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
+    fn handle_request(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
         let mut output = Box::<Output>::default();
         let image = || self.image.take().expect("no disk image to boot from");
         call_node(
@@ -176,7 +176,7 @@ impl StoreWorker {
     /// Blocks while the disk-full fault is active, as if browser storage were exhausted.
     async fn wait_for_space(&self) {
         if self.is_full.get() {
-            let reason = "this disk was filled on purpose".to_owned();
+            let reason = "simulated full disk".to_owned();
             CONDUCTOR.send(&FromStore::DiskRefused { reason });
         }
         while self.is_full.get() {
@@ -199,8 +199,8 @@ impl StoreWorker {
             self.marks.set(count);
             let disk = Rc::clone(&disk.disk.borrow());
             spawn_local(async move {
-                if let Err(error) = disk.mark(count).await {
-                    port::log(&format!("the hook's row was not written: {error}"));
+                if let Err(error) = disk.write_marker(count).await {
+                    port::log_error(&format!("the hook's row was not written: {error}"));
                 }
             });
         }

@@ -38,7 +38,7 @@ pub(crate) async fn find_leftovers(
     cluster: &ClusterName,
     db: &ClusterDb,
 ) -> Result<Leftovers, DiskError> {
-    Ok(match Database::existing().await {
+    Ok(match Database::list_names().await {
         Existing::Unknown => Leftovers::Deleted,
         Existing::Names(names) if !has_disks(cluster, &names) => Leftovers::None,
         Existing::Names(_) if db.has_tombstone().await? => Leftovers::Deleted,
@@ -47,19 +47,21 @@ pub(crate) async fn find_leftovers(
 }
 
 /// Returns the store of `cluster` that owns the database `name`, if any.
-fn store_of(cluster: &ClusterName, name: &str) -> Option<StoreId> {
+fn database_owner(cluster: &ClusterName, name: &str) -> Option<StoreId> {
     let id = name.strip_prefix(&locks::cluster_name(cluster))?;
     id.strip_prefix('/')?.parse().ok().map(StoreId::new)
 }
 
 fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
-    names.iter().any(|name| store_of(cluster, name).is_some())
+    names
+        .iter()
+        .any(|name| database_owner(cluster, name).is_some())
 }
 
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
-pub(crate) async fn is_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
+pub(crate) async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
     let name = locks::cluster_name(cluster);
-    if let Existing::Names(names) = Database::existing().await
+    if let Existing::Names(names) = Database::list_names().await
         && !names.contains(&name)
     {
         return Ok(has_disks(cluster, &names));
@@ -86,8 +88,8 @@ pub(crate) async fn claim_unused_name<F: FnOnce() + 'static>(
             reason: error.to_string(),
         })?;
         let name = locks::cluster_name(&cluster);
-        if let Some(lock) = locks::hold(&name, LockMode::IfFree, on_stolen()).await?
-            && !is_taken(&cluster).await?
+        if let Some(lock) = locks::acquire(&name, LockMode::IfFree, on_stolen()).await?
+            && !is_name_taken(&cluster).await?
         {
             return Ok((cluster, lock));
         }
@@ -109,12 +111,12 @@ pub(crate) struct NewCluster {
 ///
 /// The cluster row is written last, and until then a tombstone allows the disks to be wiped. A
 /// partially saved cluster is therefore never opened, and its name can be reused.
-pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> {
+pub(crate) async fn save_new_cluster(new: NewCluster) -> Result<ClusterName, DiskError> {
     let (cluster, _lock) = claim_unused_name(new.stem.as_str(), || || {}).await?;
     let written = async {
         let db = ClusterDb::open(&locks::cluster_name(&cluster)).await?;
         db.mark_deleted().await?;
-        wipe_all(&cluster).await?;
+        wipe_all_disks(&cluster).await?;
         for (store, image) in new.disks {
             let name = locks::store_name(&cluster, store);
             let _lock = lock_disk(&name).await?;
@@ -123,7 +125,11 @@ pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> 
             let disk = Disk::create(&name).await?;
             disk.write(&DiskWrite { cycle, ops }).await?;
         }
-        let chunks: Vec<Chunk> = new.recording.into_iter().map(Chunk::earlier).collect();
+        let chunks: Vec<Chunk> = new
+            .recording
+            .into_iter()
+            .map(Chunk::from_earlier_segments)
+            .collect();
         db.create(&new.saved, &chunks).await
     };
     if let Err(error) = written.await {
@@ -136,13 +142,13 @@ pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> 
 
 /// Acquires a store's lock, waiting for its previous worker to exit.
 pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
-    let lock = locks::hold(name, LockMode::Wait, || {}).await?;
+    let lock = locks::acquire(name, LockMode::Wait, || {}).await?;
     Ok(lock.expect("an unbounded wait cannot time out"))
 }
 
 /// Wipes the disks of all stores that the cluster ever had.
-pub(crate) async fn wipe_all(cluster: &ClusterName) -> Result<(), DiskError> {
-    for store in stores_of(cluster).await {
+pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskError> {
+    for store in list_stores(cluster).await {
         let name = locks::store_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         match Disk::create(&name).await {
@@ -157,12 +163,12 @@ pub(crate) async fn wipe_all(cluster: &ClusterName) -> Result<(), DiskError> {
 
 /// Returns the cluster's stores that have a database, or all possible store IDs if the browser
 /// cannot list databases.
-pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
-    match Database::existing().await {
+pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
+    match Database::list_names().await {
         Existing::Names(names) => {
             let mut stores: Vec<StoreId> = names
                 .iter()
-                .filter_map(|name| store_of(cluster, name))
+                .filter_map(|name| database_owner(cluster, name))
                 .collect();
             sort::ascending(&mut stores);
             stores
@@ -178,7 +184,7 @@ pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
 
 /// Deletes a cluster, unless it is open.
 pub(crate) async fn delete(cluster: &ClusterName) -> Result<(), DiskError> {
-    match locks::hold(&locks::cluster_name(cluster), LockMode::IfFree, || {}).await? {
+    match locks::acquire(&locks::cluster_name(cluster), LockMode::IfFree, || {}).await? {
         Some(_lock) => delete_databases(cluster).await,
         None => Ok(()),
     }
@@ -192,7 +198,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
     if let Ok(db) = ClusterDb::open(&name).await {
         let _ = db.mark_deleted().await;
     }
-    for store in stores_of(cluster).await {
+    for store in list_stores(cluster).await {
         let name = locks::store_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         Database::delete(&name).await?;
@@ -202,12 +208,15 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
 
 /// Returns the browser's storage usage estimate and the clusters that are not open in any tab.
 pub(crate) async fn storage_use() -> StorageUse {
-    let names = match Database::existing().await {
+    let names = match Database::list_names().await {
         Existing::Names(names) => names,
         Existing::Unknown => Vec::new(),
     };
     let parse_name = |name: &String| {
-        let name = name.strip_prefix(&locks::prefix())?.split('/').next()?;
+        let name = name
+            .strip_prefix(&locks::name_prefix())?
+            .split('/')
+            .next()?;
         ClusterName::try_from(name.to_owned()).ok()
     };
     let mut clusters: Vec<ClusterName> = names.iter().filter_map(parse_name).collect();
@@ -215,7 +224,7 @@ pub(crate) async fn storage_use() -> StorageUse {
     clusters.dedup();
     let mut others = Vec::new();
     for other in clusters {
-        let lock = locks::hold(&locks::cluster_name(&other), LockMode::IfFree, || {}).await;
+        let lock = locks::acquire(&locks::cluster_name(&other), LockMode::IfFree, || {}).await;
         if matches!(lock, Ok(Some(_))) {
             others.push(other);
         }

@@ -11,11 +11,12 @@ use serde::{Deserialize, Serialize};
 use submissions::{Exercise, Outcome, Submission, TIMEOUT_SECS, Unchecked, report};
 
 const MAX_CHECKERS: usize = 8;
-/// Rows that finish within this interval share one report.
+/// Delay before a report is sent, in milliseconds. Results that arrive meanwhile are batched.
 const REPORT_INTERVAL_MS: u32 = 100;
 
 const PAGE: Server<Job, Response> = Server::NEW;
-/// A checker answers `Open` with `None`, and `Check` with the row.
+/// A checker's connection to the coordinator. The response to `Open` is `None`, and the response to
+/// `Check` is the submission's result row.
 const COORDINATOR: Server<Request, Option<Row>> = Server::NEW;
 
 #[derive(Serialize, Deserialize)]
@@ -24,33 +25,33 @@ enum Request {
     Check(Submission),
 }
 
-/// Starts the role `checker`.
+/// Starts a `checker` worker, which checks one submission at a time.
 pub(crate) fn run_checker() {
     port::on_panic(port::fail);
     let mut opened = None;
     COORDINATOR.serve(move |request| match request {
         Request::Open(task, lang) => {
             let exercise = Exercise::open(&task).expect("the coordinator validated the task");
-            opened = Some((exercise, report::locale(lang)));
+            opened = Some((exercise, report::load_locale(lang)));
             COORDINATOR.send(&None);
         }
         Request::Check(submission) => {
             let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
             let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
             let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
-            COORDINATOR.send(&Some(report::row(&submission, &outcome, locale)));
+            COORDINATOR.send(&Some(report::result_row(&submission, &outcome, locale)));
         }
     });
 }
 
-/// Starts the role `submissions`.
+/// Starts the `submissions` worker, which distributes the submissions over `checker` workers.
 pub(crate) fn run() {
     port::on_panic(port::fail);
     PAGE.serve(|job| match Coordinator::new(job) {
         Ok(coordinator) => {
             let cores = port::scope().navigator().hardware_concurrency() as usize;
             let count = cores.clamp(1, MAX_CHECKERS).min(coordinator.list.len());
-            coordinator.report();
+            coordinator.send_report();
             let coordinator = Rc::new(RefCell::new(coordinator));
             (0..count).for_each(|_| start_checker(&coordinator));
         }
@@ -58,7 +59,8 @@ pub(crate) fn run() {
     });
 }
 
-/// Lives until the page terminates this worker.
+/// Assigns submissions to checkers and collects their results. It is never dropped: the page
+/// terminates this worker instead.
 struct Coordinator {
     /// The first request to each checker.
     open: Request,
@@ -68,7 +70,7 @@ struct Coordinator {
     rows: Vec<Row>,
     /// The index of the first submission that no checker has received.
     next: usize,
-    /// `None` for a checker that has finished or failed.
+    /// The checker workers by ID. An entry is `None` once that checker has finished or failed.
     checkers: Vec<Option<Checker>>,
     is_report_scheduled: bool,
 }
@@ -81,13 +83,13 @@ struct Checker {
 
 impl Coordinator {
     fn new(Job { task, list, lang }: Job) -> Result<Self, String> {
-        let locale = report::locale(lang);
+        let locale = report::load_locale(lang);
         let exercise = Exercise::open(&task).map_err(|error| locale.translate(&error.message()))?;
         let list = submissions::read_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
             return Err(locale.t("submissions-no-links"));
         }
-        let waiting = |submission| report::waiting(submission, &locale);
+        let waiting = |submission| report::pending_row(submission, &locale);
         Ok(Self {
             open: Request::Open(task, lang),
             rows: list.iter().map(waiting).collect(),
@@ -100,8 +102,8 @@ impl Coordinator {
         })
     }
 
-    fn report(&self) {
-        let report = report::report(&self.exercise, self.rows.clone(), &self.locale);
+    fn send_report(&self) {
+        let report = report::build_report(&self.exercise, self.rows.clone(), &self.locale);
         PAGE.send(&Ok(report));
     }
 }
@@ -132,7 +134,7 @@ fn on_response(
         let shared = Rc::clone(shared);
         let send = move || {
             shared.borrow_mut().is_report_scheduled = false;
-            shared.borrow().report();
+            shared.borrow().send_report();
         };
         Timeout::new(REPORT_INTERVAL_MS, send).forget();
     }
@@ -150,7 +152,7 @@ fn on_response(
         }
         (Err(_), Some(index)) => {
             let failed = Outcome::Unchecked(Unchecked::Failed);
-            this.rows[index] = report::row(&this.list[index], &failed, &this.locale);
+            this.rows[index] = report::result_row(&this.list[index], &failed, &this.locale);
             drop(this);
             start_checker(shared);
         }

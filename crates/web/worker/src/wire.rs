@@ -33,7 +33,7 @@ pub enum ToStore {
     Hash(Question),
     /// Enables or disables the disk-full fault, which blocks all writes.
     Fill(bool),
-    /// Test hook: spins, then optionally writes a marker row.
+    /// Test hook: blocks the worker in a busy loop, then optionally writes a marker row.
     BusyLoop {
         /// Duration, in real milliseconds.
         ms: u32,
@@ -81,7 +81,7 @@ pub enum ToReplay {
     },
     /// The next client history events. The response is [`FromReplay::Checked`].
     History(Vec<HistoryEvent>),
-    /// Test hook: spins.
+    /// Test hook: blocks the worker in a busy loop.
     BusyLoop {
         /// Duration, in real milliseconds.
         ms: u32,
@@ -117,7 +117,7 @@ pub enum FromReplay {
     Checked {
         /// Number of events checked since the previous `Checked` message.
         taken: u64,
-        /// The result so far.
+        /// The result of the linearizability check so far.
         check: HistoryCheck,
         /// A periodic snapshot of the checker state, which supersedes all events checked so far.
         checker: Option<Bytes>,
@@ -144,7 +144,7 @@ pub struct Open {
     pub store: StoreId,
     /// The store's incarnation number, which increases on every start.
     pub incarnation: Incarnation,
-    /// Whether the conductor wants the disk's image.
+    /// Whether to send the loaded disk image back to the conductor.
     pub wants_image: bool,
     pub disk: StoreDisk,
 }
@@ -152,13 +152,13 @@ pub struct Open {
 /// Where a store's disk is stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StoreDisk {
-    /// In a database of its own.
+    /// The disk is a dedicated IndexedDB database.
     IndexedDb {
         /// Whether to create a missing database. This is false for a store that has run before,
         /// because with an empty disk it could vote twice or lose acknowledged entries.
         may_create: bool,
     },
-    /// In the conductor's memory, with this initial content.
+    /// The disk is kept in the conductor's memory and starts with this image.
     Memory(DiskImage),
 }
 

@@ -14,7 +14,7 @@ use raft_rs::storage::MemStorage;
 use raft_rs::{RawNode, StateRole, Storage};
 
 use super::apply;
-use crate::core::{Applied, Core, send};
+use crate::core::{Applied, Core, move_messages};
 
 /// A raft-rs peer in the documented setup.
 pub struct RaftRs {
@@ -61,7 +61,7 @@ impl Core for RaftRs {
         while self.node.has_ready() {
             let mut ready = self.node.ready();
             if !ready.messages().is_empty() {
-                send(&mut ready.take_messages(), out);
+                move_messages(&mut ready.take_messages(), out);
             }
             assert!(ready.snapshot().is_empty(), "unexpected snapshot");
             apply(&ready.take_committed_entries(), applied);
@@ -75,14 +75,14 @@ impl Core for RaftRs {
                 self.node.mut_store().wl().set_hardstate(state.clone());
             }
             if !ready.persisted_messages().is_empty() {
-                send(&mut ready.take_persisted_messages(), out);
+                move_messages(&mut ready.take_persisted_messages(), out);
             }
             let mut light = self.node.advance(ready);
             if let Some(commit) = light.commit_index() {
                 let mut store = self.node.mut_store().wl();
                 store.mut_hard_state().set_commit(commit);
             }
-            send(&mut light.take_messages(), out);
+            move_messages(&mut light.take_messages(), out);
             apply(&light.take_committed_entries(), applied);
             self.node.advance_apply();
         }

@@ -16,7 +16,7 @@ use raft_rs::{
 
 use super::apply;
 use super::disk::Disk;
-use crate::core::{Applied, Core, send};
+use crate::core::{Applied, Core, move_messages};
 
 /// A raft-rs peer in the lean setup.
 pub struct RaftRsLean {
@@ -136,7 +136,7 @@ impl Core for RaftRsLean {
     fn drain(&mut self, (): &mut (), out: &mut Vec<Message>, applied: &mut Applied) {
         while self.node.has_ready() {
             let mut ready = self.node.ready();
-            send(&mut ready.take_messages(), out);
+            move_messages(&mut ready.take_messages(), out);
             apply(&ready.take_committed_entries(), applied);
             let entries = ready.take_entries();
             let disk = &mut self.node.mut_store().disk;
@@ -146,12 +146,12 @@ impl Core for RaftRsLean {
             if let Some(state) = ready.hs() {
                 disk.state = state.clone();
             }
-            send(&mut ready.take_persisted_messages(), out);
+            move_messages(&mut ready.take_persisted_messages(), out);
             let mut light = self.node.advance(ready);
             if let Some(commit) = light.commit_index() {
                 self.node.mut_store().disk.state.commit = commit;
             }
-            send(&mut light.take_messages(), out);
+            move_messages(&mut light.take_messages(), out);
             apply(&light.take_committed_entries(), applied);
             self.node.advance_apply();
         }

@@ -44,7 +44,7 @@ func members(region *metapb.Region) (ids []uint64) {
 	return ids
 }
 
-// step ignores messages for an earlier peer on this store, and those of removed peers.
+// step passes a message to Raft, unless its sender or its recipient is a removed peer.
 func (p *Peer) step(message *raft_serverpb.RaftMessage) {
 	sender := p.region.PeerOn(message.FromPeer.StoreId)
 	if message.ToPeer.Id == p.meta.Id && sender != nil && sender.Id == message.FromPeer.Id {
@@ -178,7 +178,7 @@ type peerStorage struct {
 	region   uint64
 }
 
-// FirstIndex reads from the KV database, as some solutions do.
+// FirstIndex always returns 1, but opens a KV transaction, as some student solutions do.
 func (s *peerStorage) FirstIndex() (uint64, error) {
 	return 1, s.data.View(func(*badger.Txn) error { return nil })
 }

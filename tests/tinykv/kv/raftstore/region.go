@@ -95,7 +95,7 @@ func (s *Store) destroy(p *Peer) error {
 	return batch.WriteToDB(s.engines.Raft)
 }
 
-// savedRegions returns a store's persisted regions, or first if it has never persisted any.
+// savedRegions returns a store's persisted regions, or "first" if the store is new.
 func savedRegions(db *badger.DB, first *metapb.Region) (regions []*metapb.Region) {
 	txn := db.NewTransaction(false)
 	defer txn.Discard()

@@ -18,7 +18,7 @@ type Request struct {
 // Campaign makes the peer of a region start an election.
 type Campaign struct{ Region uint64 }
 
-// Membership notifies a store that a region's peer on it was added or removed.
+// Membership notifies a store that its peer of a region was added or removed.
 type Membership struct{ Region *metapb.Region }
 
 type Transport interface {
@@ -42,7 +42,7 @@ type Store struct {
 
 const tickInterval = 10 * time.Millisecond
 
-// StartStore starts the peers that a store has saved, or else that of the first region.
+// StartStore starts a store with its persisted peers. A new store gets a peer of the first region.
 func StartStore(id uint64, engines *engine_util.Engines, first *metapb.Region,
 	transport Transport, scheduler Scheduler) *Store {
 	s := &Store{id: id, engines: engines, transport: transport, scheduler: scheduler,

@@ -55,7 +55,7 @@ func (m *MockSchedulerClient) RegionChanged(region *metapb.Region) {
 	m.regions = append(m.regions, region)
 }
 
-// notifyMissingStores sends a region to the stores that have a peer in one but not in other.
+// notifyMissingStores sends region to each store that has a peer in "one" but not in "other".
 func (m *MockSchedulerClient) notifyMissingStores(one, other, region *metapb.Region) {
 	for _, peer := range one.Peers {
 		if other.PeerOn(peer.StoreId) == nil {

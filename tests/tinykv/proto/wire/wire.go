@@ -24,7 +24,7 @@ func varint(to []byte, value uint64) []byte {
 	return append(to, buffer[:binary.PutUvarint(buffer, value)]...)
 }
 
-// Fields calls "each" for every field of a message, with its number or its bytes.
+// Fields decodes a message and calls "each" with every field's ID and its varint or bytes value.
 func Fields(data []byte, each func(field int, number uint64, bytes []byte)) {
 	for len(data) > 0 {
 		key, used := binary.Uvarint(data)

@@ -34,7 +34,7 @@ fn check_not_leader(replica: &Replica, index: LogIndex, action: &str) -> CheckRe
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, at, brief, expect_violation, index};
+    use crate::test_cluster::{TestCluster, entry_brief, expect_violation, index, log_position};
     use types::raft::{EntryKind, RaftFact};
 
     #[test]
@@ -43,7 +43,7 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.elect(2, 2, &[3]);
-        cluster.write(2, &[3], EntryKind::NoOp);
+        cluster.write_entry(2, &[3], EntryKind::NoOp);
         cluster.follow_leader(1, 2, 2);
         cluster.replicate(2, 1);
         assert_eq!(cluster.checker.counts().truncations, 1);
@@ -55,7 +55,7 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let from = index(last);
         assert_eq!(
-            expect_violation(cluster.raft(1, RaftFact::ConflictsDeleted { from })),
+            expect_violation(cluster.report_raft_fact(1, RaftFact::ConflictsDeleted { from })),
             Invariant::LeaderAppendOnly
         );
     }
@@ -64,7 +64,7 @@ mod tests {
     fn detects_leader_overwriting_its_log() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
-        let again = brief(last, 1, EntryKind::Normal);
+        let again = entry_brief(last, 1, EntryKind::Normal);
         assert_eq!(
             expect_violation(cluster.report_append(1, &[again], 0)),
             Invariant::LeaderAppendOnly
@@ -75,11 +75,11 @@ mod tests {
     fn detects_leader_restoring_snapshot() {
         let mut cluster = TestCluster::settled();
         let restored = RaftFact::SnapshotRestored {
-            last: at(3, 1),
+            last: log_position(3, 1),
             prefix_hash: 0,
         };
         assert_eq!(
-            expect_violation(cluster.raft(1, restored)),
+            expect_violation(cluster.report_raft_fact(1, restored)),
             Invariant::LeaderAppendOnly
         );
     }

@@ -31,18 +31,21 @@ pub(crate) fn check_start(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult
 /// lower than the term in which an entry was committed may delete it at the request of a stale
 /// leader.
 pub(crate) fn check_truncate(replica: &Replica, from: LogIndex, ledger: &Ledger) -> CheckResult {
-    let by = ledger.committed_before(replica.term.next());
+    let by = ledger.last_commit_before(replica.term.next());
     let is_committed = by.is_some_and(|by| from <= by.index);
-    let committed = ledger.committed(from);
+    let committed = ledger.committed_term(from);
     let is_held = committed.is_some() && committed == replica.log.term(from);
     let message = if from <= replica.commit {
-        format!("had committed up to {}", replica.commit)
+        format!("it had committed up to {}", replica.commit)
     } else if is_committed && is_held {
-        format!("had an entry there that was committed by {}", replica.term)
+        format!("that entry was committed in {} or earlier", replica.term)
     } else {
         return Ok(());
     };
-    let message = format!("{} truncated its log at {from} but {message}", replica.peer);
+    let message = format!(
+        "{} truncated its log at {from}, but {message}",
+        replica.peer
+    );
     Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
@@ -51,7 +54,7 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
     if at.index == LogIndex::ZERO || ledger.is_discarded(at.index) {
         return Ok(());
     }
-    match ledger.committed(at.index) {
+    match ledger.committed_term(at.index) {
         Some(term) if term == at.term => Ok(()),
         Some(term) => Err(conflict_failure(at, term)),
         None => {
@@ -70,18 +73,18 @@ pub(crate) fn last_durable_commit(replica: &Replica, ledger: &Ledger) -> Option<
     let disk = &replica.disk;
     let held = |index: LogIndex| {
         let index = replica.cut.map_or(index, |cut| index.min(cut.prev()));
-        let term = ledger.committed(index)?;
+        let term = ledger.committed_term(index)?;
         let at = LogPosition { index, term };
-        disk.log.holds(at).then_some(at)
+        disk.log.has_entry(at).then_some(at)
     };
-    held(disk.log.last_index().min(ledger.commit())).or_else(|| held(disk.hard_state.commit))
+    held(disk.log.last_index().min(ledger.commit_index())).or_else(|| held(disk.hard_state.commit))
 }
 
 /// Checks that a disk write kept `before`, the entry that [`last_durable_commit`] returned before
 /// the write.
 pub(crate) fn check_retained(replica: &Replica, before: Option<LogPosition>) -> CheckResult {
     match before {
-        Some(at) if !replica.disk.log.holds(at) => {
+        Some(at) if !replica.disk.log.has_entry(at) => {
             let message = format!("the disk of {} lost the committed entry {at}", replica.peer);
             Err(replica.failure(Invariant::CommittedImmutable, at.index, message))
         }
@@ -107,7 +110,7 @@ fn record_commits(
 
 fn record_commit(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
     ledger
-        .commit_entry(at)
+        .mark_committed(at)
         .map_err(|term| conflict_failure(at, term))
 }
 
@@ -122,17 +125,18 @@ fn conflict_failure(at: LogPosition, committed: types::raft::Term) -> FailedChec
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, at, brief, expect_violation, index};
+    use crate::test_cluster::{TestCluster, entry_brief, expect_violation, index, log_position};
     use types::raft::{EntryKind, MessageBody, RaftFact, Snapshot};
 
-    /// Peer 3 has an entry 4 of term 2 on disk. The committed entry 4 has term 3.
+    /// Returns a cluster in which peer 3 has a stale entry at index 4 (term 2) on disk, while the
+    /// committed entry at that index has term 3.
     fn cluster_with_stale_tail() -> TestCluster {
         let mut cluster = TestCluster::settled();
         cluster.elect(3, 2, &[2]);
         cluster.append(3, EntryKind::NoOp);
         cluster.persist(3);
         cluster.elect(1, 3, &[2]);
-        cluster.write(1, &[2], EntryKind::NoOp);
+        cluster.write_entry(1, &[2], EntryKind::NoOp);
         cluster
     }
 
@@ -141,19 +145,19 @@ mod tests {
         let mut cluster = cluster_with_stale_tail();
         cluster.restart(3);
         cluster.follow_leader(3, 1, 3);
-        cluster.write(1, &[2, 3], EntryKind::Normal);
+        cluster.write_entry(1, &[2, 3], EntryKind::Normal);
         cluster.persist(3);
         cluster.restart(3);
         assert_eq!(cluster.commit_index(3), 5);
     }
 
-    /// Peers 1 and 2 have an entry 2 of term 2. Peer 3 led term 3 without it, and its own entry 2
-    /// has not reached peer 1 yet. Peer 2 leads term 4 and has committed the entry of term 2. Peer
-    /// 1 does not know this.
+    /// Returns a cluster in which peers 1 and 2 have entry 2 of term 2. Peer 3 led term 3 without
+    /// that entry, and its conflicting entry has not reached peer 1 yet. Peer 2 leads term 4 and
+    /// has committed the entry of term 2, but peer 1 has not learned of the commit.
     fn cluster_with_stale_leader() -> TestCluster {
         let mut cluster = TestCluster::new(5);
         cluster.elect(1, 1, &[2, 3, 4, 5]);
-        cluster.write(1, &[2, 3, 4, 5], EntryKind::NoOp);
+        cluster.write_entry(1, &[2, 3, 4, 5], EntryKind::NoOp);
         cluster.elect(1, 2, &[2, 3]);
         cluster.append(1, EntryKind::NoOp);
         cluster.persist(1);
@@ -162,7 +166,7 @@ mod tests {
         cluster.append(3, EntryKind::NoOp);
         cluster.persist(3);
         cluster.elect(2, 4, &[4, 5]);
-        cluster.write(2, &[4, 5], EntryKind::NoOp);
+        cluster.write_entry(2, &[4, 5], EntryKind::NoOp);
         cluster
     }
 
@@ -175,7 +179,7 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(2, 1);
         cluster.restart(1);
-        assert_eq!(cluster.last(1), 3);
+        assert_eq!(cluster.last_index(1), 3);
     }
 
     #[test]
@@ -184,7 +188,7 @@ mod tests {
         cluster.enter_term(1, 4);
         let truncated = RaftFact::ConflictsDeleted { from: index(2) };
         assert_eq!(
-            expect_violation(cluster.raft(1, truncated)),
+            expect_violation(cluster.report_raft_fact(1, truncated)),
             Invariant::CommittedImmutable
         );
     }
@@ -253,7 +257,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let truncated = RaftFact::ConflictsDeleted { from: index(3) };
         assert_eq!(
-            expect_violation(cluster.raft(2, truncated)),
+            expect_violation(cluster.report_raft_fact(2, truncated)),
             Invariant::CommittedImmutable
         );
     }
@@ -281,8 +285,8 @@ mod tests {
             log: Some(LogChange {
                 from: index(2),
                 entries: vec![
-                    brief(2, 1, EntryKind::Normal),
-                    brief(3, 1, EntryKind::Normal),
+                    entry_brief(2, 1, EntryKind::Normal),
+                    entry_brief(3, 1, EntryKind::Normal),
                 ],
             }),
             ..DiskChange::default()
@@ -297,15 +301,15 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let restored = RaftFact::SnapshotRestored {
-            last: at(4, 1),
+            last: log_position(4, 1),
             prefix_hash: 0,
         };
         assert_eq!(
-            expect_violation(cluster.clone().raft(3, restored)),
+            expect_violation(cluster.clone().report_raft_fact(3, restored)),
             Invariant::CommittedImmutable
         );
         let snapshot = Snapshot {
-            last: at(3, 2),
+            last: log_position(3, 2),
             conf_state: cluster.conf.clone(),
             ..Snapshot::default()
         };

@@ -6,7 +6,8 @@ use types::raft::{LogIndex, Term};
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
 
-/// Checks a quorum commit. `claimed` is the entry's term as reported by the leader.
+/// Checks that the entry that a leader commits by counting replicas is from its current term.
+/// `claimed` is the entry's term as reported by the leader.
 pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, claimed: Term) -> CheckResult {
     let found = leader.log.term(to);
     if claimed == leader.term && found == Some(claimed) {
@@ -14,7 +15,7 @@ pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, claimed: Term)
     }
     let found = found.map_or("none".to_owned(), |term| term.to_string());
     let message = format!(
-        "{}, the leader of {}, committed {to} by counting replicas, but its term is {found} \
+        "{}, the leader of {}, committed {to} by counting replicas, but that entry has {found} \
          (reported as {claimed})",
         leader.peer, leader.term
     );
@@ -27,7 +28,8 @@ mod tests {
     use crate::test_cluster::{TestCluster, expect_violation, index, peer};
     use types::raft::{CommitEvidence, EntryKind};
 
-    /// Figure 8 of the paper: the leader of term 4 replicated an entry of term 2 to a majority.
+    /// Returns the cluster of figure 8 in the Raft paper: the leader of term 4 has replicated an
+    /// entry of term 2 to a majority.
     fn figure_8_cluster() -> TestCluster {
         let mut cluster = TestCluster::new(5);
         cluster.elect(1, 2, &[2, 3]);
@@ -49,7 +51,7 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         cluster.replicate(1, 3);
-        cluster.commit(1);
+        cluster.commit_all(1);
         assert_eq!(cluster.commit_index(1), 2);
     }
 

@@ -42,7 +42,7 @@ impl Leaders {
     }
 
     /// Returns the highest term that has a leader, and that leader's store.
-    pub(crate) fn newest(&self) -> Option<(Term, StoreId)> {
+    pub(crate) fn newest_leader(&self) -> Option<(Term, StoreId)> {
         let (term, store) = self.by_term.last_key_value()?;
         Some((*term, *store))
     }
@@ -91,13 +91,13 @@ mod tests {
     fn delayed_election_in_older_term_is_allowed() {
         let mut cluster = TestCluster::new(5);
         cluster.campaign(1, 1);
-        cluster.grant(4, 1, 1);
+        cluster.grant_vote(4, 1, 1);
         cluster.elect(2, 2, &[3, 5]);
-        cluster.grant(3, 2, 2);
+        cluster.grant_vote(3, 2, 2);
         cluster
             .count_vote(1, 5)
             .expect("a delayed vote should count");
-        cluster.win(1, 1);
+        cluster.become_leader(1, 1);
         assert_eq!(cluster.checker.counts().leaders, 2);
         assert_eq!(cluster.checker.counts().leader_changes, 1);
     }
@@ -146,21 +146,21 @@ mod tests {
         };
         cluster.change_membership(1, &[2, 3], &joint);
         cluster.campaign(1, 2);
-        cluster.grant(2, 1, 2);
-        cluster.grant(3, 1, 2);
+        cluster.grant_vote(2, 1, 2);
+        cluster.grant_vote(3, 1, 2);
         assert_eq!(
             expect_violation(cluster.clone().report_role(1, Role::Leader, 2)),
             Invariant::ElectionSafety
         );
-        cluster.grant(4, 1, 2);
-        cluster.win(1, 2);
+        cluster.grant_vote(4, 1, 2);
+        cluster.become_leader(1, 2);
     }
 
     #[test]
     fn detects_election_by_tie_or_learner_vote() {
         let mut cluster = TestCluster::new(4);
         cluster.campaign(1, 1);
-        cluster.grant(2, 1, 1);
+        cluster.grant_vote(2, 1, 1);
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 1)),
             Invariant::ElectionSafety
@@ -174,7 +174,7 @@ mod tests {
         };
         cluster.change_membership(1, &[2, 3], &learning);
         cluster.campaign(1, 2);
-        cluster.grant(4, 1, 2);
+        cluster.grant_vote(4, 1, 2);
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 2)),
             Invariant::ElectionSafety

@@ -12,7 +12,7 @@ use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks that the new leader of `term` has all entries committed in earlier terms.
 pub(crate) fn check_election(replica: &Replica, term: Term, ledger: &Ledger) -> CheckResult {
-    match ledger.committed_before(term) {
+    match ledger.last_commit_before(term) {
         Some(committed) => check_has_entry(replica, term, committed),
         None => Ok(()),
     }
@@ -30,7 +30,7 @@ pub(crate) fn check_commit<'a>(
 }
 
 fn check_has_entry(replica: &Replica, term: Term, committed: LogPosition) -> CheckResult {
-    if replica.log.holds(committed) {
+    if replica.log.has_entry(committed) {
         return Ok(());
     }
     let message = format!(
@@ -53,11 +53,11 @@ mod tests {
     use types::raft::{EntryKind, Role};
 
     #[test]
-    fn compacted_log_counts_as_complete() {
+    fn compacted_entries_satisfy_leader_completeness() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         cluster.elect(2, 2, &[3]);
-        cluster.write(2, &[3], EntryKind::NoOp);
+        cluster.write_entry(2, &[3], EntryKind::NoOp);
         cluster.elect(3, 3, &[1]);
         assert_eq!(cluster.checker.counts().leaders, 3);
     }
@@ -67,12 +67,12 @@ mod tests {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.elect(2, 2, &[3]);
-        cluster.write(2, &[3], EntryKind::NoOp);
+        cluster.write_entry(2, &[3], EntryKind::NoOp);
         cluster
             .count_vote(1, 3)
             .expect("a delayed vote should count");
-        cluster.win(1, 1);
-        assert_eq!(cluster.last(1), 0);
+        cluster.become_leader(1, 1);
+        assert_eq!(cluster.last_index(1), 0);
     }
 
     #[test]
@@ -81,9 +81,9 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.campaign(3, 2);
-        cluster.grant(2, 3, 2);
+        cluster.grant_vote(2, 3, 2);
         let violation = cluster
             .report_role(3, Role::Leader, 2)
             .expect_err("the new leader lacks entry 4");

@@ -32,7 +32,7 @@ pub(crate) fn check_converged(
         check_equal_data(replica, leader, applied)?;
         check_not_joint(replica)?;
     }
-    let is_written = leader.commit >= written && ledger.commit() >= written;
+    let is_written = leader.commit >= written && ledger.commit_index() >= written;
     if is_written {
         Ok(())
     } else {
@@ -44,8 +44,9 @@ pub(crate) fn check_converged(
     }
 }
 
-/// Reports an expected member of the group that never started.
-pub(crate) fn report_missing(store: StoreId, other: Option<&Replica>) -> CheckResult {
+/// Fails because `store` should host a member of the group but never started. `other` is any peer
+/// that did start and supplies the term of the failure. If there is none, the check passes.
+pub(crate) fn report_missing_store(store: StoreId, other: Option<&Replica>) -> CheckResult {
     match other {
         Some(replica) => Err(liveness_failure(replica, format!("{store} never started"))),
         None => Ok(()),
@@ -59,7 +60,7 @@ fn check_follows_leader(replica: &Replica, leader: &Replica) -> CheckResult {
         return Ok(());
     }
     let message = format!(
-        "{} is a {:?} of {}, {} leads {}",
+        "{} is a {:?} in {}, but {} is the leader in {}",
         replica.peer, replica.role, replica.term, leader.peer, leader.term
     );
     Err(liveness_failure(replica, message))
@@ -70,7 +71,7 @@ fn check_equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> Chec
     let (own, leaders) = (ends(replica), ends(leader));
     if own != leaders {
         let message = format!(
-            "{} has a log up to {} and committed {}, {} has {} and {}",
+            "{} has last entry {} and commit {}, but {} has {} and {}",
             replica.peer, own.0, own.1, leader.peer, leaders.0, leaders.1
         );
         return Err(liveness_failure(replica, message));
@@ -86,8 +87,8 @@ fn check_equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> Chec
     Ok(())
 }
 
-/// Requires a fully committed log. An uncommitted entry may be a membership change, and the set of
-/// required peers is unknown until it is applied.
+/// Checks that the leader's log is fully committed. An uncommitted entry may be a membership
+/// change, and the set of required peers is unknown until it is applied.
 fn check_fully_committed(leader: &Replica) -> CheckResult {
     let last = leader.log.last();
     if last.index == leader.commit {
@@ -122,7 +123,7 @@ fn check_not_joint(replica: &Replica) -> CheckResult {
     match replica.applied_config.membership() {
         Some(membership) if membership.is_joint() => {
             let message = format!(
-                "{} is still joint: {}",
+                "{} is still in a joint configuration: {}",
                 replica.peer,
                 format_members(membership)
             );
@@ -143,26 +144,27 @@ mod tests {
     use crate::test_cluster::{Outcome, REGION, TestCluster, expect_violation, voters};
     use types::raft::{ConfState, EntryKind};
 
-    fn converged(cluster: &TestCluster, written: u64) -> Outcome {
+    fn check_cluster_converged(cluster: &TestCluster, written: u64) -> Outcome {
         let stores = [1, 2, 3].map(StoreId::new);
         let input = ConvergenceInput {
             region: REGION,
             stores: &stores,
             written: LogIndex::new(written),
         };
-        cluster.checker.converged(cluster.moment(), &input)
+        cluster.checker.check_converged(cluster.moment(), &input)
     }
 
     #[test]
     fn converged_group_passes() {
         let mut cluster = TestCluster::settled();
-        converged(&cluster, 3).expect("group should have converged");
+        check_cluster_converged(&cluster, 3).expect("group should have converged");
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.elect(2, 2, &[3]);
         cluster.follow_leader(1, 2, 2);
-        let written = cluster.write(2, &[1, 3], EntryKind::NoOp);
-        converged(&cluster, written).expect("group should converge after the election");
+        let written = cluster.write_entry(2, &[1, 3], EntryKind::NoOp);
+        check_cluster_converged(&cluster, written)
+            .expect("group should converge after the election");
     }
 
     #[test]
@@ -170,7 +172,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.restart(1);
         assert_eq!(
-            expect_violation(converged(&cluster, 3)),
+            expect_violation(check_cluster_converged(&cluster, 3)),
             Invariant::Liveness
         );
     }
@@ -180,13 +182,13 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.follow_leader(3, 2, 1);
         assert_eq!(
-            expect_violation(converged(&cluster, 3)),
+            expect_violation(check_cluster_converged(&cluster, 3)),
             Invariant::Liveness
         );
         let mut cluster = TestCluster::settled();
         cluster.enter_term(3, 2);
         assert_eq!(
-            expect_violation(converged(&cluster, 3)),
+            expect_violation(check_cluster_converged(&cluster, 3)),
             Invariant::Liveness
         );
     }
@@ -194,11 +196,11 @@ mod tests {
     #[test]
     fn detects_unequal_logs() {
         let mut cluster = TestCluster::settled();
-        cluster.write(1, &[2], EntryKind::Normal);
-        let violation = converged(&cluster, 4).expect_err("peer 3 is lagging");
+        cluster.write_entry(1, &[2], EntryKind::Normal);
+        let violation = check_cluster_converged(&cluster, 4).expect_err("peer 3 is lagging");
         assert_eq!(violation.invariant, Invariant::Liveness);
         assert!(
-            violation.message.contains("P3 has a log up to 3@T1"),
+            violation.message.contains("P3 has last entry 3@T1"),
             "{violation}"
         );
     }
@@ -211,18 +213,18 @@ mod tests {
         for other in [2, 3] {
             cluster.replicate(1, other);
         }
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
             cluster.advance_commit(other, 4);
         }
         cluster.apply(2);
         assert_eq!(
-            expect_violation(converged(&cluster, 4)),
+            expect_violation(check_cluster_converged(&cluster, 4)),
             Invariant::Liveness
         );
         cluster.apply(3);
-        converged(&cluster, 4).expect("should pass once all peers have applied");
+        check_cluster_converged(&cluster, 4).expect("should pass once all peers have applied");
     }
 
     #[test]
@@ -234,23 +236,23 @@ mod tests {
             cluster.replicate(1, other);
         }
         assert_eq!(
-            expect_violation(converged(&cluster, 3)),
+            expect_violation(check_cluster_converged(&cluster, 3)),
             Invariant::Liveness
         );
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
             cluster.advance_commit(other, 4);
             cluster.apply(other);
         }
-        converged(&cluster, 3).expect("should pass once the change is applied");
+        check_cluster_converged(&cluster, 3).expect("should pass once the change is applied");
     }
 
     #[test]
     fn detects_uncommitted_write() {
         let cluster = TestCluster::settled();
         assert_eq!(
-            expect_violation(converged(&cluster, 4)),
+            expect_violation(check_cluster_converged(&cluster, 4)),
             Invariant::Liveness
         );
     }
@@ -259,21 +261,21 @@ mod tests {
     fn follower_need_not_report_reelected_leader() {
         let mut cluster = TestCluster::settled();
         cluster.campaign(1, 2);
-        cluster.grant(2, 1, 2);
-        cluster.win(1, 2);
+        cluster.grant_vote(2, 1, 2);
+        cluster.become_leader(1, 2);
         let written = cluster.append(1, EntryKind::NoOp);
         cluster.persist(1);
         cluster.enter_term(3, 2);
         for other in [2, 3] {
             cluster.replicate(1, other);
         }
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
             cluster.advance_commit(other, written);
             cluster.apply(other);
         }
-        converged(&cluster, written).expect("all peers still follow peer 1");
+        check_cluster_converged(&cluster, written).expect("all peers still follow peer 1");
     }
 
     #[test]
@@ -282,7 +284,7 @@ mod tests {
         cluster.elect(1, 1, &[]);
         cluster.append(1, EntryKind::NoOp);
         cluster.persist(1);
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.peer_mut(1).applied = 1;
         let stores = [StoreId::new(1)];
         let input = ConvergenceInput {
@@ -290,7 +292,8 @@ mod tests {
             stores: &stores,
             written: LogIndex::new(1),
         };
-        let converged = |cluster: &TestCluster| cluster.checker.converged(cluster.moment(), &input);
+        let converged =
+            |cluster: &TestCluster| cluster.checker.check_converged(cluster.moment(), &input);
         assert_eq!(expect_violation(converged(&cluster)), Invariant::Liveness);
         cluster.apply(1);
         converged(&cluster).expect("should pass once the hash is reported");
@@ -305,7 +308,7 @@ mod tests {
             stores: &stores,
             written: LogIndex::new(3),
         };
-        let outcome = cluster.checker.converged(cluster.moment(), &input);
+        let outcome = cluster.checker.check_converged(cluster.moment(), &input);
         assert_eq!(expect_violation(outcome), Invariant::Liveness);
     }
 
@@ -318,10 +321,10 @@ mod tests {
         };
         cluster.change_membership(1, &[2, 3], &joint);
         assert_eq!(
-            expect_violation(converged(&cluster, 4)),
+            expect_violation(check_cluster_converged(&cluster, 4)),
             Invariant::Membership
         );
         cluster.change_membership(1, &[2, 3], &voters(&[1, 2]));
-        converged(&cluster, 5).expect("should pass after leaving the joint state");
+        check_cluster_converged(&cluster, 5).expect("should pass after leaving the joint state");
     }
 }

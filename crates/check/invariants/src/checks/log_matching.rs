@@ -8,7 +8,7 @@ use types::raft::{EntryBrief, LogPosition, Term};
 
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
-use crate::replica::{Replica, Start, position};
+use crate::replica::{Replica, Start, entry_position};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Checks entries that were appended in memory. They must follow the last entry, and their terms
@@ -21,9 +21,12 @@ pub(crate) fn check_append(
     let mut before = replica.log.last();
     for entry in entries {
         check_contiguous(before, entry)?;
-        let at = position(entry);
+        let at = entry_position(entry);
         if entry.term > replica.term {
-            let message = format!("an entry of {} in a log of {}", entry.term, replica.term);
+            let message = format!(
+                "an entry from {} was appended in {}",
+                entry.term, replica.term
+            );
             return Err(replica.failure(Invariant::LogMatching, at.index, message));
         }
         let is_new = record_entry(ledger, before.term, entry)?;
@@ -60,7 +63,7 @@ pub(crate) fn check_write(
     record_entries(before, &entries[first_live..], ledger)
 }
 
-/// Checks a reported prefix hash.
+/// Checks that a reported prefix hash equals any hash recorded earlier for the same entry.
 pub(crate) fn check_prefix_hash(
     at: LogPosition,
     prefix_hash: u64,
@@ -68,7 +71,7 @@ pub(crate) fn check_prefix_hash(
 ) -> CheckResult {
     ledger.record_hash(at, prefix_hash).map_err(|known| {
         let message =
-            format!("the log up to {at} hashes to {prefix_hash:x}, elsewhere to {known:x}");
+            format!("the log up to {at} hashes to {prefix_hash:x}, but elsewhere to {known:x}");
         failure(Invariant::LogMatching, at.term, at.index, message)
     })
 }
@@ -81,13 +84,13 @@ fn record_entries(
     for entry in entries {
         check_contiguous(before, entry)?;
         record_entry(ledger, before.term, entry)?;
-        before = position(entry);
+        before = entry_position(entry);
     }
     Ok(())
 }
 
 fn check_contiguous(before: LogPosition, entry: &EntryBrief) -> CheckResult {
-    let at = position(entry);
+    let at = entry_position(entry);
     if at.index == before.index.next() && at.term >= before.term {
         return Ok(());
     }
@@ -100,13 +103,13 @@ fn record_entry(
     before: Term,
     entry: &EntryBrief,
 ) -> Result<bool, FailedCheck> {
-    let at = position(entry);
+    let at = entry_position(entry);
     ledger
         .record_entry(at, before, entry.kind)
         .map_err(|mismatch| {
             let (term, kind) = mismatch.known;
             let message = format!(
-                "entry {at} is a {:?} after {before}, elsewhere a {kind:?} after {term}",
+                "entry {at} is a {:?} after {before}, but elsewhere a {kind:?} after {term}",
                 entry.kind
             );
             failure(Invariant::LogMatching, at.term, at.index, message)
@@ -117,11 +120,11 @@ fn record_entry(
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, brief, expect_violation, index};
+    use crate::test_cluster::{TestCluster, entry_brief, expect_violation, index};
     use types::raft::{EntryKind, RaftFact};
     use types::view::FactBody;
 
-    fn write(from: u64, entries: &[EntryBrief]) -> DiskChange {
+    fn log_write(from: u64, entries: &[EntryBrief]) -> DiskChange {
         let log = LogChange {
             from: index(from),
             entries: entries.to_vec(),
@@ -133,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn repaired_divergent_logs_match() {
+    fn repairing_divergent_logs_is_allowed() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.append(1, EntryKind::Normal);
@@ -143,7 +146,7 @@ mod tests {
         cluster.persist(2);
         cluster.restart(1);
         cluster.follow_leader(1, 2, 2);
-        cluster.write(2, &[1, 3], EntryKind::Normal);
+        cluster.write_entry(2, &[1, 3], EntryKind::Normal);
         assert_eq!(cluster.commit_index(1), 5);
     }
 
@@ -157,7 +160,7 @@ mod tests {
         let entry = cluster.append(2, EntryKind::Normal);
         // Peer 1 keeps its entry 4 of term 1, and appends the new leader's entry 5 after it.
         cluster.follow_leader(1, 2, 2);
-        let invalid = brief(entry, 2, EntryKind::Normal);
+        let invalid = entry_brief(entry, 2, EntryKind::Normal);
         assert_eq!(
             expect_violation(cluster.report_append(1, &[invalid], 0)),
             Invariant::LogMatching
@@ -168,7 +171,7 @@ mod tests {
     fn detects_entry_with_different_kind() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        let invalid = brief(4, 1, EntryKind::ConfChange);
+        let invalid = entry_brief(4, 1, EntryKind::ConfChange);
         assert_eq!(
             expect_violation(cluster.report_append(2, &[invalid], 0)),
             Invariant::LogMatching
@@ -179,8 +182,8 @@ mod tests {
     fn detects_different_payload_by_hash() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        let same = brief(4, 1, EntryKind::Normal);
-        let wrong = cluster.hash(1, 4) + 1;
+        let same = entry_brief(4, 1, EntryKind::Normal);
+        let wrong = cluster.prefix_hash(1, 4) + 1;
         let violation = cluster
             .report_append(2, &[same], wrong)
             .expect_err("expected a violation");
@@ -191,7 +194,7 @@ mod tests {
     #[test]
     fn detects_entry_not_created_by_leader() {
         let mut cluster = TestCluster::settled();
-        let invalid = brief(4, 1, EntryKind::Normal);
+        let invalid = entry_brief(4, 1, EntryKind::Normal);
         assert_eq!(
             expect_violation(cluster.report_append(2, &[invalid], 0)),
             Invariant::LogMatching
@@ -201,13 +204,13 @@ mod tests {
     #[test]
     fn detects_log_gap_in_memory_and_on_disk() {
         let mut cluster = TestCluster::settled();
-        let invalid = [brief(5, 1, EntryKind::Normal)];
+        let invalid = [entry_brief(5, 1, EntryKind::Normal)];
         assert_eq!(
             expect_violation(cluster.clone().report_append(1, &invalid, 0)),
             Invariant::LogMatching
         );
         assert_eq!(
-            expect_violation(cluster.report_disk_write(1, write(5, &invalid))),
+            expect_violation(cluster.report_disk_write(1, log_write(5, &invalid))),
             Invariant::LogMatching
         );
     }
@@ -215,7 +218,7 @@ mod tests {
     #[test]
     fn detects_entry_from_future_term() {
         let mut cluster = TestCluster::settled();
-        let invalid = brief(4, 2, EntryKind::Normal);
+        let invalid = entry_brief(4, 2, EntryKind::Normal);
         assert_eq!(
             expect_violation(cluster.report_append(1, &[invalid], 0)),
             Invariant::LogMatching
@@ -225,8 +228,10 @@ mod tests {
     #[test]
     fn detects_disk_mismatch_on_write_and_load() {
         let mut cluster = TestCluster::settled();
-        let invalid = brief(3, 1, EntryKind::NoOp);
-        let outcome = cluster.clone().report_disk_write(2, write(3, &[invalid]));
+        let invalid = entry_brief(3, 1, EntryKind::NoOp);
+        let outcome = cluster
+            .clone()
+            .report_disk_write(2, log_write(3, &[invalid]));
         assert_eq!(expect_violation(outcome), Invariant::LogMatching);
         let FactBody::Started {
             incarnation,
@@ -264,11 +269,11 @@ mod tests {
         cluster.copy_log(1, 2);
         let run: Vec<EntryBrief> = cluster.peers[&1].log[1..].to_vec();
         cluster
-            .report_disk_write(2, write(2, &run))
+            .report_disk_write(2, log_write(2, &run))
             .expect("compacted entries should be ignored");
         let to = index(4);
         cluster
-            .raft(2, RaftFact::Durable { to })
+            .report_raft_fact(2, RaftFact::Durable { to })
             .expect("the entry is persisted");
     }
 }

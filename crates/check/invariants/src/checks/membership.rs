@@ -10,8 +10,8 @@
 //! the entry's index, so the checker attributes the report to the oldest unmatched membership entry
 //! in the peer's log. An entry applied without such a report is treated as a no-op.
 //!
-//! After a reload, the checker has missed earlier changes and peers start at different log indexes.
-//! Memberships are then known only from the highest starting index onward.
+//! When a saved cluster is reloaded, the checker has missed earlier changes and peers start at
+//! different log indexes. Memberships are then known only from the highest starting index onward.
 
 use std::collections::VecDeque;
 use std::ops::Bound;
@@ -27,7 +27,8 @@ use crate::violation::{CheckResult, FailedCheck, Invariant};
 /// The membership history of a group, keyed by the index at which each change took effect.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memberships {
-    /// Complete from its first index onward. Memberships at lower indexes are unknown.
+    /// The memberships by the index at which they took effect. None is missing after the first
+    /// recorded index. Memberships at lower indexes are unknown.
     by_index: SortedMap<LogIndex, ConfState>,
     /// Whether the checker has observed the group since its creation.
     is_complete: bool,
@@ -48,7 +49,7 @@ enum Phase {
 pub(crate) struct AppliedConfig {
     membership: Option<ConfState>,
     phase: Phase,
-    /// Membership entries up to this index are already applied.
+    /// The index up to which all membership change entries are applied.
     done: LogIndex,
     /// Indexes of the membership entries after `done`.
     entries: VecDeque<LogIndex>,
@@ -57,9 +58,9 @@ pub(crate) struct AppliedConfig {
 /// The effect of a reported membership on the group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Change {
-    /// No peer has reported this change before.
+    /// Whether this is the first report of the change by any peer.
     pub(crate) is_new: bool,
-    /// The change enters a joint configuration.
+    /// Whether the change enters a joint configuration.
     pub(crate) enters_joint: bool,
 }
 
@@ -70,21 +71,22 @@ impl AppliedConfig {
     /// that no peer has reported are treated as unapplied. If the history is incomplete, the
     /// membership on disk is trusted.
     pub(crate) fn new(start: &Start<'_>, memberships: &Memberships) -> Self {
-        let is_unreported =
-            |entry: &EntryBrief| memberships.is_complete && !memberships.is_known(entry.index);
+        let is_unreported = |entry: &EntryBrief| {
+            memberships.is_complete && !memberships.has_change_since(entry.index)
+        };
         let unapplied = start
             .entries
             .iter()
             .filter(|entry| entry.index > start.applied || is_unreported(entry));
         Self {
             membership: memberships
-                .at(start.applied)
+                .membership_at(start.applied)
                 .filter(|_| memberships.is_complete)
                 .cloned(),
             phase: Phase::Started,
             done: start.applied,
             entries: unapplied
-                .filter(is_change)
+                .filter(is_conf_change)
                 .map(|entry| entry.index)
                 .collect(),
         }
@@ -96,7 +98,7 @@ impl AppliedConfig {
     }
 
     pub(crate) fn on_append(&mut self, entries: &[EntryBrief]) {
-        let changes = entries.iter().filter(is_change);
+        let changes = entries.iter().filter(is_conf_change);
         self.entries.extend(changes.map(|entry| entry.index));
     }
 
@@ -116,7 +118,7 @@ impl AppliedConfig {
         self.phase = Phase::Restored;
         self.entries.clear();
         self.done = last;
-        self.membership = memberships.at(last).cloned();
+        self.membership = memberships.membership_at(last).cloned();
     }
 
     fn mark_applied(&mut self, to: LogIndex) {
@@ -140,27 +142,27 @@ impl Memberships {
     }
 
     /// Returns the membership in effect at `index`.
-    pub(crate) fn at(&self, index: LogIndex) -> Option<&ConfState> {
+    pub(crate) fn membership_at(&self, index: LogIndex) -> Option<&ConfState> {
         let (_, membership) = self.by_index.range(..=index).next_back()?;
         Some(membership)
     }
 
     /// Iterates over the membership at `index` and all later ones.
-    fn since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
+    fn memberships_since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
         let later = (Bound::Excluded(index), Bound::Unbounded);
         let later = self.by_index.range(later).map(|(_, later)| later);
-        self.at(index).into_iter().chain(later)
+        self.membership_at(index).into_iter().chain(later)
     }
 
     /// Returns the latest membership reported by any peer.
-    pub(crate) fn newest(&self) -> Option<&ConfState> {
+    pub(crate) fn newest_membership(&self) -> Option<&ConfState> {
         let (_, membership) = self.by_index.last_key_value()?;
         Some(membership)
     }
 
     /// Checks a reported membership. It must either be unchanged or result from the peer's next
     /// membership entry.
-    pub(crate) fn apply_config(
+    pub(crate) fn check_reported_membership(
         &mut self,
         replica: &mut Replica,
         reported: &ConfState,
@@ -170,11 +172,12 @@ impl Memberships {
         let is_known = applied_config.membership.as_ref() == Some(reported);
         let next = self.find_change_entry(replica, reported);
         let change = if applied_config.membership.is_none() {
-            self.adopt(applied_config.done, reported)
+            self.accept_unchecked(applied_config.done, reported)
         } else if is_known && (is_loaded || next.is_none()) {
             Change::default()
         } else if applied_config.phase == Phase::Started && replica.commit == LogIndex::ZERO {
-            // An empty peer has only the membership supplied by its host.
+            // An uninitialized peer has no log entries, so it reports the membership that its host
+            // configured.
             Change::default()
         } else if applied_config.phase == Phase::Restored {
             let message = format!(
@@ -189,12 +192,12 @@ impl Memberships {
             change
         } else {
             let message = format!(
-                "{} without an entry for this change",
+                "the membership became {} without a log entry",
                 format_members(reported)
             );
             return Err(replica.failure(
                 Invariant::Membership,
-                replica.applied_or_restored(),
+                replica.effective_applied_index(),
                 message,
             ));
         };
@@ -212,20 +215,23 @@ impl Memberships {
             .peekable();
         let oldest = committed.peek().copied();
         let fits = |index: &LogIndex| {
-            !self.is_known(*index) || self.at(*index).is_none_or(|known| known == reported)
+            !self.has_change_since(*index)
+                || self
+                    .membership_at(*index)
+                    .is_none_or(|known| known == reported)
         };
         committed.find(fits).or(oldest)
     }
 
     /// Whether any peer has reported a membership that took effect at or after `index`.
-    fn is_known(&self, index: LogIndex) -> bool {
+    fn has_change_since(&self, index: LogIndex) -> bool {
         self.by_index.range(index..).next().is_some()
     }
 
     /// Accepts a peer's membership at `index` unchecked. It may result from unobserved changes, so
     /// the history before `index` is dropped.
-    fn adopt(&mut self, index: LogIndex, reported: &ConfState) -> Change {
-        let is_too_old = !self.by_index.is_empty() && self.at(index).is_none();
+    fn accept_unchecked(&mut self, index: LogIndex, reported: &ConfState) -> Change {
+        let is_too_old = !self.by_index.is_empty() && self.membership_at(index).is_none();
         if !reported.voters.is_empty() && !is_too_old {
             self.by_index.retain(|since, _| *since > index);
             self.by_index.insert(index, reported.clone());
@@ -240,8 +246,8 @@ impl Memberships {
         reported: &ConfState,
     ) -> Result<Change, FailedCheck> {
         let fail = |message| Err(replica.failure(Invariant::Membership, index, message));
-        if self.is_known(index) {
-            return match self.at(index) {
+        if self.has_change_since(index) {
+            return match self.membership_at(index) {
                 Some(first) if first != reported => fail(format!(
                     "the entry at {index} changed the membership to {}, but elsewhere to {}",
                     format_members(reported),
@@ -270,13 +276,13 @@ impl Memberships {
     }
 }
 
-/// A leader may append a membership change only if all earlier ones are applied.
+/// Checks that a leader appends a membership change only if all earlier ones are applied.
 pub(crate) fn check_append(replica: &Replica, entries: &[EntryBrief]) -> CheckResult {
     if !replica.is_leader() {
         return Ok(());
     }
     let applied = replica
-        .applied_or_restored()
+        .effective_applied_index()
         .max(replica.applied_config.done);
     let mut waiting = replica
         .applied_config
@@ -284,7 +290,7 @@ pub(crate) fn check_append(replica: &Replica, entries: &[EntryBrief]) -> CheckRe
         .back()
         .copied()
         .filter(|index| *index > applied);
-    for entry in entries.iter().filter(is_change) {
+    for entry in entries.iter().filter(is_conf_change) {
         if let Some(earlier) = waiting {
             let message = format!(
                 "{} appended a membership change at {}; the one at {earlier} is not applied",
@@ -308,8 +314,9 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
         let message = format!("{peer} started an election, but its membership is {shown}");
         return Err(replica.failure(Invariant::Membership, LogIndex::ZERO, message));
     }
-    let is_open =
-        |index: &&LogIndex| **index > replica.applied_or_restored() && **index <= replica.commit;
+    let is_open = |index: &&LogIndex| {
+        **index > replica.effective_applied_index() && **index <= replica.commit
+    };
     match applied_config.entries.iter().find(is_open) {
         Some(&index) => {
             let peer = replica.peer;
@@ -328,19 +335,19 @@ pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> Che
     let (peer, applied) = (
         replica.peer,
         replica
-            .applied_or_restored()
+            .effective_applied_index()
             .max(replica.applied_config.done),
     );
-    let is_unreported = |index: &LogIndex| !memberships.is_known(*index);
+    let is_unreported = |index: &LogIndex| !memberships.has_change_since(*index);
     if !memberships.is_complete
         || replica.is_uninitialized()
         || replica.applied_config.entries.iter().any(is_unreported)
     {
         return Ok(());
     }
-    let mut known = memberships.since(applied);
+    let mut known = memberships.memberships_since(applied);
     if known.all(|membership| membership.contains(peer)) {
-        let message = format!("{peer} left, but it is in every membership since {applied}");
+        let message = format!("{peer} was removed but is in every membership since {applied}");
         return Err(replica.failure(Invariant::Membership, applied, message));
     }
     Ok(())
@@ -371,7 +378,7 @@ pub(crate) fn check_snapshot(
     carried: &ConfState,
     memberships: &Memberships,
 ) -> CheckResult {
-    match memberships.at(last) {
+    match memberships.membership_at(last) {
         Some(expected) if expected != carried => {
             let (carried, expected) = (format_members(carried), format_members(expected));
             let message =
@@ -387,7 +394,7 @@ pub(crate) fn check_snapshot(
 /// always overlap.
 fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'static str> {
     if after.learners.iter().any(|peer| after.is_voter(*peer)) {
-        return Some("a learner votes");
+        return Some("a learner is also a voter");
     }
     match (before.is_joint(), after.is_joint()) {
         (false, false) => {
@@ -417,7 +424,7 @@ fn count_differences(left: &[PeerId], right: &[PeerId]) -> usize {
     only(left, right) + only(right, left)
 }
 
-fn is_change(entry: &&EntryBrief) -> bool {
+fn is_conf_change(entry: &&EntryBrief) -> bool {
     entry.kind == EntryKind::ConfChange
 }
 

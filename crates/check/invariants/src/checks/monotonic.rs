@@ -38,7 +38,7 @@ pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     check_not_decreased(replica, "applied index", replica.applied, to)
 }
 
-/// A snapshot never lowers the commit index.
+/// Checks that restoring a snapshot does not lower the commit index.
 pub(crate) fn check_restore(replica: &Replica, last: LogIndex) -> CheckResult {
     check_not_decreased(replica, "commit index", replica.commit, last)
 }
@@ -61,7 +61,7 @@ pub(crate) fn check_write(replica: &Replica, change: &DiskChange) -> CheckResult
     } = &replica.disk;
     if let Some(next) = change.hard_state {
         if next.term < hard_state.term {
-            let message = format!("its disk went from {} to {}", hard_state.term, next.term);
+            let message = format!("persisted {} after {}", next.term, hard_state.term);
             return Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message));
         }
         check_not_decreased(
@@ -178,16 +178,18 @@ fn state_lost_failure(before: &Replica, index: LogIndex, what: &str) -> FailedCh
 mod tests {
     use super::*;
     use crate::observation::{LogChange, PeerOnDisk};
-    use crate::test_cluster::{REGION, TestCluster, at, expect_violation, index, peer, term};
+    use crate::test_cluster::{
+        REGION, TestCluster, expect_violation, index, log_position, peer, term,
+    };
     use bytes::Bytes;
     use types::id::StoreId;
     use types::raft::{EntryKind, RaftFact, Role};
     use types::store::{PeerMeta, Region, RegionEpoch};
     use types::view::FactBody;
 
-    fn truncation(to: u64) -> DiskChange {
+    fn compaction_write(to: u64) -> DiskChange {
         DiskChange {
-            truncated: Some(at(to, 1)),
+            truncated: Some(log_position(to, 1)),
             applied: Some(index(to)),
             ..DiskChange::default()
         }
@@ -199,9 +201,9 @@ mod tests {
         cluster.compact(1);
         cluster.append(1, EntryKind::Normal);
         cluster.restart(1);
-        assert_eq!(cluster.last(1), 3);
+        assert_eq!(cluster.last_index(1), 3);
         cluster.elect(2, 2, &[1, 3]);
-        cluster.write(2, &[1, 3], EntryKind::NoOp);
+        cluster.write_entry(2, &[1, 3], EntryKind::NoOp);
         assert_eq!(cluster.checker.counts().restarts, 1);
     }
 
@@ -212,7 +214,7 @@ mod tests {
         let (from, to) = (term(4), term(3));
         let fact = RaftFact::TermChanged { from, to };
         assert_eq!(
-            expect_violation(cluster.clone().raft(1, fact)),
+            expect_violation(cluster.clone().report_raft_fact(1, fact)),
             Invariant::Monotonic
         );
         assert_eq!(
@@ -240,7 +242,7 @@ mod tests {
             expect_violation(cluster.clone().report_follower_commit(2, 2)),
             Invariant::Monotonic
         );
-        let hash = cluster.hash(2, 2) + 1;
+        let hash = cluster.prefix_hash(2, 2) + 1;
         assert_eq!(
             expect_violation(cluster.report_apply(2, 2, hash)),
             Invariant::Monotonic
@@ -251,13 +253,15 @@ mod tests {
     fn detects_truncated_index_regression() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
-        let fact = RaftFact::Compacted { to: at(2, 1) };
+        let fact = RaftFact::Compacted {
+            to: log_position(2, 1),
+        };
         assert_eq!(
-            expect_violation(cluster.clone().raft(2, fact)),
+            expect_violation(cluster.clone().report_raft_fact(2, fact)),
             Invariant::Monotonic
         );
         assert_eq!(
-            expect_violation(cluster.report_disk_write(2, truncation(2))),
+            expect_violation(cluster.report_disk_write(2, compaction_write(2))),
             Invariant::Monotonic
         );
     }
@@ -266,16 +270,16 @@ mod tests {
     fn detects_snapshot_below_commit_index() {
         let mut cluster = TestCluster::settled();
         let fact = RaftFact::SnapshotRestored {
-            last: at(2, 1),
+            last: log_position(2, 1),
             prefix_hash: 0,
         };
         assert_eq!(
-            expect_violation(cluster.raft(2, fact)),
+            expect_violation(cluster.report_raft_fact(2, fact)),
             Invariant::Monotonic
         );
     }
 
-    /// Returns a write of peer 4's region metadata with these members.
+    /// Returns a disk write that stores peer 4's region metadata with `peers` as the members.
     fn region_write(peers: &[PeerMeta]) -> DiskChange {
         DiskChange {
             peer: Some(PeerOnDisk::Present {
@@ -360,7 +364,7 @@ mod tests {
     }
 
     /// Restarts peer 2 with a modified disk and returns the violated invariant.
-    fn restart_with(change: impl FnOnce(&mut FactBody)) -> Invariant {
+    fn restart_with_modified_disk(change: impl FnOnce(&mut FactBody)) -> Invariant {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
         let mut started = cluster.started_fact(2);
@@ -375,7 +379,7 @@ mod tests {
     #[test]
     fn detects_lost_hard_state_on_restart() {
         let with = |change: fn(&mut HardState)| {
-            restart_with(|started| {
+            restart_with_modified_disk(|started| {
                 if let FactBody::Started { hard_state, .. } = started {
                     change(hard_state);
                 }
@@ -392,7 +396,7 @@ mod tests {
 
     #[test]
     fn detects_lost_entries_on_restart() {
-        let lost = restart_with(|started| {
+        let lost = restart_with_modified_disk(|started| {
             if let FactBody::Started { entries, .. } = started {
                 entries.pop();
             }
@@ -402,7 +406,7 @@ mod tests {
 
     #[test]
     fn detects_reused_incarnation() {
-        let again = restart_with(|started| {
+        let again = restart_with_modified_disk(|started| {
             if let FactBody::Started { incarnation, .. } = started {
                 *incarnation = incarnation.prev();
             }

@@ -7,7 +7,8 @@ use types::raft::{HardState, LogIndex};
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant, failure};
 
-/// Checks a vote in the current term. A candidate votes for itself.
+/// Checks that the peer has not already voted for a different candidate in its current term. A
+/// candidate's vote for itself also counts.
 pub(crate) fn check_vote(replica: &Replica, candidate: PeerId) -> CheckResult {
     match replica.vote {
         Some(vote) if vote != candidate => {

@@ -25,7 +25,7 @@ pub(crate) fn check_start(start: &Start<'_>) -> CheckResult {
     ))
 }
 
-/// The commit index must not exceed the last log index.
+/// Checks that the commit index does not exceed the last log index.
 pub(crate) fn check_commit(replica: &Replica, to: LogIndex) -> CheckResult {
     let last = replica.log.last_index();
     if to <= last {
@@ -35,7 +35,7 @@ pub(crate) fn check_commit(replica: &Replica, to: LogIndex) -> CheckResult {
     Err(replica.failure(Invariant::Order, to, message))
 }
 
-/// Applied entries must be committed and persisted locally.
+/// Checks that applied entries are committed and persisted locally.
 pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     if to > replica.commit {
         let message = format!(
@@ -55,18 +55,18 @@ pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     Err(replica.failure(Invariant::Order, to, message))
 }
 
-/// Only applied data can be written to disk.
+/// Checks that the state machine is flushed only up to the applied index.
 pub(crate) fn check_flush(replica: &Replica, to: LogIndex) -> CheckResult {
     check_within_applied(replica, "flushed", to)
 }
 
-/// Only applied entries can be compacted.
+/// Checks that only applied entries are compacted.
 pub(crate) fn check_compaction(replica: &Replica, to: LogPosition) -> CheckResult {
     if let Some(term) = replica.log.term(to.index)
         && term != to.term
     {
         let message = format!(
-            "{} compacted its log up to {to}, whose term is {term}",
+            "{} compacted its log up to {to}, but that entry has {term}",
             replica.peer
         );
         return Err(replica.failure(Invariant::Order, to.index, message));
@@ -74,7 +74,7 @@ pub(crate) fn check_compaction(replica: &Replica, to: LogPosition) -> CheckResul
     check_within_applied(replica, "compacted its log", to.index)
 }
 
-/// A snapshot may contain only applied entries.
+/// Checks that an outgoing snapshot contains only applied entries.
 pub(crate) fn check_snapshot_sent(replica: &Replica, last: LogIndex) -> CheckResult {
     check_within_applied(replica, "sent a snapshot", last)
 }
@@ -92,7 +92,7 @@ pub(crate) fn check_write(replica: &Replica) -> CheckResult {
 }
 
 fn check_within_applied(replica: &Replica, action: &str, to: LogIndex) -> CheckResult {
-    let reached = replica.applied_or_restored();
+    let reached = replica.effective_applied_index();
     if to <= reached {
         return Ok(());
     }
@@ -107,12 +107,12 @@ fn check_within_applied(replica: &Replica, action: &str, to: LogIndex) -> CheckR
 mod tests {
     use super::*;
     use crate::observation::DiskChange;
-    use crate::test_cluster::{TestCluster, at, expect_violation, index};
+    use crate::test_cluster::{TestCluster, expect_violation, index, log_position};
     use types::raft::{EntryKind, HardState, MessageBody, RaftFact, Snapshot};
     use types::view::FactBody;
 
     #[test]
-    fn apply_flush_and_compact_in_order_pass() {
+    fn apply_then_flush_then_compact_is_allowed() {
         let mut cluster = TestCluster::settled();
         let to = index(3);
         cluster
@@ -131,7 +131,7 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
         assert_eq!(
             expect_violation(cluster.report_follower_commit(3, 4)),
             Invariant::Order
@@ -155,10 +155,10 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.copy_log(1, 3);
         cluster.advance_commit(3, 4);
-        let hash = cluster.hash(3, 4) + 1;
+        let hash = cluster.prefix_hash(3, 4) + 1;
         assert_eq!(
             expect_violation(cluster.clone().report_apply(3, 4, hash)),
             Invariant::Order
@@ -175,15 +175,17 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
         let flushed = FactBody::Flushed { to: index(4) };
         assert_eq!(
             expect_violation(cluster.clone().report_fact(1, flushed)),
             Invariant::Order
         );
-        let compacted = RaftFact::Compacted { to: at(4, 1) };
+        let compacted = RaftFact::Compacted {
+            to: log_position(4, 1),
+        };
         assert_eq!(
-            expect_violation(cluster.raft(1, compacted)),
+            expect_violation(cluster.report_raft_fact(1, compacted)),
             Invariant::Order
         );
     }
@@ -191,9 +193,11 @@ mod tests {
     #[test]
     fn detects_compaction_with_wrong_term() {
         let mut cluster = TestCluster::settled();
-        let compacted = RaftFact::Compacted { to: at(2, 2) };
+        let compacted = RaftFact::Compacted {
+            to: log_position(2, 2),
+        };
         assert_eq!(
-            expect_violation(cluster.raft(1, compacted)),
+            expect_violation(cluster.report_raft_fact(1, compacted)),
             Invariant::Order
         );
     }
@@ -204,9 +208,9 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
         let snapshot = Snapshot {
-            last: at(4, 1),
+            last: log_position(4, 1),
             conf_state: cluster.conf.clone(),
             ..Snapshot::default()
         };
@@ -225,7 +229,7 @@ mod tests {
     fn detects_disk_truncated_beyond_applied_index() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
-            truncated: Some(at(3, 1)),
+            truncated: Some(log_position(3, 1)),
             applied: Some(index(2)),
             ..DiskChange::default()
         };
@@ -245,7 +249,7 @@ mod tests {
                     commit: index(commit),
                     ..HardState::default()
                 },
-                truncated: at(truncated, 1),
+                truncated: log_position(truncated, 1),
                 entries: &[],
                 applied: index(applied),
             };

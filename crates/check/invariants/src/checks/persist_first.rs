@@ -17,14 +17,14 @@ use types::raft::{AppendResult, LogIndex, LogPosition, Message, MessageBody, Rol
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
-/// A candidate may count its own vote only after persisting it.
+/// Checks that a candidate counts its own vote only after persisting it.
 pub(crate) fn check_own_vote(replica: &Replica) -> CheckResult {
     let durable = replica.disk.hard_state;
     if durable.term == replica.term && durable.vote == Some(replica.peer) {
         return Ok(());
     }
     let action = format!("counted its own vote in {}", replica.term);
-    Err(not_persisted(
+    Err(not_persisted_failure(
         replica,
         replica.term,
         LogIndex::ZERO,
@@ -32,13 +32,18 @@ pub(crate) fn check_own_vote(replica: &Replica) -> CheckResult {
     ))
 }
 
-/// A new leader must have persisted its term.
+/// Checks that a new leader has persisted its term.
 pub(crate) fn check_election(replica: &Replica, term: Term) -> CheckResult {
     if replica.disk.hard_state.term == term {
         return Ok(());
     }
     let action = format!("became leader of {term}");
-    Err(not_persisted(replica, term, LogIndex::ZERO, &action))
+    Err(not_persisted_failure(
+        replica,
+        term,
+        LogIndex::ZERO,
+        &action,
+    ))
 }
 
 /// Checks a peer's report that its log is persisted up to `to`.
@@ -46,7 +51,7 @@ pub(crate) fn check_durable_report(replica: &Replica, to: LogIndex) -> CheckResu
     check_log_persisted(replica, to, "treated its log as durable")
 }
 
-/// A leader's own match index must not exceed its persisted log.
+/// Checks that a leader's own match index does not exceed its persisted log.
 pub(crate) fn check_own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> CheckResult {
     match matched.iter().find(|(peer, _)| *peer == replica.peer) {
         Some((_, index)) => check_log_persisted(replica, *index, "counted its own log"),
@@ -81,7 +86,7 @@ fn check_vote_request(replica: &Replica, term: Term, last: LogPosition) -> Check
     let is_candidate = replica.role == Role::Candidate && replica.term == term;
     if is_candidate && replica.disk.log.last() != last {
         let action = format!("claimed a log up to {last}");
-        return Err(not_persisted(replica, term, last.index, &action));
+        return Err(not_persisted_failure(replica, term, last.index, &action));
     }
     Ok(())
 }
@@ -96,7 +101,7 @@ fn check_vote_persisted(
     if durable.term > term || durable.term == term && durable.vote == Some(candidate) {
         return Ok(());
     }
-    Err(not_persisted(replica, term, LogIndex::ZERO, action))
+    Err(not_persisted_failure(replica, term, LogIndex::ZERO, action))
 }
 
 fn check_append_ack(
@@ -108,28 +113,32 @@ fn check_append_ack(
     let disk = &replica.disk;
     // Format the message lazily, since only a violation needs it.
     let action = || format!("accepted the log up to {index} in {term}");
-    if disk.hard_state.term < term || !disk.log.covers(index) {
-        return Err(not_persisted(replica, term, index, &action()));
+    if disk.hard_state.term < term || !disk.log.has_index(index) {
+        return Err(not_persisted_failure(replica, term, index, &action()));
     }
     let Some(leader) = leader else {
         return Ok(());
     };
-    // A leader never overwrites its log during its term, so its current entry is the one it sent.
+    // A leader never overwrites its log during its term, so its entry at `index` is the one that
+    // the follower is acknowledging.
     match leader.log.term(index) {
         Some(leader_term)
-            if !disk.log.holds(LogPosition {
+            if !disk.log.has_entry(LogPosition {
                 index,
                 term: leader_term,
             }) =>
         {
             let action = action();
             let action = format!("{action}, where the leader has an entry from {leader_term}");
-            Err(not_persisted(replica, term, index, &action))
+            Err(not_persisted_failure(replica, term, index, &action))
         }
         None if index > leader.log.last_index() => {
             let action = action();
-            let action = format!("{action}, whose leader's log ends at {}", leader.log.last());
-            Err(not_persisted(replica, term, index, &action))
+            let action = format!(
+                "{action}, but the leader's log ends at {}",
+                leader.log.last()
+            );
+            Err(not_persisted_failure(replica, term, index, &action))
         }
         _ => Ok(()),
     }
@@ -140,10 +149,15 @@ fn check_log_persisted(replica: &Replica, to: LogIndex, action: &str) -> CheckRe
         return Ok(());
     }
     let action = format!("{action} up to {to}");
-    Err(not_persisted(replica, replica.term, to, &action))
+    Err(not_persisted_failure(replica, replica.term, to, &action))
 }
 
-fn not_persisted(replica: &Replica, term: Term, index: LogIndex, action: &str) -> FailedCheck {
+fn not_persisted_failure(
+    replica: &Replica,
+    term: Term,
+    index: LogIndex,
+    action: &str,
+) -> FailedCheck {
     let disk = &replica.disk;
     let vote = disk
         .hard_state
@@ -162,12 +176,12 @@ fn not_persisted(replica: &Replica, term: Term, index: LogIndex, action: &str) -
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, at, expect_violation, index, peer, term};
+    use crate::test_cluster::{TestCluster, expect_violation, index, log_position, peer, term};
     use types::raft::{CommitEvidence, EntryKind, HardState, RaftFact, Snapshot};
 
-    const VIOLATED: Invariant = Invariant::PersistBeforePromise;
+    const EXPECTED_INVARIANT: Invariant = Invariant::PersistBeforePromise;
 
-    fn request(last: LogPosition) -> MessageBody {
+    fn vote_request(last: LogPosition) -> MessageBody {
         MessageBody::RequestVote {
             last,
             transfer: false,
@@ -176,10 +190,10 @@ mod tests {
     }
 
     #[test]
-    fn messages_without_promises_need_no_persistence() {
+    fn pre_votes_rejections_and_heartbeats_need_no_disk_write() {
         let mut cluster = TestCluster::new(3);
         cluster.enter_term(1, 7);
-        let (last, commit) = (at(9, 6), at(3, 6));
+        let (last, commit) = (log_position(9, 6), log_position(3, 6));
         let result = AppendResult::Rejected {
             refused: index(9),
             hint: last,
@@ -217,13 +231,13 @@ mod tests {
             .expect("an in-memory change should pass");
         assert_eq!(
             expect_violation(cluster.clone().send_vote(2, 1, 1)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
         cluster.persist(2);
         let violation = cluster
             .send_vote(2, 1, 1)
             .expect_err("only the term is durable");
-        assert_eq!(violation.invariant, VIOLATED);
+        assert_eq!(violation.invariant, EXPECTED_INVARIANT);
         assert!(
             violation.message.contains("its disk holds T1, vote none"),
             "{violation}"
@@ -234,22 +248,25 @@ mod tests {
     fn detects_vote_differing_from_disk() {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
-        cluster.grant(2, 1, 1);
-        assert_eq!(expect_violation(cluster.send_vote(2, 3, 1)), VIOLATED);
+        cluster.grant_vote(2, 1, 1);
+        assert_eq!(
+            expect_violation(cluster.send_vote(2, 3, 1)),
+            EXPECTED_INVARIANT
+        );
     }
 
     #[test]
     fn stale_vote_is_allowed_after_higher_term_persists() {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
-        cluster.grant(2, 1, 1);
+        cluster.grant_vote(2, 1, 1);
         cluster.enter_term(2, 2);
         cluster.persist(2);
         cluster
             .send_vote(2, 1, 1)
             .expect("the vote can no longer change");
         cluster
-            .send(1, 3, 1, request(at(0, 0)))
+            .send(1, 3, 1, vote_request(log_position(0, 0)))
             .expect("peer 1 is still a candidate");
     }
 
@@ -261,8 +278,8 @@ mod tests {
             .report_role(1, Role::Candidate, 1)
             .expect("an in-memory change should pass");
         assert_eq!(
-            expect_violation(cluster.send(1, 2, 1, request(at(0, 0)))),
-            VIOLATED
+            expect_violation(cluster.send(1, 2, 1, vote_request(log_position(0, 0)))),
+            EXPECTED_INVARIANT
         );
     }
 
@@ -289,12 +306,16 @@ mod tests {
             .report_disk_write(2, change)
             .expect("the hard state may be written alone");
         assert_eq!(
-            expect_violation(cluster.clone().send(2, 3, 2, request(at(4, 1)))),
-            VIOLATED
+            expect_violation(
+                cluster
+                    .clone()
+                    .send(2, 3, 2, vote_request(log_position(4, 1)))
+            ),
+            EXPECTED_INVARIANT
         );
         cluster.persist(2);
         cluster
-            .send(2, 3, 2, request(at(4, 1)))
+            .send(2, 3, 2, vote_request(log_position(4, 1)))
             .expect("the log is persisted");
     }
 
@@ -305,10 +326,13 @@ mod tests {
         cluster
             .report_role(1, Role::Candidate, 1)
             .expect("an in-memory change should pass");
-        assert_eq!(expect_violation(cluster.clone().count_vote(1, 1)), VIOLATED);
+        assert_eq!(
+            expect_violation(cluster.clone().count_vote(1, 1)),
+            EXPECTED_INVARIANT
+        );
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 1)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
     }
 
@@ -319,14 +343,14 @@ mod tests {
         cluster.copy_log(1, 2);
         assert_eq!(
             expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
         let mut cluster = TestCluster::settled();
         cluster.elect(3, 2, &[1]);
         cluster.enter_term(2, 2);
         assert_eq!(
             expect_violation(cluster.send_append_ack(2, 3, 2, 3)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
         cluster.persist(2);
         cluster
@@ -335,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_ack_of_entries_leader_lacks() {
+    fn detects_ack_of_entries_missing_from_leader_log() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -344,13 +368,13 @@ mod tests {
         cluster.persist(1);
         assert_eq!(
             expect_violation(cluster.clone().send_append_ack(1, 2, 2, 4)),
-            VIOLATED,
+            EXPECTED_INVARIANT,
             "the entry is beyond the leader's log"
         );
         cluster.append(2, EntryKind::NoOp);
         assert_eq!(
             expect_violation(cluster.send_append_ack(1, 2, 2, 4)),
-            VIOLATED,
+            EXPECTED_INVARIANT,
             "the leader has a different entry"
         );
     }
@@ -378,7 +402,7 @@ mod tests {
             .expect("the entry is uncommitted");
         assert_eq!(
             expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
     }
 
@@ -398,9 +422,9 @@ mod tests {
         cluster.follow_leader(4, 1, 1);
         cluster.persist(4);
         let snapshot = Snapshot {
-            last: at(3, 1),
+            last: log_position(3, 1),
             conf_state: cluster.conf.clone(),
-            prefix_hash: cluster.hash(1, 3),
+            prefix_hash: cluster.prefix_hash(1, 3),
             ..Snapshot::default()
         };
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
@@ -416,11 +440,11 @@ mod tests {
             .expect("the snapshot's entries are applied");
         let restored = RaftFact::SnapshotRestored { last, prefix_hash };
         cluster
-            .raft(4, restored)
+            .report_raft_fact(4, restored)
             .expect("an in-memory change should pass");
         assert_eq!(
             expect_violation(cluster.clone().send_append_ack(4, 1, 1, 3)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
         let change = DiskChange {
             truncated: Some(last),
@@ -442,8 +466,12 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let to = index(last);
         assert_eq!(
-            expect_violation(cluster.clone().raft(1, RaftFact::Durable { to })),
-            VIOLATED
+            expect_violation(
+                cluster
+                    .clone()
+                    .report_raft_fact(1, RaftFact::Durable { to })
+            ),
+            EXPECTED_INVARIANT
         );
         cluster.replicate(1, 2);
         cluster.replicate(1, 3);
@@ -454,7 +482,7 @@ mod tests {
         };
         assert_eq!(
             expect_violation(cluster.report_commit(1, last, evidence)),
-            VIOLATED
+            EXPECTED_INVARIANT
         );
     }
 }

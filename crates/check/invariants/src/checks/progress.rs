@@ -12,7 +12,7 @@ use crate::observation::{FollowerProgress, ProgressLimits, ProgressReport};
 use crate::replica::{FollowerView, Replica};
 use crate::violation::{CheckResult, Invariant};
 
-/// Checks a leader's view of its followers.
+/// Checks and records the replication progress that a leader reports for its followers.
 pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>) -> CheckResult {
     if !replica.is_leader_in(report.term) || replica.peer != report.leader {
         return Ok(());
@@ -41,7 +41,7 @@ pub(crate) fn on_progress(
     check_match_below_next(replica, peer, matched, next)
 }
 
-/// Counts outgoing non-empty appends.
+/// Counts a sent message toward the appends in `FollowerView` if it is a non-empty append.
 pub(crate) fn on_sent(replica: &mut Replica, message: &Message) {
     if let MessageBody::Append { entries, .. } = &message.body
         && !entries.is_empty()
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
     use crate::observation::Observation;
     use crate::test_cluster::{
-        Outcome, REGION, TestCluster, at, expect_violation, index, peer, term,
+        Outcome, REGION, TestCluster, expect_violation, index, log_position, peer, term,
     };
     use bytes::Bytes;
     use types::raft::{Entry, EntryKind, RaftFact};
@@ -140,7 +140,7 @@ mod tests {
         cluster.observe(1, Observation::Progress(report))
     }
 
-    fn append(cluster: &mut TestCluster, entries: usize) {
+    fn send_append(cluster: &mut TestCluster, entries: usize) {
         let entry = Entry {
             term: term(1),
             index: index(4),
@@ -148,7 +148,7 @@ mod tests {
             data: Bytes::new(),
         };
         let body = MessageBody::Append {
-            prev: at(3, 1),
+            prev: log_position(3, 1),
             entries: vec![entry; entries].into(),
             commit: index(3),
         };
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn inflight_within_limits_passes() {
+    fn inflight_appends_within_limits_are_allowed() {
         let mut cluster = TestCluster::settled();
         report_progress(&mut cluster, follower_progress(ProgressKind::Probe, 1, 0))
             .expect("one probe is allowed");
@@ -185,7 +185,7 @@ mod tests {
         )
         .expect("a snapshot is allowed");
         cluster
-            .raft(1, progress_fact(3, 4))
+            .report_raft_fact(1, progress_fact(3, 4))
             .expect("next index is above match index");
     }
 
@@ -193,7 +193,7 @@ mod tests {
     fn detects_match_not_below_next() {
         let mut cluster = TestCluster::settled();
         assert_eq!(
-            expect_violation(cluster.clone().raft(1, progress_fact(4, 4))),
+            expect_violation(cluster.clone().report_raft_fact(1, progress_fact(4, 4))),
             Invariant::Progress
         );
         let invalid = FollowerProgress {
@@ -226,12 +226,12 @@ mod tests {
     fn detects_entries_sent_during_snapshot() {
         let mut cluster = TestCluster::settled();
         let in_snapshot = follower_progress(ProgressKind::Snapshot, 0, 0);
-        append(&mut cluster, 1);
+        send_append(&mut cluster, 1);
         report_progress(&mut cluster, in_snapshot)
             .expect("the entries were sent before the snapshot");
-        append(&mut cluster, 0);
+        send_append(&mut cluster, 0);
         report_progress(&mut cluster, in_snapshot).expect("an empty append is a heartbeat");
-        append(&mut cluster, 1);
+        send_append(&mut cluster, 1);
         assert_eq!(
             expect_violation(report_progress(&mut cluster, in_snapshot)),
             Invariant::Progress
@@ -244,11 +244,11 @@ mod tests {
         let in_snapshot = follower_progress(ProgressKind::Snapshot, 0, 0);
         report_progress(&mut cluster, in_snapshot).expect("waiting for a snapshot is allowed");
         cluster
-            .raft(1, progress_fact(3, 4))
+            .report_raft_fact(1, progress_fact(3, 4))
             .expect("the snapshot has finished");
-        append(&mut cluster, 1);
+        send_append(&mut cluster, 1);
         report_progress(&mut cluster, in_snapshot).expect("this is a second snapshot");
-        append(&mut cluster, 1);
+        send_append(&mut cluster, 1);
         report_progress(
             &mut cluster,
             follower_progress(ProgressKind::Replicate, 1, 0),

@@ -14,7 +14,7 @@ use crate::quorum::is_quorum;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// The replicas of a group, and the store of each peer.
+/// A view of the persisted logs of all of a group's current and removed peers.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Disks<'a> {
     pub(crate) replicas: &'a SortedMap<StoreId, Replica>,
@@ -25,12 +25,12 @@ pub(crate) struct Disks<'a> {
 
 impl Disks<'_> {
     /// Whether `peer` has persisted the entry `at`, or `None` if the peer has never started.
-    fn holds(&self, peer: PeerId, at: LogPosition) -> Option<bool> {
+    fn has_persisted(&self, peer: PeerId, at: LogPosition) -> Option<bool> {
         let replica = self.replicas.get(self.store_of_peer.get(&peer)?);
         match replica.filter(|replica| replica.peer == peer) {
-            Some(replica) => Some(replica.disk.log.holds(at)),
+            Some(replica) => Some(replica.disk.log.has_entry(at)),
             None => match self.removed.get(&peer) {
-                Some(log) => Some(log.holds(at)),
+                Some(log) => Some(log.has_entry(at)),
                 None => replica.map(|_| false),
             },
         }
@@ -55,26 +55,28 @@ pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, disks: Disks<'
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let at = LogPosition { index: to, term };
-    if is_quorum(membership, |peer| disks.holds(peer, at) == Some(true)) {
+    if is_quorum(membership, |peer| {
+        disks.has_persisted(peer, at) == Some(true)
+    }) {
         Ok(())
     } else {
         Err(no_quorum_failure(leader, at, membership, disks))
     }
 }
 
-/// A follower may only commit entries that some leader has committed before.
+/// Checks that a follower commits only entries that a leader has already committed.
 pub(crate) fn check_follower_commit(
     replica: &Replica,
     to: LogIndex,
     ledger: &Ledger,
 ) -> CheckResult {
-    if to <= ledger.commit() {
+    if to <= ledger.commit_index() {
         return Ok(());
     }
     let message = format!(
         "{} committed {to} as a follower, but no leader committed beyond {}",
         replica.peer,
-        ledger.commit()
+        ledger.commit_index()
     );
     Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
 }
@@ -95,9 +97,9 @@ pub(crate) fn check_restart(
         return Ok(());
     };
     let at = LogPosition { index: to, term };
-    let is_held = |peer| disks.holds(peer, at).unwrap_or(true);
+    let is_held = |peer| disks.has_persisted(peer, at).unwrap_or(true);
     let mut either = [Some(membership), newest].into_iter().flatten();
-    if to <= ledger.commit() || either.any(|membership| is_quorum(membership, is_held)) {
+    if to <= ledger.commit_index() || either.any(|membership| is_quorum(membership, is_held)) {
         Ok(())
     } else {
         Err(no_quorum_failure(replica, at, membership, disks))
@@ -113,17 +115,17 @@ fn no_quorum_failure(
     let names = |peers: &[PeerId]| {
         let durable = peers
             .iter()
-            .filter(|peer| disks.holds(**peer, at) == Some(true));
+            .filter(|peer| disks.has_persisted(**peer, at) == Some(true));
         let names: Vec<String> = durable.map(ToString::to_string).collect();
         format!("[{}] of {}", names.join(" "), peers.len())
     };
     let mut message = format!(
-        "{} committed {at}, durable on {}",
+        "{} committed {at}, which is persisted only on {}",
         replica.peer,
         names(&membership.voters)
     );
     if membership.is_joint() {
-        message.push_str(" and, of the outgoing half, on ");
+        message.push_str(" and on outgoing voters ");
         message.push_str(&names(&membership.outgoing));
     }
     replica.failure(Invariant::CommittedOnQuorum, at.index, message)
@@ -143,7 +145,7 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 3);
         cluster.restart(3);
-        cluster.commit(1);
+        cluster.commit_all(1);
         assert_eq!(cluster.checker.counts().commits, 4);
     }
 
@@ -159,7 +161,7 @@ mod tests {
             .expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::CommittedOnQuorum);
         assert!(
-            violation.message.contains("durable on [P1] of 3"),
+            violation.message.contains("only on [P1] of 3"),
             "{violation}"
         );
     }
@@ -252,7 +254,7 @@ mod tests {
             expect_violation(cluster.clone().report_follower_commit(2, last)),
             Invariant::CommittedOnQuorum
         );
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster.advance_commit(2, last);
     }
 

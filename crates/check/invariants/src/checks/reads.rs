@@ -32,7 +32,7 @@ pub(crate) struct Reads {
 }
 
 impl Reads {
-    /// Records a read. `commit` is the highest committed index of the group.
+    /// Records a read request. `commit` is the highest committed index of the group.
     pub(crate) fn on_request(&mut self, from: PeerId, id: ReadId, commit: LogIndex) {
         if self.requested.contains_key(&(from, id)) {
             return;
@@ -48,7 +48,7 @@ impl Reads {
     }
 
     /// Records that the leader of `term` served a lease read.
-    pub(crate) fn hold_lease(&mut self, store: StoreId, term: Term, until: VirtualTime) {
+    pub(crate) fn record_lease(&mut self, store: StoreId, term: Term, until: VirtualTime) {
         self.leases.insert(store, (term, until));
     }
 
@@ -139,7 +139,7 @@ pub(crate) fn check_evidence(
     }
 }
 
-/// A quorum, including the leader, must have acknowledged heartbeat round `needed` or later.
+/// Checks that a quorum, including the leader, has acknowledged heartbeat round `needed` or later.
 fn check_heartbeat_quorum(
     leader: &Replica,
     needed: u64,
@@ -176,11 +176,11 @@ mod tests {
             commit: LogIndex::ZERO,
         };
         cluster
-            .raft(at, requested)
+            .report_raft_fact(at, requested)
             .expect("a read request should pass");
     }
 
-    fn confirm_by_heartbeat(
+    fn confirm_read_by_heartbeat(
         cluster: &mut TestCluster,
         at: u64,
         from: u64,
@@ -191,10 +191,10 @@ mod tests {
             needed: 3,
             answered: vec![(peer(2), 3), (peer(3), 2)],
         };
-        confirm(cluster, at, from, id, read_index, round)
+        confirm_read(cluster, at, from, id, read_index, round)
     }
 
-    fn confirm(
+    fn confirm_read(
         cluster: &mut TestCluster,
         at: u64,
         from: u64,
@@ -208,10 +208,10 @@ mod tests {
             index: index(read_index),
             evidence,
         };
-        cluster.raft(at, confirmed)
+        cluster.report_raft_fact(at, confirmed)
     }
 
-    fn lease(now_us: u64) -> ReadEvidence {
+    fn lease_evidence(now_us: u64) -> ReadEvidence {
         ReadEvidence::Lease {
             now_us,
             until_us: 1_000,
@@ -222,13 +222,14 @@ mod tests {
     fn retried_read_is_checked_against_first_request() {
         let mut cluster = TestCluster::settled();
         request_read(&mut cluster, 3, 3, 7);
-        cluster.write(1, &[2, 3], EntryKind::Normal);
+        cluster.write_entry(1, &[2, 3], EntryKind::Normal);
         request_read(&mut cluster, 1, 3, 7);
-        confirm_by_heartbeat(&mut cluster, 1, 3, 7, 3)
+        confirm_read_by_heartbeat(&mut cluster, 1, 3, 7, 3)
             .expect("commit index was 3 at the first request");
-        confirm_by_heartbeat(&mut cluster, 1, 3, 7, 4).expect("a repeated response should pass");
+        confirm_read_by_heartbeat(&mut cluster, 1, 3, 7, 4)
+            .expect("a repeated response should pass");
         request_read(&mut cluster, 1, 1, 1);
-        confirm(&mut cluster, 1, 1, 1, 4, lease(999)).expect("the lease is valid");
+        confirm_read(&mut cluster, 1, 1, 1, 4, lease_evidence(999)).expect("the lease is valid");
         let counts = cluster.checker.counts();
         assert_eq!((counts.reads_by_round, counts.reads_by_lease), (2, 1));
     }
@@ -237,9 +238,9 @@ mod tests {
     fn detects_read_index_below_group_commit() {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
-        cluster.write(2, &[3], EntryKind::NoOp);
+        cluster.write_entry(2, &[3], EntryKind::NoOp);
         request_read(&mut cluster, 1, 1, 1);
-        let violation = confirm_by_heartbeat(&mut cluster, 1, 1, 1, 3)
+        let violation = confirm_read_by_heartbeat(&mut cluster, 1, 1, 1, 3)
             .expect_err("peer 2 has committed index 4");
         assert_eq!(violation.invariant, Invariant::ReadSafety);
         assert!(violation.message.contains("4 was committed"), "{violation}");
@@ -253,7 +254,7 @@ mod tests {
             needed: 4,
             answered: vec![(peer(1), 3), (peer(2), 3), (peer(3), 3), (peer(9), 4)],
         };
-        let outcome = confirm(&mut cluster, 1, 1, 1, 3, round);
+        let outcome = confirm_read(&mut cluster, 1, 1, 1, 3, round);
         assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
     }
 
@@ -261,26 +262,26 @@ mod tests {
     fn detects_expired_or_superseded_lease() {
         let mut cluster = TestCluster::settled();
         request_read(&mut cluster, 1, 1, 1);
-        let outcome = confirm(&mut cluster.clone(), 1, 1, 1, 3, lease(1_000));
+        let outcome = confirm_read(&mut cluster.clone(), 1, 1, 1, 3, lease_evidence(1_000));
         assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
         cluster.elect(2, 2, &[3]);
-        let outcome = confirm(&mut cluster, 1, 1, 1, 3, lease(10));
+        let outcome = confirm_read(&mut cluster, 1, 1, 1, 3, lease_evidence(10));
         assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
     }
 
     #[test]
-    fn detects_election_during_unreleased_lease() {
+    fn detects_election_while_old_lease_is_valid() {
         let mut cluster = TestCluster::settled();
         request_read(&mut cluster, 1, 1, 1);
-        confirm(&mut cluster, 1, 1, 1, 3, lease(0)).expect("the lease is valid");
+        confirm_read(&mut cluster, 1, 1, 1, 3, lease_evidence(0)).expect("the lease is valid");
         cluster.campaign(2, 2);
-        cluster.grant(3, 2, 2);
+        cluster.grant_vote(3, 2, 2);
         let mut handed_over = cluster.clone();
         let outcome = cluster.report_role(2, Role::Leader, 2);
         assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
         let to = peer(2);
         handed_over
-            .raft(1, RaftFact::TransferStarted { to })
+            .report_raft_fact(1, RaftFact::TransferStarted { to })
             .expect("a transfer should pass");
         handed_over
             .report_role(2, Role::Leader, 2)
@@ -290,7 +291,7 @@ mod tests {
     #[test]
     fn detects_unrequested_read_and_non_leader_read() {
         let mut cluster = TestCluster::settled();
-        let outcome = confirm_by_heartbeat(&mut cluster, 1, 1, 9, 3);
+        let outcome = confirm_read_by_heartbeat(&mut cluster, 1, 1, 9, 3);
         assert_eq!(
             expect_violation(outcome),
             Invariant::ReadSafety,
@@ -301,7 +302,7 @@ mod tests {
             .report_role(1, Role::Follower, 1)
             .expect("a leader may step down");
         assert_eq!(
-            expect_violation(confirm_by_heartbeat(&mut cluster, 1, 1, 1, 3)),
+            expect_violation(confirm_read_by_heartbeat(&mut cluster, 1, 1, 1, 3)),
             Invariant::ReadSafety
         );
     }

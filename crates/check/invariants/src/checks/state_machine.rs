@@ -28,7 +28,7 @@ impl AppliedHashes {
         if first == data_hash {
             return Ok(());
         }
-        let message = format!("the data at {to} hashes to {data_hash:x}, elsewhere to {first:x}");
+        let message = format!("data hash at {to} is {data_hash:x}, but {first:x} on another peer");
         Err(replica.failure(Invariant::StateMachineSafety, to, message))
     }
 
@@ -64,7 +64,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.persist(2);
         cluster.restart(2);
-        let hash = cluster.hash(2, 3) + 2;
+        let hash = cluster.prefix_hash(2, 3) + 2;
         let violation = cluster
             .report_apply(2, 3, hash)
             .expect_err("expected a violation");
@@ -79,7 +79,7 @@ mod tests {
         cluster.append(1, types::raft::EntryKind::NoOp);
         cluster.append(1, types::raft::EntryKind::Normal);
         cluster.persist(1);
-        cluster.commit(1);
+        cluster.commit_all(1);
         cluster
             .report_apply(1, 1, 7)
             .expect("a no-op changes nothing");

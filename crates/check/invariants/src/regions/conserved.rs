@@ -58,8 +58,9 @@ mod tests {
     use super::super::test_regions::{S1, violated_invariant};
     use super::*;
 
-    /// Splits a region with the hash `whole` into two parts with these hashes.
-    fn split(whole: u64, left: u64, right: u64) -> Option<Invariant> {
+    /// Reports the split of a region with data hash `whole` into halves with hashes `left` and
+    /// `right`. Returns the violated invariant, if any.
+    fn check_split_hashes(whole: u64, left: u64, right: u64) -> Option<Invariant> {
         let (parent, child) = (RegionId::new(1), RegionId::new(2));
         let mut conserved = SplitHashes::default();
         for hash in [77, whole, left] {
@@ -71,10 +72,10 @@ mod tests {
 
     #[test]
     fn detects_pairs_lost_or_duplicated_by_split() {
-        assert_eq!(split(100, 60, 40), None);
-        assert_eq!(split(3, u64::MAX, 4), None);
+        assert_eq!(check_split_hashes(100, 60, 40), None);
+        assert_eq!(check_split_hashes(3, u64::MAX, 4), None);
         for (left, right) in [(60, 39), (60, 60), (0, 0)] {
-            let found = split(100, left, right);
+            let found = check_split_hashes(100, left, right);
             assert_eq!(found, Some(Invariant::DataPreserved), "{left} {right}");
         }
     }

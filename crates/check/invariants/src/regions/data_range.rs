@@ -27,7 +27,7 @@ struct StoreData {
 }
 
 impl StoreData {
-    fn owner(&self, (_, key): &DataKey) -> Option<RegionId> {
+    fn owning_region(&self, (_, key): &DataKey) -> Option<RegionId> {
         let mut regions = self.regions.values();
         let owner = regions.find(|region| region.contains(key));
         owner.map(|region| region.id)
@@ -45,7 +45,8 @@ impl DataRanges {
         }
     }
 
-    /// Records how a transaction changed a region. The changed keys are reported after all regions.
+    /// Records how a transaction changed a region. The transaction's key changes are reported
+    /// later, after all of its region changes.
     pub(super) fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) {
         let disk = self.disks.entry(store).or_default();
         match &change.peer {
@@ -82,14 +83,16 @@ impl DataRanges {
             disk.keys.insert(key.clone());
         }
         let affected = gone.iter().find_map(|key| {
-            let owner = disk.owner(key).filter(|owner| !changed.contains(owner));
+            let owner = disk
+                .owning_region(key)
+                .filter(|owner| !changed.contains(owner));
             owner.map(|owner| (key, owner))
         });
         if let Some((key, owner)) = affected {
             let message = format!("a range deletion removed {key:?}, which belongs to {owner}");
             return Err(region_failure(Invariant::DataInRange, message));
         }
-        let is_stray = |key: &&DataKey| disk.owner(key).is_none();
+        let is_stray = |key: &&DataKey| disk.owning_region(key).is_none();
         let stray = if changed.is_empty() {
             change.put.iter().find(is_stray)
         } else {
@@ -118,13 +121,13 @@ mod tests {
     use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
-    fn key(key: &'static str) -> DataKey {
+    fn data_key(key: &'static str) -> DataKey {
         (ColumnFamily::Lock, Bytes::from_static(key.as_bytes()))
     }
 
-    fn put(keys: &[&'static str]) -> DataChange {
+    fn data_write(keys: &[&'static str]) -> DataChange {
         DataChange {
-            put: keys.iter().copied().map(key).collect(),
+            put: keys.iter().copied().map(data_key).collect(),
             ..DataChange::default()
         }
     }
@@ -146,12 +149,12 @@ mod tests {
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
             ranges.on_disk_write(S1, &peer_write(&region));
         }
-        assert_eq!(ranges.check_write(S1, &put(&["a", "x"])), Ok(()));
+        assert_eq!(ranges.check_write(S1, &data_write(&["a", "x"])), Ok(()));
         ranges
     }
 
     #[test]
-    fn detects_stray_key_on_write_and_peer_removal() {
+    fn detects_key_outside_regions_after_write_or_peer_removal() {
         let gone = DiskChange {
             region: RegionId::new(2),
             peer: Some(PeerOnDisk::Tombstone {
@@ -165,18 +168,18 @@ mod tests {
         let invalid = left_over.clone().check_write(S1, &DataChange::default());
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
         let removal = DataChange {
-            removed: vec![(key("m"), key("zz"))],
+            removed: vec![(data_key("m"), data_key("zz"))],
             ..DataChange::default()
         };
         assert_eq!(left_over.check_write(S1, &removal), Ok(()));
-        let invalid = left_over.check_write(S1, &put(&["y"]));
+        let invalid = left_over.check_write(S1, &data_write(&["y"]));
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
     }
 
     #[test]
     fn detects_range_deletion_in_other_region() {
         let removal = DataChange {
-            removed: vec![(key(""), key("zz"))],
+            removed: vec![(data_key(""), data_key("zz"))],
             ..DataChange::default()
         };
         let mut ranges = two_region_disk();

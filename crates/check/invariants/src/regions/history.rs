@@ -6,7 +6,7 @@ use types::sorted::{SortedMap, SortedSet};
 use types::store::{Region, RegionEpoch};
 use types::view::{Fact, FactBody, RegionChange};
 
-use super::{overlaps, region_failure};
+use super::{ranges_overlap, region_failure};
 use crate::violation::{CheckResult, Invariant};
 
 /// The regions that stores have reported.
@@ -24,7 +24,7 @@ pub(crate) struct RegionHistory {
     peer_locations: SortedMap<PeerId, (RegionId, StoreId)>,
 }
 
-fn stores(region: &Region) -> SortedSet<StoreId> {
+fn store_ids(region: &Region) -> SortedSet<StoreId> {
     region.peers.iter().map(|peer| peer.store).collect()
 }
 
@@ -58,7 +58,7 @@ impl RegionHistory {
         self.held.remove(&store);
     }
 
-    pub(super) fn holds(&self, store: StoreId, region: RegionId) -> bool {
+    pub(super) fn has_region(&self, store: StoreId, region: RegionId) -> bool {
         let held = self.held.get(&store);
         held.is_some_and(|held| held.contains_key(&region))
     }
@@ -81,7 +81,8 @@ impl RegionHistory {
             return Ok(());
         }
         if by.is_none() {
-            // The store crashed before the removal was on disk, so the peer is still there.
+            // The peer was loaded from disk, so any earlier removal was lost in a crash before it
+            // was persisted.
             self.removed_at.remove(&(store, region.id));
         }
         if !region.end.is_empty() && region.start >= region.end {
@@ -123,7 +124,7 @@ impl RegionHistory {
         let known = self.by_epoch.entry(key).or_insert_with(|| region.clone());
         let same = known.start == region.start
             && known.end == region.end
-            && stores(known) == stores(region)
+            && store_ids(known) == store_ids(region)
             && known.peers.len() == region.peers.len();
         if same {
             return Ok(());
@@ -166,7 +167,7 @@ impl RegionHistory {
     fn check_no_overlap(&self, store: StoreId, region: &Region) -> CheckResult {
         let held = self.held.get(&store).into_iter().flatten();
         for (_, other) in held {
-            if overlaps(other, region) {
+            if ranges_overlap(other, region) {
                 let message = format!("{region:?} overlaps {other:?}");
                 return Err(region_failure(Invariant::DisjointRanges, message));
             }
@@ -178,12 +179,14 @@ impl RegionHistory {
     fn check_split(&self, store: StoreId, child: &Region) -> CheckResult {
         let mut held = self.held.get(&store).into_iter().flatten();
         let is_parent = |(_, other): &(&RegionId, &Region)| {
-            other.end == child.start && other.epoch == child.epoch && stores(other) == stores(child)
+            other.end == child.start
+                && other.epoch == child.epoch
+                && store_ids(other) == store_ids(child)
         };
         if held.any(|other| is_parent(&other)) {
             return Ok(());
         }
-        let message = format!("no region ends where its child begins: {child:?}");
+        let message = format!("no parent region ends at the start of {child:?}");
         Err(region_failure(Invariant::SplitCoverage, message))
     }
 }
@@ -202,7 +205,7 @@ fn check_epoch_monotonic(before: &Region, after: &Region) -> CheckResult {
 mod tests {
     use bytes::Bytes;
 
-    use super::super::test_regions::{S1, changed, fact, region};
+    use super::super::test_regions::{S1, fact, region, region_changed_fact};
     use super::*;
 
     fn report_change(
@@ -210,12 +213,13 @@ mod tests {
         region: &Region,
         by: RegionChange,
     ) -> Option<Invariant> {
-        let check_result = history.on_fact(S1, &changed(region, by));
+        let check_result = history.on_fact(S1, &region_changed_fact(region, by));
         check_result.err().map(|failure| failure.invariant)
     }
 
-    /// A store with one region, or with its two halves after a split at "m".
-    fn store(is_split: bool) -> RegionHistory {
+    /// Returns the history of a store that has a single region or, if `is_split` is true, the two
+    /// halves of that region split at "m".
+    fn sample_history(is_split: bool) -> RegionHistory {
         let mut history = RegionHistory::default();
         let whole = region(1, "", "", (1, 1));
         assert_eq!(
@@ -239,34 +243,38 @@ mod tests {
     #[test]
     fn detects_overlapping_regions_on_store() {
         let overlapping = region(3, "x", "", (1, 1));
-        let found = report_change(&mut store(true), &overlapping, RegionChange::Snapshot);
+        let found = report_change(
+            &mut sample_history(true),
+            &overlapping,
+            RegionChange::Snapshot,
+        );
         assert_eq!(found, Some(Invariant::DisjointRanges));
     }
 
     #[test]
     fn detects_epoch_regression_and_ambiguous_epoch() {
         let older = region(1, "", "", (1, 1));
-        let found = report_change(&mut store(true), &older, RegionChange::Snapshot);
+        let found = report_change(&mut sample_history(true), &older, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let mut other = region(1, "", "", (1, 1));
         other.end = Bytes::from_static(b"z");
-        let found = report_change(&mut store(false), &other, RegionChange::Snapshot);
+        let found = report_change(&mut sample_history(false), &other, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::EpochConsistency));
     }
 
     #[test]
-    fn detects_spurious_conf_ver_and_empty_range() {
+    fn detects_spurious_conf_ver_increment_and_empty_range() {
         let again = region(1, "", "", (2, 1));
-        let found = report_change(&mut store(false), &again, RegionChange::Membership);
+        let found = report_change(&mut sample_history(false), &again, RegionChange::Membership);
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let empty = region(3, "m", "m", (1, 2));
-        let found = report_change(&mut store(true), &empty, RegionChange::Split);
+        let found = report_change(&mut sample_history(true), &empty, RegionChange::Split);
         assert_eq!(found, Some(Invariant::SplitCoverage));
     }
 
     #[test]
     fn detects_gap_after_split() {
-        let mut history = store(false);
+        let mut history = sample_history(false);
         let left = region(1, "", "m", (1, 2));
         assert_eq!(
             report_change(&mut history, &left, RegionChange::Split),
@@ -279,7 +287,7 @@ mod tests {
 
     #[test]
     fn removed_peer_returns_only_with_higher_conf_ver() {
-        let mut history = store(false);
+        let mut history = sample_history(false);
         let peer = PeerId::new(11);
         let gone = fact(RegionId::new(1), FactBody::PeerRemoved { peer });
         assert_eq!(history.on_fact(S1, &gone), Ok(()));
@@ -295,7 +303,7 @@ mod tests {
 
     #[test]
     fn detects_reused_peer_id() {
-        let mut history = store(true);
+        let mut history = sample_history(true);
         let mut other = region(1, "", "m", (2, 2));
         other.peers[0].id = PeerId::new(21);
         let found = report_change(&mut history, &other, RegionChange::Membership);

@@ -7,7 +7,8 @@ use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
-/// Tracks the peers whose disk reports include region metadata. Raw groups have none.
+/// Tracks the peers whose disk reports include region metadata. Standalone Raft groups, which have
+/// no regions, report no metadata.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Installs {
     with_metadata: SortedSet<(StoreId, RegionId)>,
@@ -67,8 +68,8 @@ mod tests {
     use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
-    /// A complete transaction for a snapshot.
-    fn install() -> DiskChange {
+    /// Returns a disk write that contains every part of a snapshot installation.
+    fn snapshot_write() -> DiskChange {
         let index = LogIndex::new(20);
         let region = region(1, "", "", (1, 1));
         DiskChange {
@@ -95,7 +96,7 @@ mod tests {
     #[test]
     fn detects_partial_snapshot_install() {
         let mut installs = Installs::default();
-        assert_eq!(installs.check_disk_write(S1, &install()), Ok(()));
+        assert_eq!(installs.check_disk_write(S1, &snapshot_write()), Ok(()));
         let mutations: [fn(&mut DiskChange); 5] = [
             |change| change.truncated = None,
             |change| change.applied = Some(LogIndex::new(19)),
@@ -104,7 +105,7 @@ mod tests {
             |change| change.peer = None,
         ];
         for (nth, mutate) in mutations.into_iter().enumerate() {
-            let mut change = install();
+            let mut change = snapshot_write();
             mutate(&mut change);
             let invalid = installs.clone().check_disk_write(S1, &change);
             assert_eq!(

@@ -54,7 +54,7 @@ mod tests {
     use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
-    fn destroyed_at(conf_ver: u64) -> LateSplits {
+    fn splits_with_tombstone(conf_ver: u64) -> LateSplits {
         let peer = PeerId::new(21);
         let mut splits = LateSplits::default();
         let change = DiskChange {
@@ -69,9 +69,12 @@ mod tests {
     #[test]
     fn detects_split_recreating_removed_peer() {
         let child = region(2, "m", "", (3, 2));
-        let invalid = destroyed_at(4).check_split(S1, &child);
+        let invalid = splits_with_tombstone(4).check_split(S1, &child);
         assert_eq!(violated_invariant(invalid), Some(Invariant::StaleSplit));
-        assert_eq!(destroyed_at(3).check_split(S1, &child), Ok(()));
-        assert_eq!(destroyed_at(4).check_split(StoreId::new(2), &child), Ok(()));
+        assert_eq!(splits_with_tombstone(3).check_split(S1, &child), Ok(()));
+        assert_eq!(
+            splits_with_tombstone(4).check_split(StoreId::new(2), &child),
+            Ok(())
+        );
     }
 }

@@ -41,15 +41,15 @@ fn region_failure(invariant: Invariant, message: String) -> FailedCheck {
     failure(invariant, Term::ZERO, LogIndex::ZERO, message)
 }
 
-fn overlaps(a: &Region, b: &Region) -> bool {
+fn ranges_overlap(a: &Region, b: &Region) -> bool {
     let reaches = |region: &Region, key: &[u8]| region.end.is_empty() || region.end.as_ref() > key;
     reaches(a, &b.start) && reaches(b, &a.start)
 }
 
 impl Regions {
     /// Declares that the run is observed from the beginning, when a single region covered all keys.
-    pub(crate) fn begin(&mut self) {
-        self.tiling.begin();
+    pub(crate) fn assume_full_history(&mut self) {
+        self.tiling.assume_full_history();
     }
 
     /// Checks an observation and records it.
@@ -83,7 +83,7 @@ impl Regions {
         if matches!(fact.body, FactBody::Raft(_)) {
             return Ok(());
         }
-        let was_held = self.history.holds(store, fact.region);
+        let was_held = self.history.has_region(store, fact.region);
         self.history.on_fact(store, fact)?;
         self.served.on_fact(event, store, fact);
         match &fact.body {
@@ -138,7 +138,7 @@ impl Regions {
     }
 }
 
-/// Regions and facts for tests.
+/// Helpers that build regions and facts for tests.
 #[cfg(test)]
 mod test_regions {
     use bytes::Bytes;
@@ -152,7 +152,7 @@ mod test_regions {
 
     pub(super) const S1: StoreId = StoreId::new(1);
 
-    pub(super) fn event(seq: u64) -> EventId {
+    pub(super) fn event_id(seq: u64) -> EventId {
         EventId { segment: 1, seq }
     }
 
@@ -188,7 +188,7 @@ mod test_regions {
         }
     }
 
-    pub(super) fn changed(region: &Region, by: RegionChange) -> Fact {
+    pub(super) fn region_changed_fact(region: &Region, by: RegionChange) -> Fact {
         let body = FactBody::RegionChanged {
             region: Box::new(region.clone()),
             members: Box::default(),
@@ -197,7 +197,7 @@ mod test_regions {
         fact(region.id, body)
     }
 
-    pub(super) fn started(region: &Region) -> Fact {
+    pub(super) fn started_fact(region: &Region) -> Fact {
         let body = FactBody::Started {
             incarnation: types::id::Incarnation::new(1),
             peer: region.peers[0].id,

@@ -80,7 +80,7 @@ impl RequestTracker {
         known.all.extend(metadata.map(|metadata| *metadata));
     }
 
-    /// Checks the reply to a request.
+    /// Checks that a successful reply came from a region whose range and version match the request.
     pub(super) fn on_reply(
         &mut self,
         event: EventId,
@@ -131,10 +131,12 @@ mod tests {
     use types::store::{Command, CommandResult};
     use types::view::RegionChange;
 
-    use super::super::test_regions::{S1, changed, event, region, started, violated_invariant};
+    use super::super::test_regions::{
+        S1, event_id, region, region_changed_fact, started_fact, violated_invariant,
+    };
     use super::*;
 
-    fn request(key: &'static str, version: u64, session: Option<u64>) -> Request {
+    fn get_request(key: &'static str, version: u64, session: Option<u64>) -> Request {
         Request {
             id: RequestId {
                 client: ClientId::new(1),
@@ -158,43 +160,57 @@ mod tests {
         }
     }
 
-    /// A store whose region was split at "m" in event 5.
-    fn split_store() -> RequestTracker {
+    /// Returns a tracker for a store whose region was split at "m" in event 5.
+    fn tracker_after_split() -> RequestTracker {
         let mut served = RequestTracker::default();
-        served.on_fact(event(1), S1, &started(&region(1, "", "", (1, 1))));
+        served.on_fact(event_id(1), S1, &started_fact(&region(1, "", "", (1, 1))));
         let left = region(1, "", "m", (1, 2));
-        served.on_fact(event(5), S1, &changed(&left, RegionChange::Split));
+        served.on_fact(
+            event_id(5),
+            S1,
+            &region_changed_fact(&left, RegionChange::Split),
+        );
         served
     }
 
-    fn serve(served: &mut RequestTracker, at: u64, request: &Request) -> Option<Invariant> {
+    fn serve_request(served: &mut RequestTracker, at: u64, request: &Request) -> Option<Invariant> {
         served.on_request(S1, request);
-        violated_invariant(served.on_reply(event(at), S1, &ok_reply(request)))
+        violated_invariant(served.on_reply(event_id(at), S1, &ok_reply(request)))
     }
 
     #[test]
     fn detects_key_out_of_range_and_version_mismatch() {
-        let inside = request("a", 2, None);
-        assert_eq!(serve(&mut split_store(), 6, &inside), None);
-        let outside = request("x", 2, None);
-        let found = serve(&mut split_store(), 6, &outside);
+        let inside = get_request("a", 2, None);
+        assert_eq!(serve_request(&mut tracker_after_split(), 6, &inside), None);
+        let outside = get_request("x", 2, None);
+        let found = serve_request(&mut tracker_after_split(), 6, &outside);
         assert_eq!(found, Some(Invariant::ServedInRange));
         for version in [1, 3] {
-            let found = serve(&mut split_store(), 6, &request("a", version, None));
+            let found = serve_request(
+                &mut tracker_after_split(),
+                6,
+                &get_request("a", version, None),
+            );
             assert_eq!(found, Some(Invariant::EpochChecked), "{version}");
         }
     }
 
     #[test]
     fn reply_in_split_event_may_use_old_range() {
-        assert_eq!(serve(&mut split_store(), 5, &request("x", 1, None)), None);
+        assert_eq!(
+            serve_request(&mut tracker_after_split(), 5, &get_request("x", 1, None)),
+            None
+        );
     }
 
     #[test]
     fn retried_session_operation_is_not_checked() {
-        let mut served = split_store();
-        let first = request("a", 2, Some(7));
-        assert_eq!(serve(&mut served, 6, &first), None);
-        assert_eq!(serve(&mut served, 7, &request("x", 1, Some(7))), None);
+        let mut served = tracker_after_split();
+        let first = get_request("a", 2, Some(7));
+        assert_eq!(serve_request(&mut served, 6, &first), None);
+        assert_eq!(
+            serve_request(&mut served, 7, &get_request("x", 1, Some(7))),
+            None
+        );
     }
 }

@@ -6,10 +6,10 @@ use types::id::{RegionId, StoreId};
 use types::sorted::SortedMap;
 use types::store::Region;
 
-use super::views::find_gap;
+use super::views::find_gap_or_overlap;
 use crate::violation::CheckResult;
 
-/// The output of a store for one event.
+/// Identifies the batch of facts that one store reports for one event.
 type OutputId = (StoreId, EventId);
 
 /// The newest known version of each region.
@@ -18,12 +18,13 @@ pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
     /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
-    /// The output that last changed a region. It may not be complete yet.
+    /// The output that last changed a region, if key coverage has not been checked since. More
+    /// facts of that output may follow.
     open: Option<OutputId>,
 }
 
 impl Tiling {
-    pub(super) fn begin(&mut self) {
+    pub(super) fn assume_full_history(&mut self) {
         self.sees_whole_run = true;
     }
 
@@ -34,7 +35,7 @@ impl Tiling {
             return Ok(());
         }
         self.open = None;
-        find_gap(self.newest.values()).map_or(Ok(()), Err)
+        find_gap_or_overlap(self.newest.values()).map_or(Ok(()), Err)
     }
 
     /// Records a region that a store has reported.
@@ -50,18 +51,18 @@ impl Tiling {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_regions::{S1, event, region, violated_invariant};
+    use super::super::test_regions::{S1, event_id, region, violated_invariant};
     use super::*;
     use crate::violation::Invariant;
 
     fn check_coverage(regions: &[Region]) -> Option<Invariant> {
         let mut tiling = Tiling::default();
-        tiling.begin();
+        tiling.assume_full_history();
         for region in regions {
-            violated_invariant(tiling.finish_output((S1, event(1))));
-            tiling.record_region((S1, event(1)), region);
+            violated_invariant(tiling.finish_output((S1, event_id(1))));
+            tiling.record_region((S1, event_id(1)), region);
         }
-        violated_invariant(tiling.finish_output((S1, event(2))))
+        violated_invariant(tiling.finish_output((S1, event_id(2))))
     }
 
     #[test]

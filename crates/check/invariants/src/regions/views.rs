@@ -19,21 +19,22 @@ pub struct ReportedPeer {
 }
 
 /// M1: finds a gap or an overlap between regions that should cover all keys.
-pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<FailedCheck> {
+pub(crate) fn find_gap_or_overlap<'a>(
+    regions: impl Iterator<Item = &'a Region>,
+) -> Option<FailedCheck> {
     let mut regions: Vec<&Region> = regions.collect();
     sort::by(&mut regions, |a, b| a.start.cmp(&b.start));
     let mut reached = Some(Bytes::new());
     for region in regions {
         if reached.as_ref() != Some(&region.start) {
             let to = reached.map_or("the end".to_owned(), |key| format!("{key:?}"));
-            let message =
-                format!("the regions cover the keys up to {to}, and the next one is {region:?}");
+            let message = format!("keys are covered up to {to}, but the next region is {region:?}");
             return Some(region_failure(Invariant::KeyCoverage, message));
         }
         reached = Some(region.end.clone()).filter(|end| !end.is_empty());
     }
     let end = reached?;
-    let message = format!("the regions cover the keys up to {end:?}, and none comes after it");
+    let message = format!("no region covers the keys from {end:?} onward");
     Some(region_failure(Invariant::KeyCoverage, message))
 }
 

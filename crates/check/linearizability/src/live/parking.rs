@@ -4,11 +4,13 @@
 //! `put 2` overwrote it. The second configuration can be derived from the first, so it is dropped
 //! and recreated only if a get returns 1.
 
-use super::{Action, Configuration, Key, MAX_PARKED, PendingOp, State, bit, is_read_modify_write};
+use super::{
+    Action, Configuration, Key, MAX_PARKED, PendingOp, State, is_read_modify_write, slot_mask,
+};
 
 impl Key {
-    /// Parks each abandoned put that no configuration depends on.
-    pub(super) fn park(&mut self) {
+    /// Moves each abandoned put that no configuration depends on from `pending` to `parked`.
+    pub(super) fn park_abandoned_puts(&mut self) {
         let mut pending = self.pending.iter().flatten();
         if pending.any(|pending| is_read_modify_write(&pending.request)) {
             return;
@@ -21,7 +23,7 @@ impl Key {
                 && !self.depends_on(slot)
             {
                 self.configurations
-                    .retain(|configuration, _| configuration.done & bit(slot) == 0);
+                    .retain(|configuration, _| configuration.done & slot_mask(slot) == 0);
                 self.parked.extend(self.pending[slot].take());
             }
         }
@@ -31,7 +33,7 @@ impl Key {
     fn depends_on(&self, slot: usize) -> bool {
         let mut all = self.configurations.keys();
         all.any(|configuration| {
-            let done = configuration.done & !bit(slot);
+            let done = configuration.done & !slot_mask(slot);
             let without = || Configuration {
                 done,
                 ..configuration.clone()
@@ -40,12 +42,13 @@ impl Key {
         })
     }
 
-    /// Unparks the puts selected by `is_wanted`. Returns `None` if `pending` is full.
-    pub(super) fn unpark(&mut self, is_wanted: impl Fn(&PendingOp) -> bool) -> Option<()> {
+    /// Moves the parked puts selected by `is_wanted` back to `pending`. Returns `None` if `pending`
+    /// is full.
+    pub(super) fn unpark_puts(&mut self, is_wanted: impl Fn(&PendingOp) -> bool) -> Option<()> {
         while let Some(at) = self.parked.iter().position(&is_wanted) {
             let slot = self.pending.iter().position(Option::is_none)?;
             let put = self.parked.remove(at);
-            self.add_overwritten(slot, &put);
+            self.add_overwritten_configurations(slot, &put);
             self.pending[slot] = Some(put);
         }
         Some(())
@@ -54,7 +57,7 @@ impl Key {
     /// Adds the configurations in which the put took effect and was then overwritten. Only the
     /// latest overwrite matters: a pending read that overlaps an older one also overlaps the
     /// latest.
-    fn add_overwritten(&mut self, slot: usize, put: &PendingOp) {
+    fn add_overwritten_configurations(&mut self, slot: usize, put: &PendingOp) {
         let Action::Put { value } = &put.request else {
             return;
         };
@@ -71,7 +74,7 @@ impl Key {
                     seen.insert(State::Is(Some(value.clone())));
                 }
             }
-            configuration.done |= bit(slot);
+            configuration.done |= slot_mask(slot);
             order.insert_before(overwrite.id, put.id);
             self.configurations.insert(configuration, order);
         }

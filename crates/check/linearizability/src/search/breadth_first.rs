@@ -28,11 +28,11 @@ struct Candidate {
 #[derive(Debug)]
 struct Tree {
     nodes: Vec<Node>,
-    /// The nodes of the current moves.
+    /// The nodes on the path from the root to the search's current position.
     path: Vec<usize>,
 }
 
-const ROOT: usize = 0;
+const ROOT_NODE: usize = 0;
 
 impl Search<'_> {
     /// Returns whether an order exists, or `None` if the budget ran out.
@@ -69,18 +69,19 @@ impl Search<'_> {
                 if is_viable {
                     frontier.insert(self.add_candidate(&mut tree));
                 }
-                self.save_if_longer();
+                self.save_prefix_if_longer();
                 self.undo_to(tree.path.len());
                 last = Some(mv);
             }
-            self.save_if_longer();
+            self.save_prefix_if_longer();
         }
         Some(false)
     }
 
-    /// Adds the current moves to the tree.
+    /// Adds the moves made since the end of `tree.path` to the tree, and returns a candidate for
+    /// the resulting configuration.
     fn add_candidate(&mut self, tree: &mut Tree) -> Candidate {
-        let mut parent = tree.path.last().copied().unwrap_or(ROOT);
+        let mut parent = tree.path.last().copied().unwrap_or(ROOT_NODE);
         for frame in &self.frames[tree.path.len()..] {
             let depth = tree.nodes[parent].depth + 1;
             tree.nodes.push(Node {
@@ -102,7 +103,7 @@ impl Search<'_> {
     fn move_to_node(&mut self, node: usize, tree: &mut Tree) {
         let mut ahead = Vec::new();
         let mut at = node;
-        while at != ROOT && tree.path.get(tree.nodes[at].depth - 1) != Some(&at) {
+        while at != ROOT_NODE && tree.path.get(tree.nodes[at].depth - 1) != Some(&at) {
             ahead.push(at);
             at = tree.nodes[at].parent;
         }
@@ -116,7 +117,7 @@ impl Search<'_> {
 
     fn undo_to(&mut self, moves: usize) {
         while self.frames.len() > moves {
-            self.undo();
+            self.undo_move();
         }
     }
 }
@@ -125,7 +126,7 @@ impl Tree {
     fn new() -> Self {
         Self {
             nodes: vec![Node {
-                parent: ROOT,
+                parent: ROOT_NODE,
                 depth: 0,
                 mv: Move::EndSegment,
             }],

@@ -12,7 +12,7 @@ impl Search<'_> {
         let seen = match last {
             None => self.find_placeable(self.remaining.first()),
             Some(Move::Place(last)) => {
-                let next = self.find_placeable(self.remaining.after(last));
+                let next = self.find_placeable(self.remaining.next_call(last));
                 if !self.call(last).is_required() {
                     return next;
                 }
@@ -33,18 +33,18 @@ impl Search<'_> {
     /// Finds the first call, starting at `at` in its queue, that can be placed so that its effect
     /// is read.
     fn find_placeable(&self, mut at: Option<usize>) -> Option<Move> {
-        let barrier = self.barrier();
+        let barrier = self.earliest_return_time();
         while let Some(call) = at
             && self.call(call).from <= barrier
         {
-            self.step();
-            if self.is_next_of_client(call)
-                && self.is_useful(call)
+            self.count_step();
+            if self.has_predecessors_placed(call)
+                && self.has_readable_effect(call)
                 && !self.has_earlier_equivalent(call)
             {
                 return Some(Move::Place(call));
             }
-            at = self.remaining.after(call);
+            at = self.remaining.next_call(call);
         }
         None
     }
@@ -54,13 +54,13 @@ impl Search<'_> {
     /// call by their client.
     fn find_hideable(&self, mut at: Option<usize>) -> Option<Move> {
         let first = self.remaining.first_return();
-        let barrier = self.barrier();
+        let barrier = self.earliest_return_time();
         while let Some(call) = at
             && self.call(call).until == barrier
         {
-            self.step();
+            self.count_step();
             let blocks_others = at == first || self.call(call).precedes;
-            if blocks_others && self.is_next_of_client(call) && self.may_hide(call) {
+            if blocks_others && self.has_predecessors_placed(call) && self.can_hide(call) {
                 return Some(Move::Hide(call));
             }
             at = self.remaining.return_after(call);
@@ -69,16 +69,16 @@ impl Search<'_> {
     }
 
     /// Whether a pending call can be placed here and another call could read its effect.
-    fn is_useful(&self, index: usize) -> bool {
+    fn has_readable_effect(&self, index: usize) -> bool {
         let call = self.call(index);
         let values = &self.problem.values;
         match (self.view, call.effect) {
             (View::Hidden, Effect::Set(_)) => call.is_blind() && !self.is_unread(index),
             (View::Visible(ValueSegment { state, .. }), Effect::Append(piece)) => {
-                self.may_be_read(values.append(state, piece), NEVER)
+                self.can_be_read(values.state_after_append(state, piece), NEVER)
             }
             (View::Visible(_), Effect::Set(id)) => {
-                let is_seen = || call.is_required() || self.may_be_read(values.state_of(id), NEVER);
+                let is_seen = || call.is_required() || self.can_be_read(values.state_of(id), NEVER);
                 !call.is_blind() && self.matches_response(call) && is_seen()
             }
             _ => false,
@@ -89,24 +89,26 @@ impl Search<'_> {
     /// interchangeable, so the search tries only the earlier one.
     fn has_earlier_equivalent(&self, index: usize) -> bool {
         let call = self.call(index);
-        let barrier = self.barrier();
-        let is_optional = !call.is_required() || self.is_covered(index);
+        let barrier = self.earliest_return_time();
+        let is_optional = !call.is_required() || self.can_precede_last_write(index);
         let better = self
             .remaining
             .earlier_equivalents(index)
             .find(|&other_call| {
-                self.step();
+                self.count_step();
                 let other = self.call(other_call);
                 other.from <= barrier
                     && (other.until < call.until || !call.precedes)
-                    && self.is_next_of_client(other_call)
-                    && (is_optional || other.is_mandatory() && !self.is_covered(other_call))
+                    && self.has_predecessors_placed(other_call)
+                    && (is_optional
+                        || other.is_mandatory() && !self.can_precede_last_write(other_call))
             });
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned
         {
-            // A shorter prefix requires only this call, so the two are not interchangeable there.
-            self.blame(other_call);
+            // A prefix that ends between the two returns requires this call but not the other, so
+            // this pruning is valid only for prefixes that include both.
+            self.record_blocking_return(other_call);
         }
         better.is_some()
     }

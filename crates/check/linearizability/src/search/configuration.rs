@@ -10,7 +10,8 @@ const KIND_CALL: u64 = 1;
 const KIND_ABSENT: u64 = 2;
 const KIND_PREFIX: u64 = 3;
 const KIND_OTHER: u64 = 4;
-/// Added to the hash if a later call must still read the last effect.
+/// A constant added to a configuration's hash when `ValueSegment::awaited` is set, that is, when a
+/// later call must still read the current value.
 const AWAITED_SALT: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
 
 /// A pseudo-random number for a call. The sum of such numbers is the hash of a set of calls.
@@ -22,7 +23,7 @@ impl Search<'_> {
     /// Records the current configuration and returns whether it is new. An earlier visit with a
     /// subset of the placed optional calls also counts, since it allowed every continuation of this
     /// one.
-    pub(super) fn visit(&mut self) -> bool {
+    pub(super) fn mark_visited(&mut self) -> bool {
         let configuration = self.configuration_hash();
         if self.was_visited(configuration, None) {
             return false;
@@ -43,16 +44,16 @@ impl Search<'_> {
     /// are all currently placed.
     fn was_visited(&self, configuration: u128, except: Option<Set>) -> bool {
         let is_in_use = |call: usize| {
-            self.step();
+            self.count_step();
             self.placed[call].is_some()
         };
-        self.seen.sets(configuration).any(|set| {
-            self.step();
+        self.seen.optional_sets(configuration).any(|set| {
+            self.count_step();
             Some(set) != except && self.optional.is_subset(set, is_in_use)
         })
     }
 
-    /// Hashes the placed non-optional calls and the view.
+    /// Hashes the set of placed required calls together with the key's visible state.
     fn configuration_hash(&self) -> u128 {
         let View::Visible(segment) = self.view else {
             return self.sum;

@@ -50,13 +50,13 @@ impl Search<'_> {
             return false;
         };
         if let View::Visible(segment) = self.view
-            && self.problem.values.may_become(segment.state, id)
+            && self.problem.values.can_become(segment.state, id)
         {
             return false;
         }
         let is_unreachable = !self.can_be_written(id, self.call(reader).until);
         if is_unreachable {
-            self.blame(reader);
+            self.record_blocking_return(reader);
         }
         is_unreachable
     }
@@ -65,24 +65,25 @@ impl Search<'_> {
     /// extend to it.
     fn can_be_written(&self, id: ValueId, until: u64) -> bool {
         let writes = |id: ValueId| {
-            self.step();
+            self.count_step();
             let writer = self.remaining.first_writer_of(id);
             writer.is_some_and(|writer| self.call(writer).from <= until)
         };
         let mut origins = std::iter::successors(Some(id), |id| self.origins[id.index()]);
         origins.any(writes)
-            || self.problem.values.may_become(KeyState::Absent, id) && writes(ValueId::ABSENT)
+            || self.problem.values.can_become(KeyState::Absent, id) && writes(ValueId::ABSENT)
     }
 
     /// Determines whether any call can still read the key's current value. A call that returned
     /// before the reader was invoked may have to overwrite the value first.
-    pub(super) fn visibility(&self) -> Visibility {
+    pub(super) fn value_visibility(&self) -> Visibility {
         let View::Visible(ValueSegment { state, .. }) = self.view else {
             return Visibility::Unread;
         };
         let values = &self.problem.values;
         let id = values.id_of(state);
-        // A call that must read the current value, because it cannot be rewritten in time.
+        // Find a reader that needs the current value and returns before any remaining call could
+        // write that value again.
         let waiting_reader = id.and_then(|id| {
             let reader = self.remaining.first_reader_of(id)?;
             (!self.can_be_written(id, self.call(reader).until)).then_some(reader)
@@ -90,16 +91,16 @@ impl Search<'_> {
         let calls = &self.problem.calls;
         let can_read = |call: usize| match calls[call].precondition {
             Precondition::Anything => false,
-            Precondition::Is(id) => values.may_become(state, id),
+            Precondition::Is(id) => values.can_become(state, id),
             Precondition::IsNot(excluded) => id != Some(excluded) || values.has_appends(),
         };
         if waiting_reader.is_none() && self.remaining.first_reader().is_some_and(can_read) {
             return Visibility::Readable;
         }
-        let blocker = self.remaining.returns().find(|&call| {
-            self.step();
+        let blocker = self.remaining.in_return_order().find(|&call| {
+            self.count_step();
             let appends = matches!(calls[call].effect, Effect::Append(_));
-            !appends && !self.is_covered(call) && !can_read(call)
+            !appends && !self.can_precede_last_write(call) && !can_read(call)
         });
         let end = blocker.map_or(NEVER, |call| calls[call].until);
         let visibility = match waiting_reader {
@@ -107,10 +108,10 @@ impl Search<'_> {
             Some(_) => Visibility::Readable,
             None => {
                 let is_in_time = |&call: &usize| calls[call].from <= end;
-                let optional = self.remaining.optional().take_while(is_in_time);
+                let optional = self.remaining.optional_calls().take_while(is_in_time);
                 let mut all = self.remaining.iter().take_while(is_in_time).chain(optional);
                 if all.any(|call| {
-                    self.step();
+                    self.count_step();
                     can_read(call)
                 }) {
                     Visibility::Readable
@@ -123,24 +124,24 @@ impl Search<'_> {
             waiting_reader
                 .into_iter()
                 .chain(blocker)
-                .for_each(|call| self.blame(call));
+                .for_each(|call| self.record_blocking_return(call));
         }
         visibility
     }
 
-    /// Whether a call read a value that no call writes in time.
+    /// Whether some call read a value that no write can produce before that call returns.
     pub(super) fn has_unsatisfiable_read(&self) -> bool {
         let values = &self.problem.values;
-        let mut names = values.all().take_while(|_| !self.is_budget_exhausted());
+        let mut names = values.all_ids().take_while(|_| !self.is_budget_exhausted());
         names.any(|id| {
-            self.step();
+            self.count_step();
             let Some(reader) = self.remaining.first_reader_of(id) else {
                 return false;
             };
             let is_written =
                 id == self.problem.first || self.remaining.first_writer_of(id).is_some();
-            if !is_written && values.is_written(id) {
-                self.blame(reader);
+            if !is_written && values.requires_put(id) {
+                self.record_blocking_return(reader);
                 return true;
             }
             self.is_unreachable(id)

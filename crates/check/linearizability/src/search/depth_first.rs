@@ -38,8 +38,8 @@ impl Search<'_> {
 
     /// Undoes moves up to and including the last one that had alternatives, and returns it.
     fn backtrack(&mut self) -> Option<Move> {
-        self.save_if_longer();
-        while let Some(frame) = self.undo() {
+        self.save_prefix_if_longer();
+        while let Some(frame) = self.undo_move() {
             if !frame.forced {
                 return Some(frame.mv);
             }

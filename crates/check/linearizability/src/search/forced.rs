@@ -7,7 +7,8 @@ use crate::search::moves::{Move, View};
 use crate::value::ValueId;
 
 impl Search<'_> {
-    /// Makes all forced moves. Returns `false` at a dead end or an already visited configuration.
+    /// Makes all forced moves. Returns `false` if the order cannot be completed or the
+    /// configuration was already visited.
     pub(super) fn make_forced_moves(&mut self) -> bool {
         loop {
             if !self.place_reads_and_hide_unread() {
@@ -17,14 +18,14 @@ impl Search<'_> {
                 return true;
             }
             if let View::Visible(segment) = self.view {
-                match self.visibility() {
-                    Visibility::Readable => return self.visit(),
+                match self.value_visibility() {
+                    Visibility::Readable => return self.mark_visited(),
                     Visibility::Unread if !segment.awaited => {}
                     Visibility::Unread | Visibility::TooLate => return false,
                 }
-            } else if !self.visit() {
+            } else if !self.mark_visited() {
                 return false;
-            } else if let Some(write) = self.write_with_readers() {
+            } else if let Some(write) = self.find_write_with_ready_readers() {
                 if !(self.make_move(Move::Place(write), true) && self.place_reads_and_hide_unread())
                 {
                     return false;
@@ -45,7 +46,7 @@ impl Search<'_> {
             if !self.place_reads() {
                 return false;
             }
-            let Some(idle) = self.unread_return() else {
+            let Some(idle) = self.find_unread_write() else {
                 return true;
             };
             if !self.make_move(Move::Hide(idle), true) {
@@ -61,27 +62,27 @@ impl Search<'_> {
         };
         let mut at = self.remaining.first();
         while let Some(index) = at
-            && self.call(index).from <= self.barrier()
+            && self.call(index).from <= self.earliest_return_time()
         {
-            self.step();
+            self.count_step();
             let call = self.call(index);
             if call.is_read()
                 && call.is_required()
-                && self.is_next_of_client(index)
+                && self.has_predecessors_placed(index)
                 && self.matches_response(call)
                 && !self.make_move(Move::Place(index), true)
             {
                 return false;
             }
-            at = self.remaining.after(index);
+            at = self.remaining.next_call(index);
         }
         true
     }
 
     /// Returns the earliest-returning call if its effect cannot be read and it can be hidden.
-    fn unread_return(&self) -> Option<usize> {
+    fn find_unread_write(&self) -> Option<usize> {
         let first = self.remaining.first_return()?;
-        (self.is_next_of_client(first) && self.may_hide(first) && self.is_unread(first))
+        (self.has_predecessors_placed(first) && self.can_hide(first) && self.is_unread(first))
             .then_some(first)
     }
 
@@ -91,9 +92,9 @@ impl Search<'_> {
             return false;
         };
         let values = &self.problem.values;
-        let is_unread = !self.may_be_read(values.state_of(id), self.unreadable_from(index));
+        let is_unread = !self.can_be_read(values.state_of(id), self.unreadable_from(index));
         if is_unread {
-            self.blame_end(index);
+            self.record_blocking_overwriter(index);
         }
         is_unread
     }
@@ -103,25 +104,27 @@ impl Search<'_> {
         self.overwriters[index].map_or(NEVER, |end| self.call(end).until)
     }
 
-    fn blame_end(&self, index: usize) {
+    /// Calls `record_blocking_return` for the call that overwrites the value written by call
+    /// `index`, if there is one.
+    fn record_blocking_overwriter(&self, index: usize) {
         if let Some(end) = self.overwriters[index] {
-            self.blame(end);
+            self.record_blocking_return(end);
         }
     }
 
     /// Finds a blind write that can be placed now together with all its possible readers. Doing so
     /// loses no solution, because they then block no other call.
-    fn write_with_readers(&self) -> Option<usize> {
-        let barrier = self.barrier();
+    fn find_write_with_ready_readers(&self) -> Option<usize> {
+        let barrier = self.earliest_return_time();
         let open = self.remaining.iter();
         let mut open = open.take_while(|&call| self.call(call).from <= barrier);
         let is_in_budget = |_: &usize| !self.is_budget_exhausted();
         open.by_ref().take_while(is_in_budget).find(|&index| {
-            self.step();
+            self.count_step();
             let call = self.call(index);
             match call.effect {
                 Effect::Set(id) if call.is_blind() => {
-                    self.is_next_of_client(index) && self.has_all_readers(index, id)
+                    self.has_predecessors_placed(index) && self.can_place_all_readers(index, id)
                 }
                 _ => false,
             }
@@ -129,9 +132,9 @@ impl Search<'_> {
     }
 
     /// Whether every call that can read `id` from this write can be placed directly after it.
-    fn has_all_readers(&self, write: usize, id: ValueId) -> bool {
+    fn can_place_all_readers(&self, write: usize, id: ValueId) -> bool {
         let values = &self.problem.values;
-        if values.may_grow(values.state_of(id)) {
+        if values.can_grow(values.state_of(id)) {
             return false;
         }
         let unreadable_from = self.unreadable_from(write);
@@ -155,26 +158,26 @@ impl Search<'_> {
                 && self.call(call).is_read()
                 && self.call(call).after.iter().all(is_placed)
         };
-        let barrier = self.barrier();
+        let barrier = self.earliest_return_time();
         let can_hide = |call: usize| {
             let other = self.call(call);
             other.is_blind()
                 && other.from <= barrier
-                && self.is_next_of_client(call)
+                && self.has_predecessors_placed(call)
                 && self.is_unread(call)
         };
-        let blocker = self.remaining.returns().find(|&call| {
-            self.step();
+        let blocker = self.remaining.in_return_order().find(|&call| {
+            self.count_step();
             call != write && !can_follow(call) && !can_hide(call)
         });
         let open = blocker.map_or(NEVER, |call| self.call(call).until);
-        let has_all_readers = readers.all(|call| {
-            self.step();
+        let are_all_placeable = readers.all(|call| {
+            self.count_step();
             can_follow(call) && self.call(call).from <= open
         });
-        if has_all_readers {
-            self.blame_end(write);
+        if are_all_placeable {
+            self.record_blocking_overwriter(write);
         }
-        has_all_readers
+        are_all_placeable
     }
 }

@@ -29,7 +29,7 @@ pub(crate) enum SearchResult {
     Order(Vec<usize>),
     /// No valid order exists.
     NoOrder {
-        /// The first `failing_cut` returns are already not linearizable.
+        /// The length, in returns, of a prefix that is known not to be linearizable.
         failing_cut: usize,
         best: Partial,
     },
@@ -51,7 +51,7 @@ impl Partial {
     }
 
     /// Returns the longer of the two prefixes.
-    pub(crate) fn or(self, other: Self) -> Self {
+    pub(crate) fn longer_of(self, other: Self) -> Self {
         if other.returns > self.returns {
             other
         } else {
@@ -85,7 +85,8 @@ pub(crate) fn search(problem: &Problem, limits: Budget, usage: &mut Usage) -> Se
     )
 }
 
-/// Searches with each of the strategies in turn.
+/// Alternates between `strategies`, with a growing step limit, until one finishes or the budget
+/// runs out.
 pub(crate) fn search_with(
     strategies: &[Strategy],
     problem: &Problem,
@@ -106,7 +107,7 @@ pub(crate) fn search_with(
         if found == Some(true) {
             return SearchResult::Order(search.complete_order());
         }
-        best = best.or(search.partial());
+        best = best.longer_of(search.longest_prefix());
         if found == Some(false) {
             let failing_cut = search.blamed.get() + 1;
             return SearchResult::NoOrder { failing_cut, best };
@@ -124,7 +125,8 @@ const STEPS_PER_MOVE: u64 = 4;
 
 struct Search<'a> {
     problem: &'a Problem<'a>,
-    /// See [`Values::origins`](crate::value::Values::origins).
+    /// For each value, the longest written value that appends can extend to it. See
+    /// [`Values::origins`](crate::value::Values::origins).
     origins: Vec<Option<ValueId>>,
     /// For each call, the call after which its value is unreadable. See
     /// [`overwritten::overwriters`].
@@ -132,19 +134,20 @@ struct Search<'a> {
     remaining: Remaining,
     view: View,
     frames: Vec<Frame>,
-    /// For each placed call, the number of moves before it.
+    /// For each call, the index of the move that placed it, or `None` if it is not placed.
     placed: Vec<Option<usize>>,
     seen: Seen,
     /// The placed calls that are optional.
     optional: OptionalCalls,
-    /// A random number for each call.
+    /// A pseudo-random hash for each call, from which `sum` is computed.
     call_hashes: Vec<u128>,
     /// The sum of `call_hashes` over the placed calls that are not optional: a hash of their set.
     sum: u128,
     /// Number of placed non-optional calls.
     done: usize,
     best: Best,
-    /// The latest return that made the search backtrack.
+    /// The index, in return order, of the latest-returning call that forced the search to
+    /// backtrack.
     blamed: Cell<usize>,
     steps: Cell<u64>,
     max_steps: u64,
@@ -175,7 +178,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn step(&self) {
+    fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
     }
 
@@ -188,8 +191,8 @@ impl<'a> Search<'a> {
     }
 
     /// Records that a configuration was abandoned because `call` must be placed. If the whole
-    /// search fails, no prefix containing the latest blamed return is linearizable.
-    fn blame(&self, call: usize) {
+    /// search fails, no prefix containing the latest return recorded here is linearizable.
+    fn record_blocking_return(&self, call: usize) {
         let returned = self.call(call).returned.unwrap_or(0);
         self.blamed.set(self.blamed.get().max(returned));
     }
@@ -199,13 +202,13 @@ impl<'a> Search<'a> {
     }
 
     /// The earliest return time of the remaining calls. Calls invoked later cannot be placed yet.
-    fn barrier(&self) -> u64 {
+    fn earliest_return_time(&self) -> u64 {
         let first = self.remaining.first_return();
         first.map_or(NEVER, |call| self.call(call).until)
     }
 
     /// Whether the call's predecessors from the same client have all been placed.
-    fn is_next_of_client(&self, call: usize) -> bool {
+    fn has_predecessors_placed(&self, call: usize) -> bool {
         let after = &self.call(call).after;
         after.iter().all(|&before| self.placed[before].is_some())
     }
@@ -224,13 +227,13 @@ impl<'a> Search<'a> {
     }
 
     /// Whether a remaining call invoked by `until` could read `state`, unchanged or after appends.
-    fn may_be_read(&self, state: KeyState, until: u64) -> bool {
+    fn can_be_read(&self, state: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
         let is_in_time = |call: usize| self.call(call).from <= until;
         let calls_needing = values
             .id_of(state)
             .and_then(|id| self.remaining.calls_needing(id).next());
-        values.may_grow(state)
+        values.can_grow(state)
             || calls_needing.is_some_and(is_in_time)
             || self.remaining.failed_cas().next().is_some_and(is_in_time)
     }

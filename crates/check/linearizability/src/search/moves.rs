@@ -7,21 +7,24 @@ use crate::value::KeyState;
 /// What later calls can observe at the end of the current order.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum View {
-    /// The value of the key.
+    /// Later calls can read the key's value.
     Visible(ValueSegment),
-    /// Nothing: no call reads the key before the next blind write.
+    /// No call may read the key until the next blind write (a put or a delete).
     Hidden,
 }
 
-/// The value of the key since the last blind write.
+/// The part of the order since the last blind write (a put or a delete), and the value that it
+/// produced.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ValueSegment {
     pub(super) state: KeyState,
-    /// The number of moves before that write.
+    /// The index of the move that placed the blind write at the start of this segment.
     pub(super) start: usize,
-    /// Blind calls invoked by this time can also be placed just before that write.
+    /// Blind calls invoked by this time can also be placed just before the segment's first write,
+    /// which hides their effects.
     pub(super) reach: Option<u64>,
-    /// The sum of the hashes of the unplaced blind calls that can go before that write.
+    /// The sum of the hashes of the unplaced blind calls that can be placed before the segment's
+    /// first write.
     pub(super) covered: u128,
     /// Whether a later call must still read the last effect. `Move::Hide` covers the orders in
     /// which no call reads it.
@@ -29,7 +32,7 @@ pub(super) struct ValueSegment {
 }
 
 impl ValueSegment {
-    /// The segment before the first call.
+    /// Returns the segment that holds the key's initial value, before any call is placed.
     pub(super) fn initial(problem: &Problem) -> Self {
         Self {
             state: problem.values.state_of(problem.first),
@@ -45,7 +48,7 @@ impl ValueSegment {
 pub(super) enum Move {
     /// Appends a call to the order.
     Place(usize),
-    /// Commits to having no reads before the next blind write.
+    /// Ends the current segment, so that no read can be placed until after the next blind write.
     EndSegment,
     /// Places a blind call just before a blind write, so that its effect is never read. Uses the
     /// next blind write if the view is hidden, and the previous one otherwise.
@@ -57,7 +60,7 @@ pub(super) struct Frame {
     pub(super) mv: Move,
     /// Whether the move had no alternative.
     pub(super) forced: bool,
-    /// The view before the move.
+    /// The value of `Search::view` before the move, which undoing the move restores.
     pub(super) before: View,
 }
 
@@ -101,13 +104,13 @@ impl Search<'_> {
             (View::Hidden, Effect::Set(id)) => ValueSegment {
                 state: values.state_of(id),
                 start: self.frames.len(),
-                reach: Some(self.barrier()),
+                reach: Some(self.earliest_return_time()),
                 covered: self.hash_pending_blind_calls(index),
                 awaited: true,
             },
             (View::Hidden, _) => unreachable!("{call:?} is not a blind write"),
             (View::Visible(segment), effect) => {
-                let covered = if call.is_required() && self.is_covered(index) {
+                let covered = if call.is_required() && self.can_precede_last_write(index) {
                     segment.covered.wrapping_sub(self.call_hashes[index])
                 } else {
                     segment.covered
@@ -115,7 +118,7 @@ impl Search<'_> {
                 let state = match effect {
                     Effect::Nothing => segment.state,
                     Effect::Set(id) => values.state_of(id),
-                    Effect::Append(piece) => values.append(segment.state, piece),
+                    Effect::Append(piece) => values.state_after_append(segment.state, piece),
                 };
                 ValueSegment {
                     state,
@@ -129,19 +132,19 @@ impl Search<'_> {
 
     /// Sums `call_hashes` over the blind calls, other than `except`, that could be placed now.
     fn hash_pending_blind_calls(&self, except: usize) -> u128 {
-        let barrier = self.barrier();
+        let barrier = self.earliest_return_time();
         let mut sum = 0_u128;
         let open = self
             .remaining
             .iter()
             .take_while(|&call| self.call(call).from <= barrier);
         for index in open {
-            self.step();
+            self.count_step();
             let call = self.call(index);
             if index != except
                 && call.is_blind()
                 && call.is_required()
-                && self.is_next_of_client(index)
+                && self.has_predecessors_placed(index)
             {
                 sum = sum.wrapping_add(self.call_hashes[index]);
             }
@@ -150,16 +153,16 @@ impl Search<'_> {
     }
 
     /// Whether a call can be placed where no call reads its effect.
-    pub(super) fn may_hide(&self, call: usize) -> bool {
+    pub(super) fn can_hide(&self, call: usize) -> bool {
         self.call(call).is_blind()
             && match self.view {
                 View::Hidden => true,
-                View::Visible(_) => self.is_covered(call),
+                View::Visible(_) => self.can_precede_last_write(call),
             }
     }
 
     /// Whether a blind call can be placed right before the last blind write.
-    pub(super) fn is_covered(&self, index: usize) -> bool {
+    pub(super) fn can_precede_last_write(&self, index: usize) -> bool {
         let View::Visible(ValueSegment { start, reach, .. }) = self.view else {
             return false;
         };
@@ -171,7 +174,7 @@ impl Search<'_> {
     }
 
     /// Undoes the last move.
-    pub(super) fn undo(&mut self) -> Option<Frame> {
+    pub(super) fn undo_move(&mut self) -> Option<Frame> {
         let frame = self.frames.pop()?;
         self.count_move();
         if let Move::Place(call) | Move::Hide(call) = frame.mv {
@@ -185,7 +188,7 @@ impl Search<'_> {
             self.placed[call] = None;
         }
         self.view = frame.before;
-        self.best.truncate(self.frames.len());
+        self.best.record_backtrack(self.frames.len());
         Some(frame)
     }
 }

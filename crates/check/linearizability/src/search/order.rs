@@ -15,18 +15,19 @@ pub(super) struct Best {
 
 impl Best {
     /// Records that the search backtracked to its first `moves` moves.
-    pub(super) fn truncate(&mut self, moves: usize) {
+    pub(super) fn record_backtrack(&mut self, moves: usize) {
         self.common_len = self.common_len.min(moves);
     }
 }
 
 impl Search<'_> {
-    /// Called before backtracking. Saves the current moves if they linearize a longer prefix.
-    pub(super) fn save_if_longer(&mut self) {
+    /// Saves the current moves if they linearize a longer prefix than the best so far. Call this
+    /// before backtracking.
+    pub(super) fn save_prefix_if_longer(&mut self) {
         let Some(first) = self.remaining.first_return() else {
             return;
         };
-        self.blame(first);
+        self.record_blocking_return(first);
         let Some(returns) = self.call(first).returned else {
             return;
         };
@@ -40,7 +41,7 @@ impl Search<'_> {
         }
     }
 
-    pub(super) fn partial(&self) -> Partial {
+    pub(super) fn longest_prefix(&self) -> Partial {
         Partial {
             returns: self.best.returns,
             order: frames_to_order(self.problem, &self.best.frames),

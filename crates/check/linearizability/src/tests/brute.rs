@@ -12,7 +12,7 @@ use crate::{Action, Budget, History, Operation, Verdict, check};
 
 /// The sort key for one client's operations. Two zero-duration operations at the same instant have
 /// equal keys, since their order is unknown.
-fn rank(operation: &Operation) -> (u64, Option<u64>) {
+fn sort_key(operation: &Operation) -> (u64, Option<u64>) {
     (operation.invoked, operation.returned)
 }
 
@@ -21,7 +21,7 @@ fn comes_before(operations: &[Operation], first: usize, second: usize) -> bool {
     let Some(returned) = a.returned else {
         return false;
     };
-    let same_client = a.client == b.client && returned == b.invoked && rank(a) < rank(b);
+    let same_client = a.client == b.client && returned == b.invoked && sort_key(a) < sort_key(b);
     returned < b.invoked || same_client
 }
 
@@ -230,7 +230,7 @@ fn each_strategy_matches_brute_force() {
         let operations = super::random::random_responses(&mut random);
         let history = History::new(operations.clone()).expect("history should be valid");
         let (_, all) = history.keys().next().expect("history should have one key");
-        let returns = Problem::returns(&history, all);
+        let returns = Problem::return_order(&history, all);
         let problem = Problem::new(&history, all, &returns, returns.len());
         for strategy in [Strategy::DepthFirst, Strategy::BreadthFirst] {
             let found = search_with(

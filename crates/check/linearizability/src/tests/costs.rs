@@ -1,7 +1,7 @@
 //! Performance tests. Cost is measured in steps because wall-clock time depends on the machine.
 
 use super::random::{Random, RandomHistory, inject_error};
-use super::{append, blocked, cas, check_operations, get, put, without_response};
+use super::{append, blocked_operation, cas, check_operations, get, put, without_response};
 use crate::key_checker::Usage;
 use crate::problem::Problem;
 use crate::search::{SearchResult, search};
@@ -39,12 +39,12 @@ fn concurrent_history(
     for (client, operation) in operations.iter_mut().enumerate() {
         operation.client = client as u64;
         operation.key = b"k".to_vec();
-        operation.invoked = random.below(10) as u64;
-        operation.returned = Some(1_000 + random.below(10) as u64);
+        operation.invoked = random.gen_below(10) as u64;
+        operation.returned = Some(1_000 + random.gen_below(10) as u64);
     }
     let mut shuffled = Vec::new();
     while !operations.is_empty() {
-        shuffled.push(operations.swap_remove(random.below(operations.len())));
+        shuffled.push(operations.swap_remove(random.gen_below(operations.len())));
     }
     shuffled
 }
@@ -56,7 +56,8 @@ fn check_with_budget(operations: Vec<Operation>, steps: u64, cache_size: usize) 
         budget,
     );
     assert!(report.cache_size <= cache_size, "{report:?}");
-    // The last step may overshoot by scanning a whole window or copying an order.
+    // The search can exceed its budget slightly, because it does not check the budget while it
+    // scans concurrent calls or copies an order.
     assert!(report.steps <= steps + 1_000, "{report:?}");
     report.verdict
 }
@@ -98,11 +99,11 @@ fn stale_read_in_large_history_takes_few_steps() {
             .filter(|&position| read(&operations[position]))
             .collect();
         // Replace a read's response with a long-stale one.
-        let (old, new) = (reads[50], reads[200 + random.below(150)]);
+        let (old, new) = (reads[50], reads[200 + random.gen_below(150)]);
         operations[new].action = operations[old].action.clone();
         let report = check_operations(&operations);
         assert!(report.steps < 1_000_000, "{} steps", report.steps);
-        if let Some((_, longest)) = blocked(&report) {
+        if let Some((_, longest)) = blocked_operation(&report) {
             assert!(longest);
             found += 1;
         }
@@ -116,8 +117,8 @@ fn concurrent_operations_stay_within_budget() {
     let (mut decided, mut undecided) = (0, 0);
     for seed in 0..60 {
         let mut random = Random::new(seed);
-        let values = [2, 5, 1_000][random.below(3)];
-        let others = [0, 3, 15][random.below(3)];
+        let values = [2, 5, 1_000][random.gen_below(3)];
+        let others = [0, 3, 15][random.gen_below(3)];
         let mut operations = concurrent_history(100, values, others, &mut random);
         match check_with_budget(operations.clone(), 300_000, 10_000) {
             Verdict::Linearizable { .. } => decided += 1,
@@ -141,7 +142,7 @@ fn concurrent_operations_stay_within_budget() {
 }
 
 #[test]
-fn concurrent_swaps_stay_within_budget() {
+fn concurrent_compare_and_sets_stay_within_budget() {
     // Each value is written by two calls and expected by two. A third call expecting one of them
     // makes the history non-linearizable, which no pruning rule detects without searching.
     let name = |number: usize| (number % 50).to_string();
@@ -173,12 +174,12 @@ fn concurrent_appends_take_few_steps() {
     assert!(report.steps < 100_000, "{} steps", report.steps);
     operations[100] = get(100, Some(&expected.replace("50 ", "50 50 ")), 11, 12);
     let report = check_operations(&operations);
-    assert_eq!(blocked(&report), Some((100, true)));
+    assert_eq!(blocked_operation(&report), Some((100, true)));
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
 }
 
 #[test]
-fn unread_lost_puts_are_cheap() {
+fn unread_timed_out_puts_take_few_steps() {
     let mut operations = Vec::new();
     for number in 0..300_u64 {
         operations.push(without_response(put(
@@ -201,7 +202,7 @@ fn unread_lost_puts_are_cheap() {
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
     operations.push(get(1_000, Some("7"), 5_000, 5_001));
     let report = check_operations(&operations);
-    assert_eq!(blocked(&report), Some((900, true)));
+    assert_eq!(blocked_operation(&report), Some((900, true)));
     assert!(report.steps < 20_000_000, "{} steps", report.steps);
 }
 
@@ -231,12 +232,15 @@ fn expensive_key_does_not_mask_violation() {
         steps: 2_000,
         cache_size: 100,
     };
-    assert_eq!(blocked(&check(&history, budget)), Some((easy + 1, true)));
+    assert_eq!(
+        blocked_operation(&check(&history, budget)),
+        Some((easy + 1, true))
+    );
 }
 
 /// Generates a busy single-key history with unique values, plus timed-out writes that are never
 /// read.
-fn with_lost_writes(seed: u64) -> Vec<Operation> {
+fn history_with_lost_writes(seed: u64) -> Vec<Operation> {
     let mut random = Random::new(seed);
     let random_history = RandomHistory {
         operations: 400,
@@ -255,7 +259,7 @@ fn with_lost_writes(seed: u64) -> Vec<Operation> {
             1 => Action::Append { value },
             _ => Action::Delete,
         };
-        let invoked = operations[random.below(200)].invoked;
+        let invoked = operations[random.gen_below(200)].invoked;
         operations.push(Operation {
             client: 1_000 + nth,
             key: operations[0].key.clone(),
@@ -268,16 +272,16 @@ fn with_lost_writes(seed: u64) -> Vec<Operation> {
 }
 
 #[test]
-fn unread_lost_writes_are_cheap_in_busy_history() {
+fn unread_timed_out_writes_in_busy_history_take_few_steps() {
     for seed in 0..20 {
-        let report = check_with_budget(with_lost_writes(seed), 2_000_000, 100_000);
+        let report = check_with_budget(history_with_lost_writes(seed), 2_000_000, 100_000);
         let is_ok = matches!(report, Verdict::Linearizable { .. });
         assert!(is_ok, "seed {seed}: {report:?}");
     }
 }
 
 #[test]
-fn later_or_lost_put_keeps_appends_cheap() {
+fn appends_with_later_or_timed_out_put_take_few_steps() {
     let mut operations: Vec<Operation> = (0..12)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();
@@ -292,7 +296,7 @@ fn later_or_lost_put_keeps_appends_cheap() {
 }
 
 #[test]
-fn overwritten_appends_are_cheap() {
+fn overwritten_appends_take_few_steps() {
     // Twenty appends are concurrent with the put. The get shows that two came after it.
     let mut operations: Vec<Operation> = (0..20)
         .map(|client| append(client, &format!("{client} "), 0, 10))
@@ -304,7 +308,7 @@ fn overwritten_appends_are_cheap() {
     assert!(report.steps < 2_000, "{} steps", report.steps);
     operations[21] = get(21, Some("x 7 3 7 "), 11, 12);
     let report = check_operations(&operations);
-    assert_eq!(blocked(&report), Some((21, true)));
+    assert_eq!(blocked_operation(&report), Some((21, true)));
     assert!(report.steps < 20_000, "{} steps", report.steps);
 }
 
@@ -322,7 +326,7 @@ fn sequential_appends_take_linear_steps() {
 }
 
 #[test]
-fn indexes_many_values_with_common_prefix() {
+fn setup_scales_to_many_values_with_common_prefix() {
     let mut operations = vec![get(0, Some("v"), 0, 1)];
     for number in 1..100_000 {
         let at = 2 * number;
@@ -336,7 +340,7 @@ fn indexes_many_values_with_common_prefix() {
 }
 
 #[test]
-fn shorter_cut_finds_violation_within_budget() {
+fn prefix_search_finds_violation_when_full_search_runs_out() {
     let budget = Budget {
         steps: 500,
         cache_size: 1_000,
@@ -357,13 +361,13 @@ fn shorter_cut_finds_violation_within_budget() {
         inject_error(&mut operations, &mut random);
         let history = History::new(operations).expect("history should be valid");
         let (_, all) = history.keys().next().expect("history should have one key");
-        let returns = Problem::returns(&history, all);
+        let returns = Problem::return_order(&history, all);
         let whole = Problem::new(&history, all, &returns, returns.len());
         let is_open = matches!(
             search(&whole, budget, &mut Usage::default()),
             SearchResult::OutOfBudget { .. }
         );
-        found += u32::from(is_open && blocked(&check(&history, budget)).is_some());
+        found += u32::from(is_open && blocked_operation(&check(&history, budget)).is_some());
     }
     assert!(found > 0, "no violation was found by a shorter cut");
 }

@@ -1,15 +1,15 @@
 //! Injects recorder and store errors into a correct history, one kind at a time.
 
 use super::random::{Random, RandomHistory};
-use super::{append, blocked, cas, check_operations, delete, get, put, without_response};
+use super::{append, blocked_operation, cas, check_operations, delete, get, put, without_response};
 use crate::{Operation, Verdict};
 
-/// The client of the injected operations. All others have smaller numbers.
+/// The client of the injected operations. All generated clients have smaller IDs.
 const CLIENT: u64 = 100;
 
 /// Surrounds `injected` with 300 correct operations on each side, all on the same key. Returns the
 /// history and the position of the first injected operation.
-fn surround(injected: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
+fn embed_in_history(injected: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
     let random_history = RandomHistory {
         operations: 300,
         clients: 5,
@@ -52,16 +52,16 @@ fn surround(injected: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
 /// when each is embedded in a longer history.
 fn assert_detected(valid: &[Operation], invalid: &[Operation], culprit: usize) {
     for seed in 0..20 {
-        let (operations, _) = surround(valid, seed);
+        let (operations, _) = embed_in_history(valid, seed);
         let verdict = check_operations(&operations).verdict;
         assert!(
             matches!(verdict, Verdict::Linearizable { .. }),
             "{verdict:?}"
         );
-        let (operations, first) = surround(invalid, seed);
+        let (operations, first) = embed_in_history(invalid, seed);
         let report = check_operations(&operations);
         assert_eq!(
-            blocked(&report),
+            blocked_operation(&report),
             Some((first + culprit, true)),
             "{report:?}"
         );
@@ -188,7 +188,7 @@ fn detects_wrong_compare_and_set_result() {
 }
 
 #[test]
-fn detects_resurrected_value() {
+fn detects_read_of_deleted_value() {
     let history = |value| {
         [
             put(CLIENT, "a", 0, 1),
@@ -224,12 +224,12 @@ fn detects_misordered_timestamps() {
 }
 
 #[test]
-fn equal_timestamps_order_only_same_client() {
+fn equal_timestamps_imply_order_only_within_one_client() {
     let history = |client| [put(CLIENT, "a", 0, 5), get(client, None, 5, 9)];
     let after_delete = |client| [&[delete(client, 0, 0)], &history(client)[..]].concat();
-    assert!(blocked(&check_operations(&after_delete(101))).is_none());
+    assert!(blocked_operation(&check_operations(&after_delete(101))).is_none());
     assert_eq!(
-        blocked(&check_operations(&after_delete(CLIENT))),
+        blocked_operation(&check_operations(&after_delete(CLIENT))),
         Some((2, true))
     );
 }

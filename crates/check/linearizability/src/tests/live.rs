@@ -8,7 +8,7 @@ use crate::{Action, LiveHistory, LiveVerdict, MAX_PENDING, Operation, Verdict};
 type Event = (usize, bool);
 
 /// Returns the events in time order, with returns first on ties.
-fn events(operations: &[Operation]) -> Vec<Event> {
+fn sorted_events(operations: &[Operation]) -> Vec<Event> {
     let mut events = Vec::new();
     for (number, operation) in operations.iter().enumerate() {
         events.push((operation.invoked, true, (number, false)));
@@ -97,10 +97,10 @@ fn matches_offline_verdict_on_small_histories() {
     let (mut good, mut bad) = (0, 0);
     for round in 0..10_000 {
         let mut operations = RandomHistory::small(&mut random).generate(&mut random);
-        if random.percent(50) {
+        if random.gen_bool_percent(50) {
             inject_error(&mut operations, &mut random);
         }
-        let events = events(&operations);
+        let events = sorted_events(&operations);
         let distinct = with_distinct_times(&operations, &events);
         let found = first_violation(&distinct, &events, true, round % 2 == 0);
         assert_eq!(found.is_none(), is_linearizable(&distinct), "{distinct:?}");
@@ -126,13 +126,13 @@ fn reports_same_operation_as_offline_checker() {
     while broken < 500 {
         let mut operations = RandomHistory::small(&mut random).generate(&mut random);
         inject_error(&mut operations, &mut random);
-        let events = events(&operations);
+        let events = sorted_events(&operations);
         let distinct = with_distinct_times(&operations, &events);
         let Some(at) = first_violation(&distinct, &events, true, true) else {
             continue;
         };
         broken += 1;
-        let blocked = super::blocked(&check_operations(&distinct))
+        let blocked = super::blocked_operation(&check_operations(&distinct))
             .expect("history should not be linearizable");
         assert_eq!(blocked, (events[at].0, true), "{distinct:?}");
     }
@@ -151,7 +151,7 @@ fn get(value: Option<&str>) -> Action {
 }
 
 #[test]
-fn first_read_fixes_unknown_initial_value() {
+fn first_read_determines_unknown_initial_value() {
     let mut live = LiveHistory::new(false);
     for (id, value) in [(1, Some("old")), (2, Some("old")), (3, None)] {
         live.invoke(id, b"k", get(None));

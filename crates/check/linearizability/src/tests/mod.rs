@@ -61,14 +61,14 @@ fn cas(
     operation(client, action, invoked, Some(returned))
 }
 
-/// The same operation with an unknown outcome.
+/// Returns `operation` with its response removed, so that its outcome is unknown.
 fn without_response(mut operation: Operation) -> Operation {
     operation.returned = None;
     operation
 }
 
 /// Returns the operation that cannot be placed, and whether the prefix is known to be the longest.
-fn blocked(report: &Report) -> Option<(usize, bool)> {
+fn blocked_operation(report: &Report) -> Option<(usize, bool)> {
     match report.verdict {
         Verdict::NotLinearizable {
             blocked, longest, ..

@@ -18,13 +18,13 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    pub(super) fn below(&mut self, end: usize) -> usize {
+    pub(super) fn gen_below(&mut self, end: usize) -> usize {
         let end = end as u64;
         usize::try_from(self.next() % end).expect("value should fit in usize")
     }
 
-    pub(super) fn percent(&mut self, chance: usize) -> bool {
-        self.below(100) < chance
+    pub(super) fn gen_bool_percent(&mut self, chance: usize) -> bool {
+        self.gen_below(100) < chance
     }
 }
 
@@ -39,7 +39,8 @@ pub(super) struct RandomHistory {
     pub(super) lost: usize,
     /// Maximum time between two events.
     pub(super) max_pause: usize,
-    /// Percentage each of appends, deletes and compare-and-sets. The rest are gets and puts.
+    /// Percentage of operations that are appends. The same percentage applies to deletes and to
+    /// compare-and-sets. The rest are gets and puts.
     pub(super) others: usize,
 }
 
@@ -53,16 +54,17 @@ struct PendingOp {
 }
 
 impl RandomHistory {
-    /// At most eight operations on one key with few values.
+    /// Returns random parameters for a history of at most eight operations on one key, with few
+    /// distinct values.
     pub(super) fn small(random: &mut Random) -> Self {
         Self {
-            operations: 1 + random.below(8),
-            clients: 1 + random.below(4),
+            operations: 1 + random.gen_below(8),
+            clients: 1 + random.gen_below(4),
             keys: 1,
-            values: 1 + random.below(FEW_VALUES.len()),
-            lost: [0, 20, 50][random.below(3)],
-            max_pause: random.below(3),
-            others: [0, 10, 20][random.below(3)],
+            values: 1 + random.gen_below(FEW_VALUES.len()),
+            lost: [0, 20, 50][random.gen_below(3)],
+            max_pause: random.gen_below(3),
+            others: [0, 10, 20][random.gen_below(3)],
         }
     }
 
@@ -75,15 +77,15 @@ impl RandomHistory {
         let mut keys: Vec<usize> = Vec::new();
         let mut now = 0;
         while history.len() < self.operations || pending.iter().any(Option::is_some) {
-            now += random.below(self.max_pause + 1) as u64;
-            if !abandoned.is_empty() && random.percent(10) {
-                let position = abandoned.swap_remove(random.below(abandoned.len()));
-                apply(&mut history[position], &mut current[keys[position]]);
+            now += random.gen_below(self.max_pause + 1) as u64;
+            if !abandoned.is_empty() && random.gen_bool_percent(10) {
+                let position = abandoned.swap_remove(random.gen_below(abandoned.len()));
+                apply_to_value(&mut history[position], &mut current[keys[position]]);
             }
-            let client = random.below(self.clients);
+            let client = random.gen_below(self.clients);
             match pending[client].take() {
                 None if history.len() < self.operations => {
-                    let key = random.below(self.keys);
+                    let key = random.gen_below(self.keys);
                     history.push(self.random_operation(client, key, now, random));
                     keys.push(key);
                     pending[client] = Some(PendingOp {
@@ -92,11 +94,11 @@ impl RandomHistory {
                     });
                 }
                 None => {}
-                Some(op) if !op.applied && random.percent(self.lost) => {
+                Some(op) if !op.applied && random.gen_bool_percent(self.lost) => {
                     abandoned.push(op.position);
                 }
                 Some(op) if !op.applied => {
-                    apply(&mut history[op.position], &mut current[keys[op.position]]);
+                    apply_to_value(&mut history[op.position], &mut current[keys[op.position]]);
                     pending[client] = Some(PendingOp {
                         applied: true,
                         ..op
@@ -115,13 +117,15 @@ impl RandomHistory {
         now: u64,
         random: &mut Random,
     ) -> Operation {
-        let value = self.value(random);
+        let value = self.random_value(random);
         let others = self.others;
-        let action = match random.below(100) {
+        let action = match random.gen_below(100) {
             roll if roll < others => Action::Append { value },
             roll if roll < 2 * others => Action::Delete,
             roll if roll < 3 * others => Action::CompareAndSet {
-                expected: random.percent(80).then(|| self.value(random)),
+                expected: random
+                    .gen_bool_percent(80)
+                    .then(|| self.random_value(random)),
                 value,
                 ok: false,
             },
@@ -137,8 +141,8 @@ impl RandomHistory {
         }
     }
 
-    fn value(&self, random: &mut Random) -> Vec<u8> {
-        let number = random.below(self.values);
+    fn random_value(&self, random: &mut Random) -> Vec<u8> {
+        let number = random.gen_below(self.values);
         match FEW_VALUES.get(number) {
             Some(value) if self.values <= FEW_VALUES.len() => value.as_bytes().to_vec(),
             _ => number.to_string().into_bytes(),
@@ -147,7 +151,7 @@ impl RandomHistory {
 }
 
 /// Applies the operation to `current` and fills in its response.
-pub(super) fn apply(operation: &mut Operation, current: &mut Option<Vec<u8>>) {
+pub(super) fn apply_to_value(operation: &mut Operation, current: &mut Option<Vec<u8>>) {
     match &mut operation.action {
         Action::Get { value } => value.clone_from(current),
         Action::Put { value } => *current = Some(value.clone()),
@@ -170,13 +174,13 @@ pub(super) fn apply(operation: &mut Operation, current: &mut Option<Vec<u8>>) {
 /// longer be linearizable.
 pub(super) fn inject_error(operations: &mut [Operation], random: &mut Random) {
     let others = [None, Some(""), Some("0"), Some("1"), Some("01"), Some("7")];
-    let other = others[random.below(others.len())];
+    let other = others[random.gen_below(others.len())];
     let other = other.map(|value| value.as_bytes().to_vec());
-    let victim = random.below(operations.len());
+    let victim = random.gen_below(operations.len());
     let action = &mut operations[victim].action;
     match action {
         Action::Get { value } => *value = other,
-        Action::CompareAndSet { ok, .. } if random.percent(50) => *ok = !*ok,
+        Action::CompareAndSet { ok, .. } if random.gen_bool_percent(50) => *ok = !*ok,
         Action::CompareAndSet { expected, .. } => *expected = other,
         Action::Put { value } | Action::Append { value } => {
             *value = other.unwrap_or_else(|| b"2".to_vec());
@@ -188,18 +192,18 @@ pub(super) fn inject_error(operations: &mut [Operation], random: &mut Random) {
 /// Generates up to seven operations with random responses.
 pub(super) fn random_responses(random: &mut Random) -> Vec<Operation> {
     let random_history = RandomHistory {
-        operations: 1 + random.below(7),
-        values: 1 + random.below(FEW_VALUES.len()),
+        operations: 1 + random.gen_below(7),
+        values: 1 + random.gen_below(FEW_VALUES.len()),
         others: 16,
         ..RandomHistory::small(random)
     };
     let mut operations = random_history.generate(random);
     for operation in &mut operations {
         let values = [None, Some(""), Some("0"), Some("1"), Some("01"), Some("11")];
-        let value = values[random.below(values.len())];
+        let value = values[random.gen_below(values.len())];
         match &mut operation.action {
             Action::Get { value: answer } => *answer = value.map(Into::into),
-            Action::CompareAndSet { ok, .. } => *ok = random.percent(50),
+            Action::CompareAndSet { ok, .. } => *ok = random.gen_bool_percent(50),
             _ => {}
         }
     }

@@ -7,10 +7,10 @@ use super::recordings::{
     Recording, append_request, inject_lost_append, inject_stale_read, jepsen_register_request,
     kv_lab_request, read_write_request, single_key_request,
 };
-use super::{blocked, check_operations};
+use super::{blocked_operation, check_operations};
 use crate::{Operation, Report, Verdict};
 
-const BASELINE: Recording = Recording {
+const BASELINE_WORKLOAD: Recording = Recording {
     clients: 10,
     operations: 2_000,
     stalled: 2,
@@ -20,10 +20,10 @@ const BASELINE: Recording = Recording {
 };
 
 /// Returns the workloads, each with its limit on the average steps per operation.
-fn recordings() -> Vec<(&'static str, Recording, u64)> {
+fn workloads() -> Vec<(&'static str, Recording, u64)> {
     let with_requests = |request| Recording {
         request,
-        ..BASELINE
+        ..BASELINE_WORKLOAD
     };
     let many_clients = |request| Recording {
         clients: 50,
@@ -31,7 +31,7 @@ fn recordings() -> Vec<(&'static str, Recording, u64)> {
         ..with_requests(request)
     };
     vec![
-        ("ten clients on ten keys", BASELINE, 20),
+        ("ten clients on ten keys", BASELINE_WORKLOAD, 20),
         (
             "fifty clients on ten keys",
             many_clients(kv_lab_request),
@@ -83,7 +83,7 @@ fn steps_per_operation(report: &Report, operations: &[Operation]) -> u64 {
 
 #[test]
 fn linearizable_recordings_take_few_steps() {
-    for (name, recording, max_steps) in recordings() {
+    for (name, recording, max_steps) in workloads() {
         for seed in 0..3 {
             let operations = recording.generate(seed);
             let report = check_operations(&operations);
@@ -99,7 +99,7 @@ fn linearizable_recordings_take_few_steps() {
 fn wrong_response_is_found_in_few_steps() {
     type Injector = fn(&mut [Operation], &mut Random) -> Option<usize>;
     let injectors: [Injector; 2] = [inject_stale_read, inject_lost_append];
-    for (name, recording, max_steps) in recordings() {
+    for (name, recording, max_steps) in workloads() {
         let mut found = 0;
         for seed in 0..2 {
             let mut operations = recording.generate(seed);
@@ -114,7 +114,7 @@ fn wrong_response_is_found_in_few_steps() {
                 "{name}, seed {seed}: {steps} steps each"
             );
             let (blocked, longest) =
-                blocked(&report).expect("the wrong response should be detected");
+                blocked_operation(&report).expect("the wrong response should be detected");
             assert!(
                 longest,
                 "{name}, seed {seed}: prefix may not be the longest"
@@ -140,7 +140,7 @@ fn register_with_timeouts_takes_few_steps() {
                 operations,
                 lost,
                 request: jepsen_register_request,
-                ..BASELINE
+                ..BASELINE_WORKLOAD
             };
             let operations = recording.generate(seed);
             let report = check_operations(&operations);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::random::{Random, apply};
+use super::random::{Random, apply_to_value};
 use crate::{Action, Operation};
 
 /// Parameters for generating a history.
@@ -62,7 +62,7 @@ impl Recording {
 impl Generator<'_> {
     /// Schedules an event after a random delay of at most `within`.
     fn schedule(&mut self, now: u64, within: usize, event: Event) -> u64 {
-        let at = now + 1 + self.random.below(within) as u64;
+        let at = now + 1 + self.random.gen_below(within) as u64;
         self.next_seq += 1;
         self.queue.insert((at, self.next_seq), event);
         at
@@ -73,7 +73,7 @@ impl Generator<'_> {
             Event::Invoke { client } => self.invoke(now, client),
             Event::Effect(position) => {
                 let current = self.current.entry(self.keys[position]).or_default();
-                apply(&mut self.history[position], current);
+                apply_to_value(&mut self.history[position], current);
             }
             Event::Return { position, client } => {
                 self.history[position].returned = Some(now / self.recording.tick);
@@ -97,8 +97,8 @@ impl Generator<'_> {
             invoked: now / self.recording.tick,
             returned: None,
         });
-        if self.random.percent(self.recording.lost) {
-            if self.random.percent(50) {
+        if self.random.gen_bool_percent(self.recording.lost) {
+            if self.random.gen_bool_percent(50) {
                 self.schedule(now, 1_000, Event::Effect(position));
             }
             // As in Jepsen, a new client replaces one whose operation has an unknown outcome.
@@ -106,7 +106,7 @@ impl Generator<'_> {
             self.schedule(now + 100, 5, Event::Invoke { client });
             return;
         }
-        let stalls = self.random.percent(self.recording.stalled);
+        let stalls = self.random.gen_bool_percent(self.recording.stalled);
         let within = if stalls { 400 } else { 20 };
         let effect = self.schedule(now, within, Event::Effect(position));
         self.schedule(effect, within, Event::Return { position, client });
@@ -117,15 +117,15 @@ impl Generator<'_> {
 /// empty.
 pub(super) fn kv_lab_request(random: &mut Random, client: usize, count: usize) -> (usize, Action) {
     let value = format!("x {client} {count} y").into_bytes();
-    let action = match random.below(20) {
+    let action = match random.gen_below(20) {
         0 => Action::Put { value },
         1..10 => Action::Append { value },
         _ => Action::Get { value: None },
     };
-    (random.below(10), action)
+    (random.gen_below(10), action)
 }
 
-/// Like `kv_lab_request`, on one key.
+/// Generates the same requests as `kv_lab_request`, but all for one key.
 pub(super) fn single_key_request(
     random: &mut Random,
     client: usize,
@@ -134,21 +134,22 @@ pub(super) fn single_key_request(
     (0, kv_lab_request(random, client, count).1)
 }
 
-/// Like `single_key_request`, without puts.
+/// Generates an append or a get, always for the same key.
 pub(super) fn append_request(random: &mut Random, client: usize, count: usize) -> (usize, Action) {
     let value = format!("x {client} {count} y").into_bytes();
-    let action = match random.below(2) {
+    let action = match random.gen_below(2) {
         0 => Action::Append { value },
         _ => Action::Get { value: None },
     };
     (0, action)
 }
 
-/// Like Jepsen's test of a register: reads, writes and compare-and-sets of five values.
+/// Generates a get, a put or a compare-and-set over five distinct values, as in Jepsen's register
+/// test.
 pub(super) fn jepsen_register_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
-    let mut value = || random.below(5).to_string().into_bytes();
+    let mut value = || random.gen_below(5).to_string().into_bytes();
     let (expected, value) = (Some(value()), value());
-    let action = match random.below(3) {
+    let action = match random.gen_below(3) {
         0 => Action::Get { value: None },
         1 => Action::Put { value },
         _ => Action::CompareAndSet {
@@ -160,10 +161,10 @@ pub(super) fn jepsen_register_request(random: &mut Random, _: usize, _: usize) -
     (0, action)
 }
 
-/// Reads and writes of a hundred values.
+/// Generates a get or a put of one of 100 distinct values, always for the same key.
 pub(super) fn read_write_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
-    let value = random.below(100).to_string().into_bytes();
-    let action = match random.below(2) {
+    let value = random.gen_below(100).to_string().into_bytes();
+    let action = match random.gen_below(2) {
         0 => Action::Get { value: None },
         _ => Action::Put { value },
     };
@@ -185,8 +186,8 @@ pub(super) fn inject_stale_read(
         })
         .collect();
     for _ in 0..1_000 {
-        let new = reads[reads.len() / 2 + random.below(reads.len() / 2)];
-        let old = reads[random.below(reads.len())];
+        let new = reads[reads.len() / 2 + random.gen_below(reads.len() / 2)];
+        let old = reads[random.gen_below(reads.len())];
         if is_overwritten(operations, old, new) {
             operations[new].action = operations[old].action.clone();
             return Some(new);
@@ -234,7 +235,7 @@ pub(super) fn inject_lost_append(
 ) -> Option<usize> {
     for _ in 0..1_000 {
         let half = operations.len() / 2;
-        let position = half + random.below(half);
+        let position = half + random.gen_below(half);
         let Action::Get { value: Some(value) } = &operations[position].action else {
             continue;
         };
@@ -242,7 +243,7 @@ pub(super) fn inject_lost_append(
         if starts.len() < 3 || operations[position].returned.is_none() {
             continue;
         }
-        let piece = 1 + random.below(starts.len() - 2);
+        let piece = 1 + random.gen_below(starts.len() - 2);
         let (lost, rest) = value[starts[piece]..].split_at(starts[piece + 1] - starts[piece]);
         let time = |piece: &[u8]| {
             let appends = |operation: &&Operation| match &operation.action {

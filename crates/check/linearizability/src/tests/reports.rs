@@ -31,7 +31,7 @@ fn rejects_overlapping_operations_of_one_client() {
 }
 
 #[test]
-fn client_may_continue_after_timeout_or_at_return() {
+fn client_may_invoke_after_timeout_or_at_time_of_return() {
     let operations = [
         put(1, "c", 9, 9),
         without_response(put(1, "a", 3, 0)),
@@ -57,7 +57,7 @@ fn rejects_return_before_invocation() {
 }
 
 #[test]
-fn witness_has_one_order_per_key() {
+fn linearizable_verdict_has_one_order_per_key() {
     let mut operations = vec![
         put(1, "1", 0, 1),
         put(1, "2", 2, 3),
@@ -179,8 +179,8 @@ fn simultaneous_zero_duration_calls_are_unordered() {
     };
     assert!(is_ok(&[read.clone(), write.clone()]));
     assert!(is_ok(&[write.clone(), read.clone()]));
-    // A longer operation comes before the instantaneous ones if it ended at their instant, and
-    // after them if it began then.
+    // An operation with a nonzero duration precedes the zero-duration operations at its return
+    // time, and follows those at its invocation time.
     let before = [put(1, "b", 0, 5), read.clone()];
     assert!(!is_ok(&before) && is_ok(&[&before[..], std::slice::from_ref(&write)].concat()));
     let after = [get(1, None, 5, 9), write, read];

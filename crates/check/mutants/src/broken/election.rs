@@ -5,12 +5,13 @@ use raft::rules::{CampaignCheck, VoteRequest, decide_vote, may_campaign};
 use types::id::PeerId;
 use types::raft::{HardState, LogPosition, MessageKind, Term, VoteVerdict};
 
-/// An old leader never steps down, and a candidate of a higher term never follows.
+/// A peer does not respond to requests from older terms, so a stale leader never learns of the
+/// higher term and never steps down.
 pub(super) fn ignore_stale_requests(_kind: MessageKind) -> bool {
     false
 }
 
-/// A candidate that steps down votes a second time in the same term.
+/// A candidate clears its vote when it steps down, so it can vote a second time in the same term.
 pub(super) fn clear_vote_in_same_term(_own: HardState, _term: Term) -> Option<PeerId> {
     None
 }
@@ -23,7 +24,8 @@ pub(super) fn allow_non_voter_campaign(check: &CampaignCheck) -> bool {
     })
 }
 
-/// A candidate counts votes against a stale membership.
+/// A peer campaigns before applying a committed membership change, so it counts votes against a
+/// stale membership.
 pub(super) fn campaign_with_unapplied_change(check: &CampaignCheck) -> bool {
     may_campaign(&CampaignCheck {
         has_unapplied_change: false,
@@ -40,7 +42,8 @@ pub(super) fn grant_multiple_votes(request: &VoteRequest) -> VoteVerdict {
     })
 }
 
-/// A candidate without the committed entries wins and overwrites them.
+/// Voters do not compare logs, so a candidate that lacks committed entries can win and overwrite
+/// them.
 pub(super) fn skip_log_comparison(request: &VoteRequest) -> VoteVerdict {
     decide_vote(&VoteRequest {
         candidate_last: request.own_last,
@@ -48,7 +51,8 @@ pub(super) fn skip_log_comparison(request: &VoteRequest) -> VoteVerdict {
     })
 }
 
-/// A longer log from an older term beats a shorter one that holds the committed entries.
+/// Voters compare only log lengths, so a longer log from an older term beats a shorter one that
+/// holds the committed entries.
 pub(super) fn compare_log_length_only(request: &VoteRequest) -> VoteVerdict {
     let same_term = |last: LogPosition| LogPosition {
         term: Term::ZERO,
@@ -70,12 +74,14 @@ pub(super) fn reject_equal_log(request: &VoteRequest) -> VoteVerdict {
     }
 }
 
-/// A candidate that cannot win keeps the others from starting an election.
+/// Even a rejected vote request resets the election timer, so a candidate that cannot win keeps the
+/// other peers from starting an election.
 pub(super) fn reset_timer_on_any_request(_verdict: VoteVerdict) -> bool {
     true
 }
 
-/// Half of the voters elect one leader, the other half another.
+/// Exactly half of the votes are enough to win, so each half of the voters can elect its own
+/// leader.
 pub(super) fn elect_with_half(voters: usize, yes: usize, no: usize) -> VoteResult {
     if 2 * yes >= voters {
         VoteResult::Won

@@ -12,7 +12,8 @@ fn release_immediately(check: &PersistCheck, kind: MessageKind) -> Release {
     }
 }
 
-/// A voter loses its unpersisted vote in a crash and votes again.
+/// A voter sends its vote before persisting it, so it can vote again in the same term after a
+/// crash.
 pub(super) fn vote_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::RequestVoteResponse)
 }
@@ -22,7 +23,8 @@ pub(super) fn request_vote_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::RequestVote)
 }
 
-/// Entries that a quorum acknowledged are lost in a crash.
+/// A follower acknowledges entries before persisting them, so committed entries can be lost in a
+/// crash.
 pub(super) fn ack_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::AppendResponse)
 }

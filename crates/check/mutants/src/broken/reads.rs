@@ -3,7 +3,8 @@
 use raft::rules::{LeaseCheck, VoteLeaseCheck, holds_lease};
 use types::raft::Term;
 
-/// A new leader serves reads that miss the last writes of earlier leaders.
+/// A new leader serves reads before committing an entry in its own term, so they can miss the last
+/// writes of earlier leaders.
 pub(super) fn read_before_first_commit(_commit_term: Option<Term>, _term: Term) -> bool {
     true
 }
@@ -13,7 +14,7 @@ pub(super) fn confirm_read_with_old_round(round: u64) -> u64 {
     round
 }
 
-/// An isolated leader serves stale reads.
+/// A leader skips the lease check, so it serves stale reads while it is partitioned.
 pub(super) fn read_without_lease(_check: &LeaseCheck) -> bool {
     true
 }
@@ -24,7 +25,8 @@ pub(super) fn ignore_drift_margin(check: &LeaseCheck) -> bool {
     holds_lease(&LeaseCheck { until_us, ..*check })
 }
 
-/// A new leader is elected while the old leader's lease is still valid.
+/// Followers vote without waiting for the lease to expire, so a new leader can be elected while the
+/// old leader's lease is still valid.
 pub(super) fn vote_during_lease(_check: &VoteLeaseCheck) -> bool {
     false
 }

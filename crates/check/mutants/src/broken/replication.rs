@@ -56,7 +56,8 @@ pub(super) fn commit_to_last_index(
     leader_commit.min(last)
 }
 
-/// A follower that is too far behind never catches up.
+/// A follower ignores snapshots, so it never catches up once the leader has compacted the entries
+/// that it needs.
 pub(super) fn ignore_snapshot(_check: &SnapshotCheck) -> SnapshotVerdict {
     SnapshotVerdict::Stale
 }
@@ -105,7 +106,7 @@ pub(super) fn commit_old_term_entries(check: &CommitCheck) -> CommitVerdict {
     })
 }
 
-/// A leader replicates and never commits.
+/// A leader replicates entries but never advances its commit index.
 pub(super) fn never_commit(_check: &CommitCheck) -> CommitVerdict {
     CommitVerdict::Unchanged
 }
@@ -115,12 +116,13 @@ pub(super) fn send_unclamped_commit_index(_matched: LogIndex, commit: LogIndex) 
     commit
 }
 
-/// A follower that missed the last commit index stays behind until the next write.
+/// A leader never resends its commit index, so a follower that missed it stays behind until the
+/// next write.
 pub(super) fn never_resend_commit_index(_check: &RepairCheck) -> bool {
     false
 }
 
-/// A leadership transfer to an unresponsive peer blocks all writes.
+/// A leadership transfer never times out, so a transfer to an unresponsive peer blocks all writes.
 pub(super) fn never_abort_transfer(_timeout_passed: bool) -> bool {
     false
 }

@@ -4,7 +4,7 @@ use raft::{CORRECT, Rules, rules};
 use types::raft::{ConfState, LogIndex};
 
 /// Returns `index - base`. Panics on underflow, like the student code it imitates.
-fn offset(index: LogIndex, base: LogIndex) -> u64 {
+fn offset_or_panic(index: LogIndex, base: LogIndex) -> u64 {
     let offset = index.get().checked_sub(base.get());
     offset.expect("index out of range")
 }
@@ -12,7 +12,7 @@ fn offset(index: LogIndex, base: LogIndex) -> u64 {
 /// A delayed append whose `prev` is already compacted causes an out-of-bounds log access.
 pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
     check_prev: |check| {
-        offset(check.prev.index, check.truncated);
+        offset_or_panic(check.prev.index, check.truncated);
         rules::check_prev(check)
     },
     ..CORRECT
@@ -21,7 +21,7 @@ pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
 /// A `prev` just before the first entry produces a negative offset.
 pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
     check_prev: |check| {
-        offset(check.prev.index, check.truncated.next());
+        offset_or_panic(check.prev.index, check.truncated.next());
         rules::check_prev(check)
     },
     ..CORRECT
@@ -45,7 +45,7 @@ pub(super) static MEMBERSHIP_NOT_LOADED: Rules = Rules {
 /// A rejection by a follower with an empty log produces a negative offset.
 pub(super) static NEXT_OFFSET_UNDERFLOW: Rules = Rules {
     next_after_rejection: |refusal| {
-        offset(refusal.possible_match, refusal.matched.next());
+        offset_or_panic(refusal.possible_match, refusal.matched.next());
         rules::next_after_rejection(refusal)
     },
     ..CORRECT

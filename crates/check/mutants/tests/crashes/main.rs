@@ -13,7 +13,7 @@ mod support;
 
 use std::collections::BTreeMap;
 
-use cluster::checker_adapter::{changes, data_change};
+use cluster::checker_adapter::{data_change, disk_changes};
 use invariants::{Checker, Moment, Observation};
 use raftstore::RuleRegistry;
 use types::{
@@ -29,14 +29,14 @@ use types::{
 };
 
 use harness::{CrashPlan, CrashPoint, Observer, R1, R2, StoreEvent, TestEnv, b, config};
-use support::on_two_threads;
+use support::map_on_two_threads;
 
 /// The region created by the "split in half" step.
 const R3: RegionId = RegionId::new(3);
 /// Number of script commands to run after the one that crashes.
 const COMMANDS_AFTER_CRASH: usize = 2;
 
-/// The only command without a disk write.
+/// The name of the only script step that causes no disk write.
 const FORGET_LEADER_STEP: &str = "forget leader";
 
 const fn peer_on_store(id: u64, store: u64) -> PeerMeta {
@@ -189,11 +189,12 @@ static SCRIPTS: [Script; 2] = [
     },
 ];
 
-/// Returns an observer that checks the invariants on every event. `label` labels failures.
-fn check_invariants(label: String) -> Observer {
+/// Returns an observer that checks the invariants on every event. Failure messages start with
+/// `label`.
+fn invariant_observer(label: String) -> Observer {
     let voters = (1..=3).map(PeerId::new).collect();
     let mut checker = Checker::new();
-    checker.begin();
+    checker.assume_full_history();
     checker.bootstrap(R1, &ConfState::from_voters(voters));
     Box::new(move |now, event, store, store_event| {
         let at = VirtualTime::new(now.get());
@@ -216,7 +217,7 @@ fn check_invariants(label: String) -> Observer {
                 }
             }
             StoreEvent::Written(write) => {
-                changes(write).for_each(|change| observe(Observation::Disk(&change)));
+                disk_changes(write).for_each(|change| observe(Observation::Disk(&change)));
                 observe(Observation::Data(&data_change(write)));
             }
             StoreEvent::Down => observe(Observation::Down),
@@ -261,7 +262,7 @@ impl Run {
             Some(CrashPlan { nth, point }) => format!("write {nth}, {point:?}"),
             None => "no crash".to_owned(),
         };
-        let observer = check_invariants(label.clone());
+        let observer = invariant_observer(label.clone());
         let mut cluster = TestEnv::with_observer(5, 3, (script.options)(options), Some(observer));
         cluster.crash = plan;
         Self {
@@ -273,7 +274,7 @@ impl Run {
     }
 
     /// Returns the leader's store and the region that contains `key`.
-    fn locate(&self, key: &str) -> Option<(u64, Region)> {
+    fn locate_key(&self, key: &str) -> Option<(u64, Region)> {
         [R1, R2, R3].into_iter().find_map(|region| {
             let leader = self.cluster.leader_of(region)?;
             let view = self.cluster.nodes[leader as usize - 1].peer(region)?;
@@ -283,9 +284,9 @@ impl Run {
     }
 
     /// Retries a write until it is acknowledged.
-    fn write(&mut self, key: &str) {
+    fn write_key(&mut self, key: &str) {
         for _ in 0..30 {
-            if let Some((leader, region)) = self.locate(key) {
+            if let Some((leader, region)) = self.locate_key(key) {
                 self.seq += 1;
                 let value = self.seq.to_string();
                 let id = RequestId {
@@ -317,7 +318,7 @@ impl Run {
     }
 
     fn send_admin(&mut self, region: RegionId, command: AdminCommand, to_follower: bool) {
-        let leader = self.cluster.elect_in(region);
+        let leader = self.cluster.wait_for_leader_of(region);
         let view = self.cluster.nodes[leader as usize - 1].peer(region);
         let peers = view.map(|view| view.region.peers).unwrap_or_default();
         let others = peers.iter().map(|peer| peer.store.get());
@@ -347,7 +348,7 @@ impl Run {
         }
     }
 
-    fn set(&mut self, change: fn(&mut StoreOptions)) {
+    fn update_store_options(&mut self, change: fn(&mut StoreOptions)) {
         change(&mut self.cluster.options);
         for n in 1..=5 {
             let options = self.cluster.options;
@@ -359,16 +360,16 @@ impl Run {
         match step {
             ScriptStep::ToLeader(region, command) => self.send_admin(region, command, false),
             ScriptStep::ToFollower(region, command) => self.send_admin(region, command, true),
-            ScriptStep::Set(change) => self.set(change),
+            ScriptStep::Set(change) => self.update_store_options(change),
             ScriptStep::SetAndWrite(change) => {
-                self.set(change);
-                self.write("k2");
+                self.update_store_options(change);
+                self.write_key("k2");
             }
         }
         self.cluster.run_ms(600);
     }
 
-    /// Returns the writes after the first `done`.
+    /// Returns the disk writes that completed after the first `done` writes.
     fn writes_since(&self, done: u64) -> Writes {
         let first = done + 1;
         let with_messages = self.cluster.writes_with_messages.range(first..).count() as u64;
@@ -382,7 +383,7 @@ impl Run {
     /// writes caused by each command and by clients.
     fn run_script(&mut self, script: &Script) -> Vec<(&'static str, Writes)> {
         for key in ["k1", "k4", "k5", "k9"] {
-            self.write(key);
+            self.write_key(key);
         }
         let has_crash_plan = self.cluster.crash.is_some();
         let mut left = COMMANDS_AFTER_CRASH;
@@ -400,7 +401,7 @@ impl Run {
             writes.push((name, self.writes_since(done)));
             let done = self.cluster.writes_done;
             for key in ["k2", "k7"] {
-                self.write(key);
+                self.write_key(key);
             }
             let more = self.writes_since(done);
             client_writes.numbers.extend(more.numbers);
@@ -408,9 +409,9 @@ impl Run {
         }
         writes.push(("client writes", client_writes));
         self.cluster.run_ms(4_000);
-        // In 6.824, a new leader appends no no-op, so this write is needed to commit earlier
-        // entries.
-        self.write("k3");
+        // With the 6.824 preset, a new leader does not append a no-op entry, so this write is
+        // needed to commit earlier entries.
+        self.write_key("k3");
         self.cluster.run_ms(1_000);
         writes
     }
@@ -430,11 +431,11 @@ impl Run {
     }
 
     /// Asserts that all acknowledged writes survived and that the disks are consistent.
-    fn check(&self) {
+    fn assert_data_intact(&self) {
         self.assert_batches_atomic();
         let label = &self.label;
         for (key, value) in &self.acknowledged {
-            let found = self.locate(key);
+            let found = self.locate_key(key);
             let (leader, region) =
                 found.unwrap_or_else(|| panic!("{label}: no leader found for {key}"));
             let view = self.cluster.nodes[leader as usize - 1].peer(region.id);
@@ -454,7 +455,7 @@ fn all_crash_points() -> Vec<(&'static Script, CrashPlan)> {
     for script in &SCRIPTS {
         let mut baseline = Run::new(script, None);
         let writes = baseline.run_script(script);
-        baseline.check();
+        baseline.assert_data_intact();
         for (name, writes) in writes {
             let count = writes.numbers.len() as u64;
             assert!(
@@ -480,11 +481,11 @@ fn all_crash_points() -> Vec<(&'static Script, CrashPlan)> {
     cases
 }
 
-fn run_crashes(cases: Vec<(&'static Script, CrashPlan)>) {
-    on_two_threads(cases, |(script, plan)| {
+fn run_crash_cases(cases: Vec<(&'static Script, CrashPlan)>) {
+    map_on_two_threads(cases, |(script, plan)| {
         let mut run = Run::new(script, Some(plan));
         run.run_script(script);
-        run.check();
+        run.assert_data_intact();
         assert!(
             run.cluster.crash.is_none(),
             "{}: no crash happened",
@@ -498,7 +499,7 @@ const SAMPLE_STRIDE: usize = 7;
 
 #[test]
 fn admin_commands_survive_sampled_crash_points() {
-    run_crashes(
+    run_crash_cases(
         all_crash_points()
             .into_iter()
             .step_by(SAMPLE_STRIDE)
@@ -511,7 +512,7 @@ fn admin_commands_survive_sampled_crash_points() {
 fn admin_commands_survive_remaining_crash_points() {
     let crashes = all_crash_points().into_iter().enumerate();
     let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
-    run_crashes(others.map(|(_, crash)| crash).collect());
+    run_crash_cases(others.map(|(_, crash)| crash).collect());
 }
 
 #[test]
@@ -519,7 +520,7 @@ fn crash_harness_detects_injected_bug() {
     let run_with_bug = || {
         let mut run = Run::new(&SCRIPTS[0], None);
         run.cluster.rules = Some((
-            RuleRegistry::new(mutants::rules),
+            RuleRegistry::new(mutants::store_rules),
             "peers_in_the_order_of_a_map",
         ));
         for n in 1..=5 {

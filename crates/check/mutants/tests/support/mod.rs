@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 
 /// Maps `work` over `items` on two threads, preserving the order of results.
-pub(crate) fn on_two_threads<T: Send, R: Send>(
+pub(crate) fn map_on_two_threads<T: Send, R: Send>(
     items: Vec<T>,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {

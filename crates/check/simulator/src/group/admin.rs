@@ -6,11 +6,12 @@ use super::GroupNode;
 
 impl GroupNode {
     pub(super) fn handle_admin(&mut self, command: &AdminCommand) {
-        // Errors are ignored: a rejected command has no effect, and facts report the accepted ones.
+        // Errors are ignored, because a rejected command has no effect. Raft emits a fact for each
+        // command that it accepts.
         match command {
             AdminCommand::TransferLeader { to } => drop(self.raft.transfer_leader(*to)),
             AdminCommand::ChangePeers { change } => drop(self.raft.propose_conf_change(change)),
-            AdminCommand::CompactLog { keep } => self.compact(*keep),
+            AdminCommand::CompactLog { keep } => self.compact_log(*keep),
             AdminCommand::Campaign => self.raft.campaign(),
             AdminCommand::ForgetLeader => self.raft.forget_leader(),
             AdminCommand::SendSnapshot { to } => self.raft.force_snapshot(*to),
@@ -25,7 +26,7 @@ impl GroupNode {
 
     /// Compacts the log, keeping the last `keep` applied entries. The next write deletes the
     /// compacted entries from disk and persists the state machine.
-    fn compact(&mut self, keep: u64) {
+    fn compact_log(&mut self, keep: u64) {
         let applied = self.state.index();
         let to = LogIndex::new(applied.get().saturating_sub(keep));
         if self.has_pending_snapshot() || to <= self.raft.log().truncated().index {

@@ -25,7 +25,7 @@ impl GroupNode {
                 break;
             };
             *budget -= 1;
-            self.apply(&entry, output);
+            self.apply_entry(&entry, output);
         }
         let advanced = self.state.index() > before;
         if advanced {
@@ -34,12 +34,12 @@ impl GroupNode {
                 to: self.state.index(),
                 data_hash: self.state.data_hash(),
             };
-            self.report(cause, body, output);
+            self.report_fact(cause, body, output);
         }
         advanced
     }
 
-    fn apply(&mut self, entry: &Entry, output: &mut Output) {
+    fn apply_entry(&mut self, entry: &Entry, output: &mut Output) {
         self.state.mark_applied(entry);
         let result = match entry.kind {
             EntryKind::Normal => codec::decode::<Request>(&entry.data).ok(),

@@ -139,7 +139,7 @@ impl Node for GroupNode {
             next_batch: Batch::default(),
             illegal_message: None,
         };
-        node.report(event, started, output);
+        node.report_fact(event, started, output);
         node.process_ready(event, output);
         Ok(node)
     }
@@ -161,7 +161,7 @@ impl Node for GroupNode {
                 Input::Request(request) => self.handle_request(request, output),
                 Input::Durable(cycle) => self.on_durable(*cycle, cause, output),
                 Input::Admin(request) => self.handle_admin(&request.command),
-                // The rules of a raw group are fixed.
+                // A raw group cannot switch its Raft rules at runtime.
                 Input::Rules(_) => {}
                 // A raw group has no scheduler, and its settings are fixed.
                 Input::Options(_)
@@ -197,7 +197,7 @@ impl GroupNode {
         self.illegal_message.as_deref()
     }
 
-    fn report(&self, cause: EventId, body: FactBody, output: &mut Output) {
+    fn report_fact(&self, cause: EventId, body: FactBody, output: &mut Output) {
         output.facts.push(Fact {
             cause,
             waited_for: None,
@@ -244,7 +244,7 @@ impl GroupNode {
     fn handle_request(&mut self, request: &Request, output: &mut Output) {
         let is_current_epoch = request.epoch.version == self.region.epoch.version;
         if !is_current_epoch && self.raft.role() != Role::Leader {
-            self.redirect(request.id, self.raft.leader(), output);
+            self.reply_not_leader(request.id, self.raft.leader(), output);
         } else if !is_current_epoch {
             let current = vec![self.region.clone()];
             let result = Err(ReplyError::EpochNotMatch { current });
@@ -252,7 +252,7 @@ impl GroupNode {
             output.replies.push(Reply { id, result });
         } else if self.host_options.reads_by_index && matches!(request.command, Command::Get { .. })
         {
-            self.read(request, output);
+            self.start_read(request, output);
         } else {
             self.propose(request, output);
         }
@@ -268,10 +268,10 @@ impl GroupNode {
             Err(ProposeError::Transferring { to }) => Some(to),
             Err(_) => None,
         };
-        self.redirect(request.id, leader, output);
+        self.reply_not_leader(request.id, leader, output);
     }
 
-    fn redirect(&self, id: RequestId, leader: Option<PeerId>, output: &mut Output) {
+    fn reply_not_leader(&self, id: RequestId, leader: Option<PeerId>, output: &mut Output) {
         let error = ReplyError::NotLeader {
             region: self.region.id,
             leader: leader.and_then(|id| self.region.peer(id)),
@@ -291,10 +291,10 @@ impl GroupNode {
         let flushes = batch.flushes;
         self.finish_batch(batch, output);
         if let Some(state) = installed {
-            self.install(state, cause, output);
+            self.install_snapshot(state, cause, output);
         }
         if let Some(to) = flushes {
-            self.report(cause, FactBody::Flushed { to }, output);
+            self.report_fact(cause, FactBody::Flushed { to }, output);
         }
     }
 
@@ -306,11 +306,11 @@ impl GroupNode {
         }
         let current = |message: &Message| message.term >= batch.hard_state.term;
         for message in batch.messages_after.into_iter().filter(current) {
-            self.send(message, output);
+            self.send_message(message, output);
         }
     }
 
-    fn send(&self, message: Message, output: &mut Output) {
+    fn send_message(&self, message: Message, output: &mut Output) {
         let peers = (self.region.peer(message.from), self.region.peer(message.to));
         if let (Some(from), Some(to)) = peers {
             output.messages.push(StoreMessage {
@@ -348,7 +348,7 @@ impl GroupNode {
         self.next_batch.is_needed |= ready.must_persist();
         self.next_batch.ready = ready.number;
         for raft in ready.facts {
-            self.report(cause, FactBody::Raft(raft), output);
+            self.report_fact(cause, FactBody::Raft(raft), output);
         }
         self.hard_state = ready.hard_state.unwrap_or(self.hard_state);
         if let Some(snapshot) = ready.snapshot {
@@ -364,7 +364,7 @@ impl GroupNode {
             .messages_after
             .extend(ready.messages_after_persist);
         for message in ready.messages {
-            self.send(message, output);
+            self.send_message(message, output);
         }
         self.queue.extend(ready.committed);
         self.record_read_indexes(&ready.reads);

@@ -27,7 +27,7 @@ pub(super) struct PendingRead {
 const MAX_ATTEMPTS: u32 = 4;
 
 impl GroupNode {
-    pub(super) fn read(&mut self, request: &Request, output: &mut Output) {
+    pub(super) fn start_read(&mut self, request: &Request, output: &mut Output) {
         let id = ReadId(self.next_read);
         match self.raft.read_index(id) {
             Ok(()) => {
@@ -41,7 +41,7 @@ impl GroupNode {
                 self.reads.insert(id, read);
             }
             Err(ReadError::NoLeader | ReadError::TooMany { .. }) => {
-                self.redirect(request.id, None, output);
+                self.reply_not_leader(request.id, None, output);
             }
         }
     }
@@ -69,7 +69,7 @@ impl GroupNode {
                 (read.sent_tick, read.attempts) = (self.ticks, read.attempts + 1);
                 self.reads.insert(id, read);
             } else {
-                self.redirect(read.request.id, self.raft.leader(), output);
+                self.reply_not_leader(read.request.id, self.raft.leader(), output);
             }
         }
     }

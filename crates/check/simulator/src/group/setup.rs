@@ -71,7 +71,7 @@ impl GroupSetup {
 
     /// Selects the initial membership from all peers in the cluster.
     #[must_use]
-    pub fn first_members(&self, peers: impl Iterator<Item = PeerId>) -> ConfState {
+    pub fn initial_members(&self, peers: impl Iterator<Item = PeerId>) -> ConfState {
         let count = self
             .first_voters
             .and_then(|count| usize::try_from(count).ok());
@@ -81,7 +81,7 @@ impl GroupSetup {
     /// The state of a peer with an empty disk.
     pub(super) fn initial_state(&self, config: &BootConfig, own: PeerId) -> (HardState, State) {
         let peers = config.first_region.peers.iter();
-        let members = self.first_members(peers.map(|peer| peer.id));
+        let members = self.initial_members(peers.map(|peer| peer.id));
         if !members.contains(own) {
             return (HardState::default(), State::default());
         }
@@ -108,11 +108,12 @@ impl GroupSetup {
             limits: self.limits,
             seed: config.seed,
             clock_us: now.get(),
-            ..Config::dialect(&options.dialect, own, Vec::new())
+            ..Config::from_dialect(&options.dialect, own, Vec::new())
         }
     }
 
-    /// Enables tracing, because the checker needs all facts.
+    /// Returns the Raft instrumentation with tracing enabled, because the invariant checker needs
+    /// every fact that Raft emits.
     pub(super) const fn instrumentation(&self) -> Instrumented {
         Instrumented {
             rules: self.rules,

@@ -81,7 +81,7 @@ impl GroupNode {
     }
 
     /// Replaces the state machine with a persisted snapshot.
-    pub(super) fn install(&mut self, state: State, cause: EventId, output: &mut Output) {
+    pub(super) fn install_snapshot(&mut self, state: State, cause: EventId, output: &mut Output) {
         let to = state.index();
         self.waiting.retain(|index, _| *index > to);
         self.state = state;
@@ -90,6 +90,6 @@ impl GroupNode {
             to,
             data_hash: self.state.data_hash(),
         };
-        self.report(cause, body, output);
+        self.report_fact(cause, body, output);
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use raft::log::chain_entry;
+use raft::log::extend_prefix_hash;
 use raftstore::append_value;
 use serde::{Deserialize, Serialize};
 use types::{
@@ -44,7 +44,8 @@ impl State {
         }
     }
 
-    /// Peers with equal data have equal hashes, even if one of them got it as a snapshot.
+    /// Hashes the key-value data. Peers with equal data have equal hashes, even if one of them
+    /// received the data in a snapshot.
     pub(super) fn data_hash(&self) -> u64 {
         codec::hash_of(&self.data)
     }
@@ -60,7 +61,7 @@ impl State {
             index: entry.index,
             term: entry.term,
         };
-        self.log_hash = chain_entry(self.log_hash, entry);
+        self.log_hash = extend_prefix_hash(self.log_hash, entry);
     }
 
     /// Executes a command with the same semantics as a store.

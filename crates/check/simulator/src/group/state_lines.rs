@@ -35,13 +35,13 @@ impl StateLines {
             if last != Some(event.store)
                 && let Some(node) = sim.node(event.store)
             {
-                self.add(event.store, node, sim.conductor().now());
+                self.add_line(event.store, node, sim.conductor().now());
             }
             last = Some(event.store);
         }
     }
 
-    fn add(&mut self, store: StoreId, node: &GroupNode, now: VirtualTime) {
+    fn add_line(&mut self, store: StoreId, node: &GroupNode, now: VirtualTime) {
         let incarnation = self.incarnations.get(&store).map_or(0, |it| it.get());
         let state = format_state(node, incarnation);
         if self.latest.get(&store) != Some(&state) {

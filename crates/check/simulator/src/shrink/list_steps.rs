@@ -7,27 +7,30 @@ use cluster::sim::ScriptStep;
 
 /// Where a step comes from.
 enum Origin {
-    /// From the script of the run.
+    /// The step comes from the fault script, which is generated before the run.
     Planned(ScriptStep),
-    /// Chosen during the run, while time was stopped.
+    /// The step was chosen during the run, while the simulation was paused.
     Chosen(ScriptStep),
 }
 
-/// The steps of a run up to `end`, and the time of the last one. In `chosen`, an entry without a
-/// step is a moment at which time was stopped. The steps that were done there follow it.
+/// Merges the `planned` and `chosen` steps up to `end` into one list, and returns the list and the
+/// time of its last step. In `chosen`, an entry without a step marks a pause in the simulation, and
+/// is followed by the steps that were performed during that pause.
 pub(crate) fn list_steps(
     planned: &[(VirtualTime, ScriptStep)],
     chosen: &[(VirtualTime, Option<ScriptStep>)],
     end: VirtualTime,
 ) -> (Vec<Step>, VirtualTime) {
     let planned = planned.iter().filter(|(at, _)| *at <= end);
-    // Time passes up to each step of the script, and then up to the next stop.
+    // Each planned step gets its own pause, whereas chosen steps share the pause that precedes
+    // them.
     let planned =
         planned.map(|(at, script_step)| (*at, Some(Origin::Planned(script_step.clone()))));
     let mut all: Vec<(VirtualTime, Option<Origin>)> = planned.collect();
     let chosen = chosen.iter().cloned();
     all.extend(chosen.map(|(at, script_step)| (at, script_step.map(Origin::Chosen))));
-    // At the same instant, planned steps came before chosen ones.
+    // The sort is stable, so planned steps precede chosen steps with the same timestamp, as they
+    // did in the original run.
     all.sort_by_key(|(at, _)| *at);
     let mut last = VirtualTime::ZERO;
     let mut steps: Vec<Step> = Vec::new();

@@ -7,13 +7,13 @@ use crate::FaultKind;
 pub const MIN_COVERAGE_SEEDS: u64 = 1_000;
 /// The median run of each kind must acknowledge at least this many operations.
 pub const MIN_ACKNOWLEDGED: u64 = 300;
-/// Each kind of run has a leader for at least this share of virtual time, in thousandths.
+/// Minimum share of virtual time in which each kind of run must have a leader, in thousandths.
 pub const MIN_LEADER_PERMILLE: u64 = 500;
 /// Each kind of fault must take effect at least this often per [`MIN_COVERAGE_SEEDS`] seeds.
 pub const MIN_FAULT_COUNT: u64 = 100;
-/// Maximum fraction of seeds, in thousandths, that may be excused because faults destroyed a
-/// quorum.
-pub const MAX_EXCUSED_PERMILLE: u64 = 20;
+/// Maximum fraction of seeds, in thousandths, whose cluster may stay unavailable because faults
+/// destroyed a quorum.
+pub const MAX_UNAVAILABLE_PERMILLE: u64 = 20;
 
 /// A threshold that was missed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -32,11 +32,11 @@ pub enum CoverageGap {
         times: u64,
         expected: u64,
     },
-    #[error("{excused} of {seeds} seeds were excused; the maximum is {MAX_EXCUSED_PERMILLE}‰")]
+    #[error("{excused} of {seeds} seeds lost quorum; the maximum is {MAX_UNAVAILABLE_PERMILLE}‰")]
     Excused { excused: u64, seeds: u64 },
     #[error("the event {event} never occurred")]
     Rare { event: RareEvent },
-    #[error("{histories} histories have no verdict")]
+    #[error("{histories} history checks were inconclusive")]
     Unknown { histories: usize },
 }
 
@@ -44,12 +44,12 @@ pub enum CoverageGap {
 /// groups are exempt from the operation and leader thresholds, because they have no workload and
 /// their faults never pause.
 #[must_use]
-pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
+pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
     let mut missed = Vec::new();
     if totals.seeds < MIN_COVERAGE_SEEDS {
         return missed;
     }
-    for run in totals.profile.runs_with_clients() {
+    for run in totals.profile.profiles_with_clients() {
         let activity = totals.activity.get(&run).cloned().unwrap_or_default();
         let median = activity.median_acknowledged();
         if median < MIN_ACKNOWLEDGED {
@@ -71,7 +71,7 @@ pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
         }
     }
     let (excused, seeds) = (totals.excused_seeds, totals.seeds);
-    if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(MAX_EXCUSED_PERMILLE) {
+    if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(MAX_UNAVAILABLE_PERMILLE) {
         missed.push(CoverageGap::Excused { excused, seeds });
     }
     for (&event, &times) in &totals.rare {
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
     use crate::soak::ActivityTotals;
 
-    const RUNS: [Profile; 2] = [Profile::Store, Profile::MultiRaft];
+    const CLIENT_PROFILES: [Profile; 2] = [Profile::Store, Profile::MultiRaft];
 
     /// Returns totals that exactly meet every threshold.
     fn passing_totals() -> Totals {
@@ -103,31 +103,31 @@ mod tests {
             leader_us: 5_000_000,
             acknowledged: [(10, 499), (300, 501)].into(),
         };
-        totals.activity = RUNS.map(|run| (run, activity.clone())).into();
+        totals.activity = CLIENT_PROFILES.map(|run| (run, activity.clone())).into();
         totals.faults.values_mut().for_each(|times| *times = 100);
         totals.rare.values_mut().for_each(|times| *times = 1);
         totals.excused_seeds = 20;
         totals
     }
 
-    fn only_gap(change: impl FnOnce(&mut Totals)) -> CoverageGap {
+    fn single_gap_after(change: impl FnOnce(&mut Totals)) -> CoverageGap {
         let mut totals = passing_totals();
         change(&mut totals);
-        let mut missed = missed(&totals);
+        let mut missed = find_gaps(&totals);
         assert_eq!(missed.len(), 1, "{missed:?}");
         missed.remove(0)
     }
 
     #[test]
     fn meeting_all_thresholds_reports_no_gaps() {
-        assert_eq!(missed(&passing_totals()), []);
+        assert_eq!(find_gaps(&passing_totals()), []);
     }
 
     #[test]
     fn median_operations_are_checked_per_profile() {
-        for run in RUNS {
+        for run in CLIENT_PROFILES {
             let few = [(299, 501), (9_000, 499)].into();
-            let gap = only_gap(|totals| {
+            let gap = single_gap_after(|totals| {
                 totals.activity.entry(run).or_default().acknowledged = few;
             });
             assert_eq!(gap, CoverageGap::Acknowledged { run, median: 299 });
@@ -136,8 +136,8 @@ mod tests {
 
     #[test]
     fn leader_time_is_checked_per_profile() {
-        for run in RUNS {
-            let gap = only_gap(|totals| {
+        for run in CLIENT_PROFILES {
+            let gap = single_gap_after(|totals| {
                 totals.activity.entry(run).or_default().leader_us -= 10_000;
             });
             let permille = 499;
@@ -156,7 +156,7 @@ mod tests {
             .copied()
             .expect("profile should have faults");
         totals.faults.values_mut().for_each(|times| *times = 500);
-        assert_eq!(missed(&totals), []);
+        assert_eq!(find_gaps(&totals), []);
         totals.faults.insert(first, 499);
         let (kind, times, expected) = (first, 499, 500);
         let gap = CoverageGap::Fault {
@@ -164,13 +164,13 @@ mod tests {
             times,
             expected,
         };
-        assert_eq!(missed(&totals), [gap]);
+        assert_eq!(find_gaps(&totals), [gap]);
     }
 
     #[test]
-    fn too_few_effective_faults_is_a_gap() {
+    fn too_few_effective_faults_is_a_coverage_gap() {
         for name in passing_totals().faults.keys() {
-            let gap = only_gap(|totals| {
+            let gap = single_gap_after(|totals| {
                 totals.faults.insert(*name, 99);
             });
             let (kind, times, expected) = (*name, 99, 100);
@@ -184,16 +184,16 @@ mod tests {
     }
 
     #[test]
-    fn too_many_excused_seeds_is_a_gap() {
-        let gap = only_gap(|totals| totals.excused_seeds = 21);
+    fn too_many_unavailable_seeds_is_a_coverage_gap() {
+        let gap = single_gap_after(|totals| totals.excused_seeds = 21);
         let (excused, seeds) = (21, 1_000);
         assert_eq!(gap, CoverageGap::Excused { excused, seeds });
     }
 
     #[test]
-    fn missing_rare_event_is_a_gap() {
+    fn missing_rare_event_is_a_coverage_gap() {
         for name in passing_totals().rare.keys() {
-            let gap = only_gap(|totals| {
+            let gap = single_gap_after(|totals| {
                 totals.rare.insert(*name, 0);
             });
             let event = *name;
@@ -202,8 +202,8 @@ mod tests {
     }
 
     #[test]
-    fn undecided_history_is_a_gap() {
-        let gap = only_gap(|totals| totals.unknown = vec![7]);
+    fn undecided_history_is_a_coverage_gap() {
+        let gap = single_gap_after(|totals| totals.unknown = vec![7]);
         assert_eq!(gap, CoverageGap::Unknown { histories: 1 });
     }
 
@@ -211,9 +211,9 @@ mod tests {
     fn short_soak_has_no_thresholds() {
         let mut totals = Totals::new(Profile::All);
         totals.seeds = 999;
-        assert_eq!(missed(&totals), []);
+        assert_eq!(find_gaps(&totals), []);
         totals.seeds += 1;
-        assert!(!missed(&totals).is_empty());
+        assert!(!find_gaps(&totals).is_empty());
     }
 
     #[test]
@@ -226,6 +226,6 @@ mod tests {
                 CoverageGap::Acknowledged { .. } | CoverageGap::LeaderTime { .. }
             )
         };
-        assert!(!missed(&totals).iter().any(is_activity_gap));
+        assert!(!find_gaps(&totals).iter().any(is_activity_gap));
     }
 }

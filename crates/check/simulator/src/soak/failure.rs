@@ -64,7 +64,7 @@ impl Failure {
 
     /// Returns the command that reproduces the failure and prints its trace.
     #[must_use]
-    pub fn command(&self, rule: Option<&str>) -> String {
+    pub fn repro_command(&self, rule: Option<&str>) -> String {
         let (seed, next, profile) = (self.seed, self.seed.saturating_add(1), self.profile);
         let mut command =
             format!("cargo xtask soak --seeds {seed}..{next} --profile {profile} --trace");

@@ -89,12 +89,16 @@ pub(super) mod tests {
 
     use super::*;
 
-    const fn at(ms: u64) -> VirtualTime {
+    const fn at_ms(ms: u64) -> VirtualTime {
         VirtualTime::new(ms * 1_000)
     }
 
     /// Builds a verification read that returns after 10 ms.
-    pub(crate) fn read(key: Bytes, value: Option<&'static str>, at: VirtualTime) -> History {
+    pub(crate) fn verification_read(
+        key: Bytes,
+        value: Option<&'static str>,
+        at: VirtualTime,
+    ) -> History {
         let (client, operation) = (
             verification_client(RegionId::new(1)),
             OperationId::new(1_000),
@@ -120,8 +124,8 @@ pub(super) mod tests {
         }
     }
 
-    /// Client 2 writes "a" and times out at 20 ms. If `late` is set, the response arrives at `late`
-    /// ms.
+    /// Builds a history in which client 2 writes "a" and times out at 20 ms. If `late` is set, the
+    /// response arrives at that time, in milliseconds.
     fn client_history(late: Option<u64>) -> ClientHistory {
         let (client, operation) = (ClientId::new(2), OperationId::new(1));
         let key = Bytes::from_static(b"k");
@@ -129,21 +133,27 @@ pub(super) mod tests {
         let returned = |ms: u64, state| HistoryEvent::Returned {
             client,
             operation,
-            at: at(ms),
+            at: at_ms(ms),
             state,
         };
         let mut events = vec![
             HistoryEvent::Invoked {
                 client,
                 operation,
-                at: at(10),
+                at: at_ms(10),
                 command: Command::put(key, value),
             },
-            returned(20, OperationState::Unknown { since: at(20) }),
+            returned(20, OperationState::Unknown { since: at_ms(20) }),
         ];
         events.extend(late.map(|ms| {
             let result = CommandResult::Put;
-            returned(ms, OperationState::Done { at: at(ms), result })
+            returned(
+                ms,
+                OperationState::Done {
+                    at: at_ms(ms),
+                    result,
+                },
+            )
         }));
         let mut client_history = ClientHistory::default();
         client_history.add(History {
@@ -178,7 +188,11 @@ pub(super) mod tests {
         ] {
             let mut client_history = client_history(late);
             let before = client_history.outcomes();
-            client_history.add(read(Bytes::from_static(b"k"), value, at(50)));
+            client_history.add(verification_read(
+                Bytes::from_static(b"k"),
+                value,
+                at_ms(50),
+            ));
             assert_eq!(client_history.outcomes(), before);
             let history =
                 linearizability::History::new(client_history.operations().expect("complete"));

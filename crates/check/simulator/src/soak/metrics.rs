@@ -34,7 +34,8 @@ pub(crate) struct SoakMetrics {
 pub(crate) struct RegionCounts {
     /// Splits, counted once per split rather than per store.
     pub(crate) splits: u64,
-    /// Splits during which a leader was elected between the first and the last store applying them.
+    /// Number of splits during which a leader was elected after the first store applied the split
+    /// and before the last store did.
     pub(crate) split_leader_changes: u64,
     /// Snapshots installed.
     pub(crate) snapshots: u64,
@@ -153,7 +154,7 @@ impl SoakMetrics {
         }
     }
 
-    pub(crate) const fn regions(&self) -> RegionCounts {
+    pub(crate) const fn region_counts(&self) -> RegionCounts {
         self.counts
     }
 
@@ -183,7 +184,7 @@ impl SoakMetrics {
         self.leader_us + last
     }
 
-    /// Terms with two or more candidates and no leader.
+    /// Returns the number of terms with two or more candidates and no leader.
     pub(crate) fn split_votes(&self) -> u64 {
         let is_split = |election: &&Election| election.candidates.len() > 1 && !election.is_won;
         let split = self.elections.values().filter(is_split).count();
@@ -203,7 +204,7 @@ mod tests {
 
     use super::*;
 
-    fn observed(store: u64, ms: u64, host_event: HostEvent) -> Observed {
+    fn observed_event(store: u64, ms: u64, host_event: HostEvent) -> Observed {
         Observed {
             store: StoreId::new(store),
             at: VirtualTime::new(ms * 1_000),
@@ -212,7 +213,7 @@ mod tests {
         }
     }
 
-    fn role(store: u64, ms: u64, role: Role, term: u64) -> Observed {
+    fn role_change_event(store: u64, ms: u64, role: Role, term: u64) -> Observed {
         let body = FactBody::Raft(RaftFact::RoleChanged {
             role,
             leader: None,
@@ -225,17 +226,17 @@ mod tests {
             region: RegionId::new(1),
             body,
         };
-        observed(store, ms, HostEvent::Fact(fact))
+        observed_event(store, ms, HostEvent::Fact(fact))
     }
 
     #[test]
     fn leader_time_counts_overlap_once_and_ends_on_crash() {
         let mut metrics = SoakMetrics::new(RegionId::new(1));
         metrics.record(&[
-            role(1, 10, Role::Leader, 1),
-            role(2, 20, Role::Leader, 2),
-            role(1, 30, Role::Follower, 2),
-            observed(2, 50, HostEvent::Down),
+            role_change_event(1, 10, Role::Leader, 1),
+            role_change_event(2, 20, Role::Leader, 2),
+            role_change_event(1, 30, Role::Follower, 2),
+            observed_event(2, 50, HostEvent::Down),
         ]);
         assert_eq!(metrics.leader_us(VirtualTime::new(90_000)), 40_000);
     }
@@ -244,17 +245,17 @@ mod tests {
     fn split_vote_needs_two_candidates_and_no_leader() {
         let mut metrics = SoakMetrics::new(RegionId::new(1));
         metrics.record(&[
-            role(1, 10, Role::Candidate, 1),
-            role(2, 11, Role::Candidate, 1),
-            role(1, 20, Role::Candidate, 2),
-            role(3, 30, Role::Candidate, 3),
-            role(2, 31, Role::Candidate, 3),
-            role(3, 40, Role::Leader, 3),
+            role_change_event(1, 10, Role::Candidate, 1),
+            role_change_event(2, 11, Role::Candidate, 1),
+            role_change_event(1, 20, Role::Candidate, 2),
+            role_change_event(3, 30, Role::Candidate, 3),
+            role_change_event(2, 31, Role::Candidate, 3),
+            role_change_event(3, 40, Role::Leader, 3),
         ]);
         assert_eq!(metrics.split_votes(), 1);
     }
 
-    fn split(store: u64, ms: u64) -> Observed {
+    fn split_event(store: u64, ms: u64) -> Observed {
         let peer = |n| PeerMeta {
             id: PeerId::new(n),
             store: StoreId::new(n),
@@ -281,23 +282,23 @@ mod tests {
             region,
             body,
         };
-        observed(store, ms, HostEvent::Fact(fact))
+        observed_event(store, ms, HostEvent::Fact(fact))
     }
 
     #[test]
-    fn election_counts_only_during_pending_split() {
+    fn leader_change_is_counted_only_during_pending_split() {
         let counts = |elected_ms: u64| {
             let mut metrics = SoakMetrics::new(RegionId::new(1));
             let mut seen = vec![
-                role(1, 10, Role::Leader, 1),
-                role(2, elected_ms, Role::Leader, 2),
-                split(1, 20),
-                split(2, 30),
-                split(3, 40),
+                role_change_event(1, 10, Role::Leader, 1),
+                role_change_event(2, elected_ms, Role::Leader, 2),
+                split_event(1, 20),
+                split_event(2, 30),
+                split_event(3, 40),
             ];
             seen.sort_by_key(|observed| observed.at);
             metrics.record(&seen);
-            metrics.regions()
+            metrics.region_counts()
         };
         for (elected_ms, changes) in [(15, 0), (25, 1), (35, 1), (45, 0)] {
             let counts = counts(elected_ms);

@@ -61,9 +61,9 @@ pub struct InjectedRaftBug {
 }
 
 impl InjectedBug {
-    /// Whether a run of this profile can contain the bug.
+    /// Whether this bug can be injected into a run of `profile`.
     #[must_use]
-    pub fn runs_in(&self, profile: Profile) -> bool {
+    pub fn can_run_in(&self, profile: Profile) -> bool {
         profile.has_groups() && self.raft.is_some()
             || profile.has_stores() && self.applies_to(Profile::Store)
             || profile.has_regions() && self.applies_to(Profile::MultiRaft)
@@ -105,11 +105,11 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
 fn run_group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
     match trial::run(&shrunk::group_trial(seed, bug)) {
         Ok(outcome) => report.add_group(&outcome),
-        Err(failure) => report.fail(Failure::from_group_failure(&failure)),
+        Err(failure) => report.add_failure(Failure::from_group_failure(&failure)),
     }
 }
 
-/// Consecutive seeds use different dialects.
+/// Picks the Raft dialect for a seed, so that consecutive seeds use different dialects.
 fn preset_for_seed(seed: u64) -> Preset {
     let all = Preset::ALL;
     let nth = seed % u64::try_from(all.len()).unwrap_or(1);

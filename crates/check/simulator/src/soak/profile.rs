@@ -44,7 +44,7 @@ impl Profile {
     }
 
     /// Iterates over the included profiles that have a client workload.
-    pub fn runs_with_clients(self) -> impl Iterator<Item = Self> {
+    pub fn profiles_with_clients(self) -> impl Iterator<Item = Self> {
         let stores = self.has_stores().then_some(Self::Store);
         let regions = self.has_regions().then_some(Self::MultiRaft);
         stores.into_iter().chain(regions)

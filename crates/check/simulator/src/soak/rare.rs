@@ -57,7 +57,7 @@ events! {
     CorruptRow: Clients;
     /// A machine with a wiped disk rejoined as a new store.
     WipedReturn: Clients;
-    /// Only some of the stores (the core) were healed.
+    /// Faults ended on only some of the stores, which had to converge without the others.
     LeanCore: Clients;
     BareQuorum: Stores;
     SnapshotInstall: Groups;
@@ -69,9 +69,9 @@ events! {
     TransferCompleted: Members;
     /// A transfer was aborted after an election timeout.
     TransferAborted: Members;
-    /// A round of heartbeats confirmed a read.
+    /// The leader confirmed a read index with a round of heartbeats.
     ReadByRound: Members;
-    /// A lease confirmed a read.
+    /// The leader served a read under its lease, without a round of heartbeats.
     ReadByLease: Members;
     /// A store received a retry of a session operation.
     SessionRetry: Regions;

@@ -24,7 +24,7 @@ pub struct SeedReport {
     pub seed: u64,
     /// Number of events processed.
     pub events: u64,
-    /// One entry for each run of the seed.
+    /// Activity statistics for each profile that was run with this seed.
     pub activity: BTreeMap<Profile, Activity>,
     /// Number of times each kind of fault took effect.
     pub faults: BTreeMap<FaultKind, u64>,
@@ -53,7 +53,7 @@ impl SeedReport {
     #[must_use]
     pub fn panicked(seed: u64, profile: Profile, message: &str) -> Self {
         let mut report = Self::new(seed);
-        report.fail(Failure {
+        report.add_failure(Failure {
             seed,
             profile,
             what: format!("the simulator panicked: {message}"),
@@ -62,7 +62,7 @@ impl SeedReport {
         report
     }
 
-    pub(super) fn fail(&mut self, failure: Failure) {
+    pub(super) fn add_failure(&mut self, failure: Failure) {
         self.failures.push(failure);
     }
 

@@ -34,10 +34,11 @@ pub(super) enum Rerun {
 
 /// Shrinks the failing run of a seed in at most `budget` tries. Returns `None` if the run passes.
 ///
-/// With an injected bug, the shrunk run fails only because of the bug: with the correct rules it
-/// passes. `None` if there is no such run.
+/// With an injected bug, the shrunk run must pass under the correct rules, so that the bug is the
+/// only cause of the failure. Returns `None` if no such run is found.
 ///
-/// `profile` is that of a [`Failure`]. [`Profile::All`] stands for several runs, and gives `None`.
+/// Pass the profile of the [`Failure`] as `profile`. [`Profile::All`] and [`Profile::Page`] cannot
+/// be shrunk and return `None`.
 #[must_use]
 pub fn shrink(
     seed: u64,
@@ -67,7 +68,8 @@ fn shrink_group(seed: u64, bug: Option<InjectedBug>, budget: u32) -> Option<Shru
 }
 
 impl ShrunkFailure {
-    /// `None` if the shrunk run does not fail, which shrinking rules out.
+    /// Repeats the shrunk run to record its failure. Returns `None` if the run passes, which should
+    /// not happen because the shrinker keeps only failing runs.
     pub(super) fn new(
         before: Failure,
         events: (u64, u64),
@@ -94,7 +96,7 @@ impl ShrunkFailure {
         self.rerun.run(self.before.seed, bug)
     }
 
-    /// The remaining steps. After the last one, the cluster is healed.
+    /// Returns the steps that remain after shrinking. All faults end after the last step.
     #[must_use]
     pub fn steps(&self) -> &[Step] {
         let (Rerun::Stores(_, run) | Rerun::Group(_, FixedTrial { run, .. })) = &self.rerun;
@@ -103,12 +105,12 @@ impl ShrunkFailure {
 
     /// Describes the cluster in one line.
     #[must_use]
-    pub fn cluster(&self) -> String {
+    pub fn describe_cluster(&self) -> String {
         match &self.rerun {
             Rerun::Stores(plan, run) => plan.describe(run),
             Rerun::Group(trial, fixed) => {
                 let (stores, preset) = (fixed.run.stores, trial.preset.name());
-                format!("a raw group on {stores} stores (preset {preset})")
+                format!("one Raft group on {stores} stores (preset {preset})")
             }
         }
     }

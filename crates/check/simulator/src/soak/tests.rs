@@ -10,7 +10,7 @@ fn run_is_deterministic() {
 }
 
 #[test]
-fn all_profile_sums_individual_profiles() {
+fn combined_profile_sums_individual_profiles() {
     let parts = [Profile::Store, Profile::MultiRaft, Profile::Raft];
     let parts = parts.map(|profile| run(10, profile, None));
     let all = run(10, Profile::All, None);
@@ -46,7 +46,7 @@ fn injected_raft_bug_reports_failure_and_trace() {
     assert_eq!(failure.to_string().lines().count(), 1, "{failure}");
     assert!(!failure.trace.is_empty());
     assert_eq!(
-        failure.command(Some(bug.name)),
+        failure.repro_command(Some(bug.name)),
         "cargo xtask soak --seeds 1..2 --profile raft --trace --rule nothing_commits"
     );
 }
@@ -87,7 +87,7 @@ fn store_bug_fails_clusters_and_skips_raw_groups() {
         // Without RequestVote messages there is no leader, and the cluster cannot converge.
         assert!(failure.what.starts_with("R17"), "{failure}");
         assert_eq!(
-            failure.command(Some(bug.name)),
+            failure.repro_command(Some(bug.name)),
             format!("cargo xtask soak --seeds 3..4 --profile {profile} --trace --rule drops_votes")
         );
     }
@@ -104,9 +104,9 @@ fn scheduler_bug_runs_only_in_multiraft() {
 }
 
 #[test]
-fn runs_in_matches_profiles_that_use_the_rule() {
+fn bug_runs_only_in_profiles_that_use_its_rule() {
     let runs_in =
-        |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.runs_in(*it)));
+        |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.can_run_in(*it)));
     // In the order of profiles: store, raft, multiraft, page, all.
     assert_eq!(
         runs_in(registry_bug("drops_votes")),

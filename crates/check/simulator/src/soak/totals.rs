@@ -60,9 +60,9 @@ pub struct Totals {
     /// Number of times each kind of fault took effect.
     pub faults: BTreeMap<FaultKind, u64>,
     pub rare: BTreeMap<RareEvent, u64>,
-    /// Number of runs excused for each reason.
+    /// Number of runs that were expected to stay unavailable, by reason.
     pub excused: BTreeMap<ExpectedUnavailable, u64>,
-    /// Seeds with an excused run.
+    /// Number of seeds with at least one run that was expected to stay unavailable.
     pub excused_seeds: u64,
     /// The seed of each history for which the checker reached no verdict.
     pub unknown: Vec<u64>,

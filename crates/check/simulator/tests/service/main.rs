@@ -76,23 +76,23 @@ mod restart_over_slow_link {
     }
 
     #[test]
-    fn catches_up_from_log() {
+    fn follower_catches_up_from_log() {
         check_log_catch_up(&SEEDS);
     }
 
     #[test]
-    fn catches_up_from_single_or_chunked_snapshot() {
+    fn follower_catches_up_from_single_or_chunked_snapshot() {
         check_snapshot_catch_up(&SEEDS);
     }
 
     #[test]
-    fn catches_up_with_one_megabyte_value() {
+    fn follower_catches_up_with_one_megabyte_value() {
         check_large_value_catch_up(&(1..2));
     }
 
     #[test]
     #[ignore = "slow: more seeds"]
-    fn catches_up_on_more_seeds() {
+    fn follower_catches_up_on_more_seeds() {
         check_log_catch_up(&MORE_SEEDS);
         check_snapshot_catch_up(&MORE_SEEDS);
         check_large_value_catch_up(&(2..6));
@@ -116,7 +116,7 @@ fn split_during_move_leaves_no_extra_replica() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn stays_available_on_more_seeds() {
+fn cluster_stays_available_on_more_seeds() {
     check_full_leader_disk(&MORE_SEEDS);
     check_leader_with_one_follower(&MORE_SEEDS);
     check_split_during_move(&(2..4));
@@ -171,7 +171,7 @@ fn random_below(state: &mut u64, below: u64) -> u64 {
 }
 
 #[test]
-fn settings_without_warning_elect_leader() {
+fn leader_is_elected_unless_settings_trigger_warning() {
     let names = [
         "stores",
         "preset",
@@ -239,7 +239,7 @@ mod snapshot_over_slow_link {
     const MIN_BYTES_PER_MS: u64 = 5;
 
     #[test]
-    fn completes_under_maximum_clock_drift() {
+    fn catch_up_completes_under_maximum_clock_drift() {
         let rates = [ClockRate::HALF, ClockRate::NORMAL, ClockRate::DOUBLE];
         for (seed, clocks) in (0..).zip(rates.iter().flat_map(|a| rates.map(|b| (*a, b)))) {
             for preset in ["tinykv", "etcd", "mit6824"] {
@@ -299,7 +299,7 @@ mod snapshot_over_slow_link {
     }
 
     #[test]
-    fn takes_at_most_twice_the_transfer_time() {
+    fn catch_up_takes_at_most_twice_the_transfer_time() {
         for preset in ["mit6824", "tinykv", "etcd"] {
             check_transfer_time(preset, 1, 10, 12);
         }
@@ -314,13 +314,13 @@ mod snapshot_over_slow_link {
     }
 
     #[test]
-    fn shares_link_with_other_regions() {
+    fn regions_catch_up_over_shared_link() {
         check_shared_link(4);
     }
 
     #[test]
     #[ignore = "slow: more seeds"]
-    fn shares_link_on_more_seeds() {
+    fn regions_catch_up_over_shared_link_on_more_seeds() {
         check_shared_link(12);
     }
 }

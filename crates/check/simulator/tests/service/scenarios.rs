@@ -22,7 +22,7 @@ pub(crate) const TIMEOUT_MS: u64 = 300_000;
 const MINUTE_MS: u64 = 60_000;
 
 /// A cluster with default settings, except for `overrides`.
-pub(crate) fn cluster(seed: u64, overrides: &[(&str, &str)]) -> Sim {
+pub(crate) fn new_cluster(seed: u64, overrides: &[(&str, &str)]) -> Sim {
     cluster_with_workload(seed, overrides, None)
 }
 
@@ -88,7 +88,7 @@ fn submit(sim: &mut Sim, command: Command) -> OperationId {
     }
 }
 
-fn state(sim: &mut Sim, id: OperationId) -> OperationState {
+fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState {
     let operations = sim.conductor_mut().frame().operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
     operation.expect("operation not in frame").state
@@ -101,9 +101,9 @@ pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, timeout_ms: u64) -> 
     let elapsed_ms = |sim: &Sim| sim.conductor().now().since(start) / 1_000;
     while elapsed_ms(sim) < timeout_ms {
         let id = submit(sim, Command::put(key.to_owned(), vec![b'x'; bytes]));
-        let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
+        let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
         sim.run_until_condition(timeout_ms - elapsed_ms(sim), settled);
-        if matches!(state(sim, id), OperationState::Done { .. }) {
+        if matches!(operation_state(sim, id), OperationState::Done { .. }) {
             return Some(elapsed_ms(sim));
         }
     }
@@ -206,7 +206,7 @@ pub(crate) fn restart_over_slow_links(
 /// new leader then stays in place for a minute.
 pub(crate) fn fill_leader_disk(seed: u64, overrides: &[(&str, &str)]) -> (Option<u64>, bool) {
     let overrides = [&[("stores", "3")], overrides].concat();
-    let mut sim = cluster(seed, &overrides);
+    let mut sim = new_cluster(seed, &overrides);
     let store = wait_for_leader(&mut sim);
     let written = write(&mut sim, "before", 10, TIMEOUT_MS);
     assert!(written.is_some(), "seed {seed}");
@@ -226,7 +226,7 @@ pub(crate) fn fill_leader_disk(seed: u64, overrides: &[(&str, &str)]) -> (Option
 /// Returns the milliseconds until a write is acknowledged.
 pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]) -> Option<u64> {
     let overrides = [&[("stores", "5")], overrides].concat();
-    let mut sim = cluster(seed, &overrides);
+    let mut sim = new_cluster(seed, &overrides);
     let a = wait_for_leader(&mut sim);
     assert!(write(&mut sim, "before", 10, TIMEOUT_MS).is_some());
     let others: Vec<StoreId> = stores(&sim).into_iter().filter(|id| *id != a).collect();
@@ -261,7 +261,7 @@ pub(crate) fn split_during_move(
     overrides: &[(&str, &str)],
 ) -> Vec<usize> {
     let base = [("stores", "4"), ("scheduler", "on"), ("replicas", "3")];
-    let mut sim = cluster(seed, &[&base, overrides].concat());
+    let mut sim = new_cluster(seed, &[&base, overrides].concat());
     let leader_store = wait_for_leader(&mut sim);
     for key in ["a", "m", "z"] {
         assert!(write(&mut sim, key, 100, TIMEOUT_MS).is_some());

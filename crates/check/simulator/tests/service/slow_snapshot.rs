@@ -17,7 +17,7 @@ use types::{
 
 use crate::{
     random_below,
-    scenarios::{Sim, act, cluster, wait_for_leader},
+    scenarios::{Sim, act, new_cluster, wait_for_leader},
 };
 
 /// Number and size of the values that the follower misses.
@@ -105,7 +105,7 @@ fn peers(sim: &Sim, id: StoreId) -> Vec<PeerView> {
 }
 
 /// Returns the commit index of each region led by `leader`.
-fn committed(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
+fn commit_indexes(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
     let peers = peers(sim, leader).into_iter();
     let led = peers.filter(|peer| peer.role == Role::Leader);
     led.map(|peer| (peer.region.id, peer.hard_state.commit))
@@ -127,7 +127,7 @@ fn sum_of_terms(sim: &Sim, store: StoreId) -> u64 {
     terms.map(|peer| peer.hard_state.term).map(Term::get).sum()
 }
 
-fn submit(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId {
+fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId {
     let command = Command::put(format!("k{nth:03}"), vec![b'x'; bytes]);
     match sim.act(Action::Submit { command, via: None }) {
         Ok(ActionOutcome::Submitted(id)) => id,
@@ -137,7 +137,7 @@ fn submit(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId
 
 /// Writes the `nth` value and waits for the acknowledgment.
 fn write(sim: &mut Sim, nth: usize, bytes: usize) {
-    let id = submit(sim, nth, bytes);
+    let id = submit_put(sim, nth, bytes);
     let settled = |sim: &mut Sim| {
         let operations = sim.conductor_mut().frame().operations;
         let mut own = operations
@@ -159,7 +159,7 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
         ("log_gc_entries", &log_gc_entries),
         ("scheduler", scheduler),
     ];
-    let mut sim = cluster(transfer.seed, &overrides);
+    let mut sim = new_cluster(transfer.seed, &overrides);
     let leader = wait_for_leader(&mut sim);
     write(&mut sim, 0, 10);
     let region = sim.conductor().region().id;
@@ -168,7 +168,7 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
         let request = OperatorRequest::Split { region, key };
         act(&mut sim, Action::Operator { request });
         let wanted = transfer.regions - nth + 1;
-        let is_split = |sim: &mut Sim| committed(sim, leader).len() == wanted;
+        let is_split = |sim: &mut Sim| commit_indexes(sim, leader).len() == wanted;
         assert!(
             sim.run_until_condition(20_000, is_split),
             "{transfer}: {wanted}"
@@ -205,7 +205,7 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
         act(&mut sim, Action::Drift { store, rate });
     }
     act(&mut sim, Action::Start { store: follower });
-    let (start, goals) = (sim.conductor().now(), committed(&sim, leader));
+    let (start, goals) = (sim.conductor().now(), commit_indexes(&sim, leader));
     assert_eq!(goals.len(), transfer.regions, "{transfer}");
     let terms = sum_of_terms(&sim, leader);
     let needed_ms = (VALUE_COUNT * VALUE_BYTES) as u64 / transfer.bytes_per_ms;
@@ -224,7 +224,7 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
             written += 1;
             let nth =
                 usize::try_from(random_below(&mut state, VALUE_COUNT as u64)).expect("value fits");
-            submit(&mut sim, nth, WRITE_BYTES);
+            submit_put(&mut sim, nth, WRITE_BYTES);
         }
         if took_ms.is_none() && has_applied(&sim, follower, &goals) {
             took_ms = Some(elapsed_ms);
@@ -233,7 +233,7 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
             if has_applied(&sim, follower, &older.1) {
                 caught_up_ms = Some(elapsed_ms);
             }
-            older = (elapsed_ms, committed(&sim, leader));
+            older = (elapsed_ms, commit_indexes(&sim, leader));
         }
     }
     TransferResult {

@@ -17,8 +17,8 @@ const R1: RegionId = RegionId::new(1);
 const S1: StoreId = store(1);
 const SCHEDULER: StoreId = StoreId::SCHEDULER;
 
-/// Five stores. S1 leads a region on the first three.
-pub(crate) fn cluster(scheduler: bool) -> Sim {
+/// Creates a five-store cluster in which S1 leads a region replicated on the first three stores.
+pub(crate) fn five_store_cluster(scheduler: bool) -> Sim {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings = Settings {
         replicas: 3,
@@ -34,7 +34,7 @@ pub(crate) fn cluster(scheduler: bool) -> Sim {
     sim
 }
 
-pub(crate) fn voters(ids: &[u64]) -> AdminCommand {
+pub(crate) fn change_voters(ids: &[u64]) -> AdminCommand {
     let voters = ids.iter().copied().map(store).collect();
     AdminCommand::ChangeVoters { voters }
 }
@@ -43,13 +43,13 @@ fn send_request(sim: &mut Sim, request: OperatorRequest) {
     act(sim, Action::Operator { request });
 }
 
-fn split(key: &'static str) -> OperatorRequest {
+fn split_request(key: &'static str) -> OperatorRequest {
     let (region, key) = (R1, Some(key.into()));
     OperatorRequest::Split { region, key }
 }
 
 /// Runs for two seconds and returns the states of the last `N` requests.
-fn results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
+fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
     sim.run_ms(2_000);
     assert!(sim.conductor().violation().is_none());
     let admin = frame(sim).admin;
@@ -71,19 +71,23 @@ fn every_command_reports_completion() {
             AdminCommand::SendSnapshot { to },
             AdminCommand::AddVoter { store: store(4) },
             AdminCommand::Step(OperatorStep::RemovePeer { peer }),
-            voters(&[4, 5]),
-            voters(&[1]),
+            change_voters(&[4, 5]),
+            change_voters(&[1]),
             split_at("m"),
         ] {
-            let mut sim = cluster(scheduler);
+            let mut sim = five_store_cluster(scheduler);
             admin(&mut sim, S1, command.clone());
-            assert_eq!(results(&mut sim), [AdminState::Done], "{command:?}");
+            assert_eq!(
+                wait_for_results(&mut sim),
+                [AdminState::Done],
+                "{command:?}"
+            );
         }
     }
 }
 
 #[test]
-fn store_rejects_with_reason() {
+fn store_rejects_admin_command_with_reason() {
     let (s2, s3, s4) = (store(2), store(3), store(4));
     let compact = |keep| AdminCommand::CompactLog { keep };
     for (target, command, error) in [
@@ -92,9 +96,9 @@ fn store_rejects_with_reason() {
         (s2, compact(0), AdminError::NotLeader(s2)),
         (S1, compact(1_000), AdminError::NothingToCompact),
         (S1, AdminCommand::Campaign, AdminError::NoChange),
-        (S1, voters(&[1, 2, 3]), AdminError::NoChange),
-        (S1, voters(&[1, 3]), AdminError::UnsafeChange),
-        (S1, voters(&[3, 4]), AdminError::UnsafeChange),
+        (S1, change_voters(&[1, 2, 3]), AdminError::NoChange),
+        (S1, change_voters(&[1, 3]), AdminError::UnsafeChange),
+        (S1, change_voters(&[3, 4]), AdminError::UnsafeChange),
         (
             S1,
             AdminCommand::AddVoter { store: s2 },
@@ -107,12 +111,12 @@ fn store_rejects_with_reason() {
             AdminError::TimedOut,
         ),
     ] {
-        let mut sim = cluster(true);
+        let mut sim = five_store_cluster(true);
         crash(&mut sim, s3);
         sim.run_ms(1_000);
         admin(&mut sim, target, command.clone());
         assert_eq!(
-            results(&mut sim),
+            wait_for_results(&mut sim),
             [AdminState::Failed(error)],
             "{command:?}"
         );
@@ -120,7 +124,7 @@ fn store_rejects_with_reason() {
 }
 
 #[test]
-fn scheduler_reports_result() {
+fn scheduler_reports_result_of_each_request() {
     let (region, s2, s4) = (R1, store(2), store(4));
     for (request, expected) in [
         (OperatorRequest::AddPeer { region, store: s4 }, Ok(())),
@@ -133,8 +137,8 @@ fn scheduler_reports_result() {
             Ok(()),
         ),
         (OperatorRequest::TransferLeader { region, to: s2 }, Ok(())),
-        (split("m"), Ok(())),
-        (split(""), Err(AdminError::BadSplitKey)),
+        (split_request("m"), Ok(())),
+        (split_request(""), Err(AdminError::BadSplitKey)),
         (
             OperatorRequest::AddPeer { region, store: s2 },
             Err(AdminError::HasPeer(s2)),
@@ -148,32 +152,32 @@ fn scheduler_reports_result() {
             Err(AdminError::NoOperator),
         ),
     ] {
-        let mut sim = cluster(true);
+        let mut sim = five_store_cluster(true);
         send_request(&mut sim, request.clone());
         let expected = expected.map_or_else(AdminState::Failed, |()| AdminState::Done);
-        assert_eq!(results(&mut sim), [expected], "{request:?}");
+        assert_eq!(wait_for_results(&mut sim), [expected], "{request:?}");
     }
 }
 
 #[test]
 fn requests_that_need_crashed_scheduler_fail() {
-    let mut sim = cluster(true);
+    let mut sim = five_store_cluster(true);
     crash(&mut sim, SCHEDULER);
-    send_request(&mut sim, split("m"));
-    admin(&mut sim, S1, voters(&[1, 4]));
+    send_request(&mut sim, split_request("m"));
+    admin(&mut sim, S1, change_voters(&[1, 4]));
     let unavailable = AdminState::Failed(AdminError::SchedulerUnavailable);
-    assert_eq!(results(&mut sim), [unavailable; 2]);
+    assert_eq!(wait_for_results(&mut sim), [unavailable; 2]);
 }
 
 /// The first split raises the region's version, which must not count as the result of the second.
 #[test]
-fn second_split_is_done_only_at_its_own_key() {
+fn first_split_does_not_complete_second_split_request() {
     for delay_ms in (0..200).step_by(20) {
-        let mut sim = cluster(true);
-        send_request(&mut sim, split("m"));
+        let mut sim = five_store_cluster(true);
+        send_request(&mut sim, split_request("m"));
         sim.run_ms(delay_ms);
-        send_request(&mut sim, split("f"));
-        let [result] = results(&mut sim);
+        send_request(&mut sim, split_request("f"));
+        let [result] = wait_for_results(&mut sim);
         let regions = frame(&mut sim).regions;
         let is_split = regions.iter().any(|it| it.region.start == "f");
         assert_eq!(result == AdminState::Done, is_split, "after {delay_ms} ms");
@@ -182,23 +186,23 @@ fn second_split_is_done_only_at_its_own_key() {
 
 #[test]
 fn stuck_change_times_out_and_can_still_complete() {
-    let mut sim = cluster(false);
+    let mut sim = five_store_cluster(false);
     crash(&mut sim, store(4));
-    admin(&mut sim, S1, voters(&[1, 4]));
-    assert_eq!(results(&mut sim), [AdminState::Pending]);
-    admin(&mut sim, S1, voters(&[1, 5]));
+    admin(&mut sim, S1, change_voters(&[1, 4]));
+    assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
+    admin(&mut sim, S1, change_voters(&[1, 5]));
     sim.run_ms(ADMIN_TIMEOUT_MS);
     let expected = [AdminError::TimedOut, AdminError::ChangeInProgress];
-    assert_eq!(results(&mut sim), expected.map(AdminState::Failed));
+    assert_eq!(wait_for_results(&mut sim), expected.map(AdminState::Failed));
     start(&mut sim, store(4));
-    assert_eq!(results::<2>(&mut sim)[0], AdminState::Done);
+    assert_eq!(wait_for_results::<2>(&mut sim)[0], AdminState::Done);
 }
 
 #[test]
 fn restart_interrupts_pending_request() {
     let restarts: [fn(&mut Sim); 2] = [Sim::reload, |sim| crash(sim, SCHEDULER)];
     for restart in restarts {
-        let mut sim = cluster(true);
+        let mut sim = five_store_cluster(true);
         isolate(&mut sim, &[store(4)]);
         send_request(
             &mut sim,
@@ -207,31 +211,34 @@ fn restart_interrupts_pending_request() {
                 store: store(4),
             },
         );
-        assert_eq!(results(&mut sim), [AdminState::Pending]);
+        assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
         restart(&mut sim);
         assert_eq!(
-            results(&mut sim),
+            wait_for_results(&mut sim),
             [AdminState::Failed(AdminError::Interrupted)]
         );
     }
 }
 
 #[test]
-fn actions_cannot_choose_ids_or_invalid_voters() {
+fn explicit_peer_ids_and_invalid_voters_are_rejected() {
     let peer = PeerMeta {
         id: PeerId::new(99),
         store: store(4),
     };
-    let mut sim = cluster(true);
+    let mut sim = five_store_cluster(true);
     for (command, misuse) in [
         (
             AdminCommand::Step(OperatorStep::AddPeer { peer }),
             Misuse::NamesNewIds,
         ),
-        (voters(&[]), Misuse::BadVoters),
-        (voters(&[4, 4]), Misuse::BadVoters),
-        (voters(&[0]), Misuse::NoSuchStore { store: SCHEDULER }),
-        (voters(&[6]), Misuse::NoSuchStore { store: store(6) }),
+        (change_voters(&[]), Misuse::BadVoters),
+        (change_voters(&[4, 4]), Misuse::BadVoters),
+        (
+            change_voters(&[0]),
+            Misuse::NoSuchStore { store: SCHEDULER },
+        ),
+        (change_voters(&[6]), Misuse::NoSuchStore { store: store(6) }),
     ] {
         let request = AdminRequest {
             region: R1,
@@ -243,7 +250,7 @@ fn actions_cannot_choose_ids_or_invalid_voters() {
 
 #[test]
 fn store_with_slow_clock_is_not_considered_down() {
-    let mut sim = cluster(true);
+    let mut sim = five_store_cluster(true);
     set(&mut sim, "store_down_ms", 1_000);
     for (store, rate) in [(SCHEDULER, ClockRate::DOUBLE), (store(5), ClockRate::HALF)] {
         act(&mut sim, Action::Drift { store, rate });

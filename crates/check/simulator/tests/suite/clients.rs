@@ -24,25 +24,25 @@ use crate::support::{
     wait_for_result,
 };
 
-fn b(text: &str) -> Bytes {
+fn to_bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
 }
 
 fn append(key: &str, value: &str) -> Command {
-    let (key, value) = (b(key), b(value));
+    let (key, value) = (to_bytes(key), to_bytes(value));
     Command::Append { key, value }
 }
 
 fn cas(key: &str, expected: Option<&str>, new: &str) -> Command {
     Command::CompareAndSet {
-        key: b(key),
-        expected: expected.map(b),
-        new: b(new),
+        key: to_bytes(key),
+        expected: expected.map(to_bytes),
+        new: to_bytes(new),
     }
 }
 
 fn cas_result(swapped: bool, found: Option<&str>) -> CommandResult {
-    let found = found.map(b);
+    let found = found.map(to_bytes);
     CommandResult::CompareAndSet { swapped, found }
 }
 
@@ -196,8 +196,8 @@ fn raw_group_supports_append_and_cas() {
     for (store, _) in sim.conductor().running_stores() {
         let data = sim.node(store).expect("node is down").data();
         assert_eq!(
-            data.get(&(ColumnFamily::Default, b("list"))),
-            Some(&b("c")),
+            data.get(&(ColumnFamily::Default, to_bytes("list"))),
+            Some(&to_bytes("c")),
             "{store}"
         );
     }
@@ -321,7 +321,7 @@ fn open_loop_client_caps_pending_operations() {
 }
 
 #[test]
-fn history_can_include_page_client() {
+fn history_includes_ui_client_only_when_enabled() {
     let history = |records: bool| {
         let mut sim = Sim::new(three_stores(None));
         if records {
@@ -329,7 +329,7 @@ fn history_can_include_page_client() {
         }
         let id = submit(&mut sim, put("k", "v"), None);
         wait_for_result(&mut sim, id);
-        (check_linearizable(&mut sim).events.len(), sim.end())
+        (check_linearizable(&mut sim).events.len(), sim.segment_end())
     };
     let ((without, end), (with, other_end)) = (history(false), history(true));
     assert_eq!((without, with), (0, 2));
@@ -451,8 +451,12 @@ fn scan_crosses_region_boundaries() {
         ("f", "t", 10, "fn"),
         ("u", "", 10, "z"),
     ] {
-        let id = submit(&mut sim, Command::scan(b(start), b(end), limit), None);
-        let pair = |key: char| (b(&key.to_string()), b(&key.to_string()));
+        let id = submit(
+            &mut sim,
+            Command::scan(to_bytes(start), to_bytes(end), limit),
+            None,
+        );
+        let pair = |key: char| (to_bytes(&key.to_string()), to_bytes(&key.to_string()));
         let pairs = expected.chars().map(pair).collect();
         assert_eq!(wait_for_result(&mut sim, id), CommandResult::Scan { pairs });
     }

@@ -6,7 +6,7 @@ use types::action::Action;
 
 use crate::support::{
     Sim, converge,
-    invariants::{Invariants, acknowledged, assert_writes_persisted},
+    invariants::{Invariants, acknowledged_writes, assert_writes_persisted},
     seconds,
 };
 
@@ -26,7 +26,7 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     invariants.check_invariants(&mut sim);
     let history = sim.conductor_mut().take_history();
     assert_eq!(history.skipped, 0, "seed {seed}");
-    let acknowledged = acknowledged(&history);
+    let acknowledged = acknowledged_writes(&history);
     sim.run_ms(1_000);
     assert_writes_persisted(&sim, &acknowledged);
     Run {
@@ -42,7 +42,7 @@ struct Run {
     sim: Sim,
 }
 
-fn with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
+fn config_with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
     let until = seconds(15);
     let mut config = simulator::random_config(seed, until);
     config.script = draw_plan(
@@ -85,7 +85,7 @@ fn check_random_faults(seeds: Range<u64>) {
 fn loss_duplication_and_reordering_are_safe() {
     for seed in 100..120 {
         let kinds = [FaultKind::Loss, FaultKind::Duplicate, FaultKind::Reorder];
-        let run = check_safety(seed, with_faults(seed, &kinds));
+        let run = check_safety(seed, config_with_faults(seed, &kinds));
         assert!(run.writes > 0, "seed {seed}");
     }
 }
@@ -94,7 +94,7 @@ fn loss_duplication_and_reordering_are_safe() {
 fn pending_disk_write_may_or_may_not_survive_crash() {
     let (mut kept, mut lost) = (0, 0);
     for seed in 200..230 {
-        let mut config = with_faults(seed, &[FaultKind::Crash, FaultKind::Disk]);
+        let mut config = config_with_faults(seed, &[FaultKind::Crash, FaultKind::Disk]);
         config.cluster.settings.disk_ms_min = 20;
         config.cluster.settings.disk_ms_max = 60;
         config

@@ -42,7 +42,7 @@ fn raw_group_is_safe_under_faults_and_replays() {
         let recording = Recording::decode(sim.recording()).expect("invalid recording");
         let replayed = replay_nodes::<GroupNode>(&recording, &GroupSetup::default());
         let replayed = replayed.expect("replay diverged");
-        assert_eq!(replayed.segments, [sim.end()], "seed {seed}");
+        assert_eq!(replayed.segments, [sim.segment_end()], "seed {seed}");
     }
     assert!(applied > 20, "{applied} keys were applied, too few");
 }
@@ -72,7 +72,7 @@ fn raw_group_converges_after_healing() {
     }
 }
 
-/// Four stores. The first three form a group.
+/// Creates four stores, of which the first three are the voters of a Raft group.
 fn three_voter_group(preset: Preset) -> (Group, GroupSetup) {
     let mut config = SimulationConfig::without_faults(7);
     config.cluster.settings.stores = 4;
@@ -101,7 +101,7 @@ fn leader(sim: &Group) -> Option<StoreId> {
     newest.map(|(store, _)| store)
 }
 
-fn admin(sim: &mut Group, store: StoreId, command: AdminCommand) {
+fn send_admin_command(sim: &mut Group, store: StoreId, command: AdminCommand) {
     let region = sim.conductor().region().id;
     let request = AdminRequest { region, command };
     assert!(sim.act(Action::Admin { store, request }).is_ok());
@@ -110,7 +110,7 @@ fn admin(sim: &mut Group, store: StoreId, command: AdminCommand) {
 fn change_membership(sim: &mut Group, change: SingleChange) {
     let leader = leader(sim).expect("no leader");
     let change = ConfChange::single(change);
-    admin(sim, leader, AdminCommand::ChangePeers { change });
+    send_admin_command(sim, leader, AdminCommand::ChangePeers { change });
 }
 
 fn put(sim: &mut Group, key: &str, value: &str) {
@@ -119,7 +119,7 @@ fn put(sim: &mut Group, key: &str, value: &str) {
     sim.run_ms(500);
 }
 
-fn value(sim: &Group, store: StoreId, key: &str) -> Option<Bytes> {
+fn stored_value(sim: &Group, store: StoreId, key: &str) -> Option<Bytes> {
     let key = (
         ColumnFamily::Default,
         Bytes::copy_from_slice(key.as_bytes()),
@@ -159,11 +159,17 @@ fn added_peer_gets_snapshot_and_persists_membership() {
     let node = sim.node(newcomer).expect("node is down");
     assert_eq!(node.raft().conf_state(), &voters(&[1, 2, 3, 4]));
     assert_eq!(node.raft().log().truncated().index, truncated);
-    assert_eq!(value(&sim, newcomer, "a"), Some(Bytes::from_static(b"1")));
-    assert_eq!(value(&sim, newcomer, "b"), Some(Bytes::from_static(b"2")));
+    assert_eq!(
+        stored_value(&sim, newcomer, "a"),
+        Some(Bytes::from_static(b"1"))
+    );
+    assert_eq!(
+        stored_value(&sim, newcomer, "b"),
+        Some(Bytes::from_static(b"2"))
+    );
     let recording = Recording::decode(sim.recording()).expect("invalid recording");
     let replayed = replay_nodes::<GroupNode>(&recording, &setup).expect("replay diverged");
-    assert_eq!(replayed.segments, [sim.end()]);
+    assert_eq!(replayed.segments, [sim.segment_end()]);
 }
 
 #[test]
@@ -178,7 +184,7 @@ fn compaction_survives_restart() {
         .expect("node is down")
         .raft()
         .applied_index();
-    admin(&mut sim, store, AdminCommand::CompactLog { keep: 2 });
+    send_admin_command(&mut sim, store, AdminCommand::CompactLog { keep: 2 });
     sim.run_ms(200);
     let truncated = |sim: &Group| {
         let log = sim.node(store).expect("node is down").raft().log();
@@ -189,7 +195,10 @@ fn compaction_survives_restart() {
     assert!(sim.act(Action::Start { store }).is_ok());
     sim.run_ms(2_000);
     assert_eq!(truncated(&sim), applied.get() - 2);
-    assert_eq!(value(&sim, store, "a"), Some(Bytes::from_static(b"5")));
+    assert_eq!(
+        stored_value(&sim, store, "a"),
+        Some(Bytes::from_static(b"5"))
+    );
 }
 
 #[test]
@@ -204,8 +213,11 @@ fn removed_leader_is_replaced_in_both_dialects() {
         assert!(replaced, "{preset:?}: no new leader after 10 s");
         put(&mut sim, "a", "1");
         let store = leader(&sim).expect("no leader");
-        assert_eq!(value(&sim, store, "a"), Some(Bytes::from_static(b"1")));
-        assert_eq!(value(&sim, removed, "a"), None);
+        assert_eq!(
+            stored_value(&sim, store, "a"),
+            Some(Bytes::from_static(b"1"))
+        );
+        assert_eq!(stored_value(&sim, removed, "a"), None);
     }
 }
 
@@ -214,7 +226,7 @@ fn admin_can_transfer_leadership() {
     let (mut sim, _) = three_voter_group(Preset::Etcd);
     let before = leader(&sim).expect("no leader");
     let to = PeerId::new(before.get() % 3 + 1);
-    admin(&mut sim, before, AdminCommand::TransferLeader { to });
+    send_admin_command(&mut sim, before, AdminCommand::TransferLeader { to });
     let soon = sim.run_until_condition(300, |sim| leader(sim) == Some(StoreId::new(to.get())));
     assert!(soon, "leader is {:?}", leader(&sim));
 }

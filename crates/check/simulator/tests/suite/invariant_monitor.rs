@@ -60,7 +60,10 @@ fn checking_does_not_change_run() {
             sim.conductor_mut().enable_invariant_checks();
         }
         sim.run_until(until);
-        (sim.conductor().invariant_counts().observations, sim.end())
+        (
+            sim.conductor().invariant_counts().observations,
+            sim.segment_end(),
+        )
     };
     let ((checked, watched), (none, unwatched)) = (run(true), run(false));
     assert!(checked > 1_000 && none == 0, "{checked} and {none}");
@@ -134,7 +137,7 @@ fn histories_are_linearizable_across_reloads() {
 }
 
 #[test]
-fn unwritten_value_is_reported_with_operation() {
+fn read_of_never_written_value_is_reported() {
     let mut gets = 0;
     let wrong = CommandResult::Get {
         value: Some("never written".into()),

@@ -266,7 +266,7 @@ fn message_can_be_dropped_delayed_and_duplicated() {
 fn invalid_message_or_link_action_has_no_effect() {
     let (mut sim, message) = cluster_with_message(7);
     act(&mut sim, message_action(&message, MessageAction::Double));
-    let before = sim.end();
+    let before = sim.segment_end();
     let id = message.id;
     let gone = MessageFrame {
         id: types::event::OutputId {
@@ -311,7 +311,7 @@ fn invalid_message_or_link_action_has_no_effect() {
     ] {
         assert_eq!(sim.act(action), Err(misuse));
     }
-    assert_eq!(sim.end(), before);
+    assert_eq!(sim.segment_end(), before);
 }
 
 #[test]

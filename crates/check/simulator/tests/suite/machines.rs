@@ -71,7 +71,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
         sim.act(Action::Pause { store }),
         Err(Misuse::AlreadyPaused { store })
     );
-    // Messages that it sent before may be in flight.
+    // Wait for the messages that the store sent before the pause to be delivered.
     sim.run_ms(100);
     let sent = |sim: &mut Sim| {
         let in_flight = frame(sim).messages;
@@ -185,7 +185,7 @@ fn full_disk_blocks_acks_until_space_is_freed() {
         assert!(shown.disk_full && shown.writing.is_some(), "{shown:?}");
     }
     assert!(sim.counts().full_disks > 0);
-    // With the leader, these are a majority.
+    // Free the disks of just enough followers to form a majority with the leader.
     for &store in &full[..full.len() / 2] {
         act(&mut sim, Action::FillDisk { store, full: false });
     }
@@ -348,7 +348,7 @@ fn wipe_followers(seed: u64, identity: Identity) -> Option<invariants::Violation
 }
 
 #[test]
-fn wipe_is_violation_only_if_id_is_kept() {
+fn wiping_disk_violates_safety_only_if_store_keeps_id() {
     for seed in 0..10 {
         let violation = wipe_followers(seed, Identity::Kept);
         let violation = violation.expect("data loss was not detected");
@@ -414,7 +414,7 @@ fn has_acked(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
 }
 
 #[test]
-fn crash_point_determines_write_and_ack() {
+fn crash_point_decides_if_entry_is_persisted_and_acked() {
     for (point, is_written, is_acked) in [
         (CrashPoint::BeforeWrite, false, false),
         (CrashPoint::AfterWrite, true, false),
@@ -466,7 +466,7 @@ fn split_is_atomic_across_crash() {
         let report = audit::check(&[(id, image)]);
         assert!(report.is_clean(), "seed {seed}: {:?}", report.findings);
         found.insert(parts);
-        // The host may have restarted it already.
+        // Ignore the error if the host has already restarted the store.
         drop(sim.act(Action::Start { store: id }));
         let has_both = |sim: &mut Sim| region_count(sim, id) == 2;
         assert!(sim.run_until_condition(10_000, has_both), "seed {seed}");

@@ -63,7 +63,7 @@ fn check_no_violation(sim: &Sim, seed: u64) {
 
 /// Combines region moves, all read modes, sessions, an unreliable host, and periodic scheduler
 /// crashes.
-fn unreliable(seed: u64) -> SimulationConfig {
+fn unreliable_config(seed: u64) -> SimulationConfig {
     let mut config = config(seed, &FaultKind::BASIC);
     let settings = &mut config.cluster.settings;
     settings.replicas = 3;
@@ -88,7 +88,7 @@ fn unreliable(seed: u64) -> SimulationConfig {
 }
 
 /// Runs a seed. Returns the number of regions at the end, and the number of operations.
-fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
+fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
     let initial = config.cluster.settings;
     let mut sim = Sim::new(config);
     sim.conductor_mut().stop_recording();
@@ -108,7 +108,7 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
         }));
     }
     sim.run_ms(3_000);
-    let regions = read_all(&mut sim);
+    let regions = read_all_keys(&mut sim);
     check_no_violation(&sim, seed);
     events.extend(sim.conductor_mut().take_history());
     let converted = events.convert().expect("incomplete history");
@@ -125,7 +125,7 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
 }
 
 /// Reads every key and returns the scheduler's region count.
-fn read_all(sim: &mut Sim) -> usize {
+fn read_all_keys(sim: &mut Sim) -> usize {
     for key in 0..60 {
         let key = Bytes::from(format!("k{key:03}"));
         let id = submit(sim, Command::get(key), None);
@@ -143,7 +143,7 @@ fn read_all(sim: &mut Sim) -> usize {
 #[test]
 fn regions_split_under_load() {
     for seed in 0..4 {
-        let (regions, operations) = run(seed, config(seed, &[]));
+        let (regions, operations) = run_and_check(seed, config(seed, &[]));
         assert!(regions > 3, "seed {seed}: {regions} regions");
         assert!(operations > 500, "seed {seed}: {operations} operations");
     }
@@ -153,7 +153,7 @@ fn regions_split_under_load() {
 fn regions_survive_faults_and_compaction() {
     let mut regions = 0;
     for seed in 0..8 {
-        regions += run(seed, config(seed, &DISRUPTIVE_FAULTS)).0;
+        regions += run_and_check(seed, config(seed, &DISRUPTIVE_FAULTS)).0;
     }
     assert!(regions > 24, "{regions} regions in all runs");
 }
@@ -161,7 +161,7 @@ fn regions_survive_faults_and_compaction() {
 #[test]
 fn regions_survive_basic_faults() {
     for seed in 100..108 {
-        run(seed, config(seed, &FaultKind::BASIC));
+        run_and_check(seed, config(seed, &FaultKind::BASIC));
     }
 }
 
@@ -169,7 +169,7 @@ fn regions_survive_basic_faults() {
 fn regions_survive_moves_and_scheduler_crashes() {
     // The last three seeds are regression cases.
     for seed in (200..205).chain([1001, 1011, 1131]) {
-        run(seed, unreliable(seed));
+        run_and_check(seed, unreliable_config(seed));
     }
 }
 
@@ -177,9 +177,9 @@ fn regions_survive_moves_and_scheduler_crashes() {
 #[ignore = "slow: more seeds"]
 fn regions_survive_faults_on_more_seeds() {
     for nth in 0..12 {
-        run(4 + nth, config(4 + nth, &[]));
-        run(8 + nth, config(8 + nth, &DISRUPTIVE_FAULTS));
-        run(108 + nth, config(108 + nth, &FaultKind::BASIC));
-        run(205 + nth, unreliable(205 + nth));
+        run_and_check(4 + nth, config(4 + nth, &[]));
+        run_and_check(8 + nth, config(8 + nth, &DISRUPTIVE_FAULTS));
+        run_and_check(108 + nth, config(108 + nth, &FaultKind::BASIC));
+        run_and_check(205 + nth, unreliable_config(205 + nth));
     }
 }

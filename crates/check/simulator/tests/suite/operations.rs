@@ -124,7 +124,7 @@ fn scan_is_ordered_and_skips_deleted_key() {
 #[test]
 fn invalid_action_has_no_effect() {
     let (mut sim, _) = cluster_with_leader(1);
-    let before = sim.end();
+    let before = sim.segment_end();
     let set = |name: &str, value| Action::Set {
         name: name.to_owned(),
         value,
@@ -170,7 +170,7 @@ fn invalid_action_has_no_effect() {
     for (action, misuse) in cases {
         assert_eq!(sim.act(action), Err(misuse));
     }
-    assert_eq!(sim.end(), before);
+    assert_eq!(sim.segment_end(), before);
     assert_eq!(sim.act(set("loss_permille", 10)), Ok(ActionOutcome::Done));
-    assert_ne!(sim.end(), before);
+    assert_ne!(sim.segment_end(), before);
 }

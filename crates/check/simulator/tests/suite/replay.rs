@@ -13,7 +13,7 @@ use crate::support::{
     Sim, check_replay, cluster_with_leader, crash, seconds, start, wait_for_leader, write,
 };
 
-fn run(seed: u64, host: HostConfig) -> Sim {
+fn run_random_cluster(seed: u64, host: HostConfig) -> Sim {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);
     config.host = host;
@@ -25,25 +25,25 @@ fn run(seed: u64, host: HostConfig) -> Sim {
 #[test]
 fn replay_matches_original_hashes() {
     for seed in 0..60 {
-        check_replay(&mut run(seed, HostConfig::new(seed)));
+        check_replay(&mut run_random_cluster(seed, HostConfig::new(seed)));
     }
 }
 
 #[test]
 fn replay_matches_with_unreliable_host() {
     for seed in 0..100 {
-        check_replay(&mut run(seed, HostConfig::unreliable(seed)));
+        check_replay(&mut run_random_cluster(seed, HostConfig::unreliable(seed)));
     }
 }
 
 #[test]
-fn driven_client_operations_are_replayed() {
+fn replay_includes_externally_submitted_operations() {
     let (mut sim, _) = cluster_with_leader(7);
     sim.conductor_mut().set_client_loss(300);
     for nth in 0..40 {
         let client = ClientId::new(50 + nth % 4);
         let command = Command::put(format!("k{nth}"), "v");
-        sim.conductor_mut().drive(client, command);
+        sim.conductor_mut().submit_as_client(client, command);
         sim.run_ms(20);
     }
     assert!(sim.conductor().lost_client_messages() > 0);
@@ -53,7 +53,7 @@ fn driven_client_operations_are_replayed() {
 #[test]
 fn observing_does_not_change_run() {
     for seed in 0..10 {
-        let unobserved = run(seed, HostConfig::new(seed));
+        let unobserved = run_random_cluster(seed, HostConfig::new(seed));
         let until = seconds(10);
         let mut sim = Sim::new(simulator::random_config(seed, until));
         for half in 1..=20 {
@@ -61,7 +61,7 @@ fn observing_does_not_change_run() {
             sim.recording();
             sim.conductor_mut().frame();
         }
-        assert_eq!(sim.end(), unobserved.end(), "seed {seed}");
+        assert_eq!(sim.segment_end(), unobserved.segment_end(), "seed {seed}");
         check_replay(&mut sim);
     }
 }
@@ -125,7 +125,7 @@ fn reload_keeps_partition_and_abandons_operations() {
 
 #[test]
 fn truncated_recording_replays_complete_chunks() {
-    let mut sim = run(3, HostConfig::unreliable(3));
+    let mut sim = run_random_cluster(3, HostConfig::unreliable(3));
     let mut chunked = Sim::new({
         let mut config = simulator::random_config(3, seconds(10));
         config.host = HostConfig::unreliable(3);
@@ -134,7 +134,7 @@ fn truncated_recording_replays_complete_chunks() {
     let mut ends = Vec::new();
     for second in 1..=10 {
         chunked.run_until(seconds(second));
-        ends.push((chunked.recording().len(), chunked.end()));
+        ends.push((chunked.recording().len(), chunked.segment_end()));
     }
     let bytes = chunked.recording().to_vec();
     for (length, end) in &ends {
@@ -194,7 +194,7 @@ fn corrupted_recording_is_rejected() {
         Err(RecordingError::NotARecording { at: 0 })
     ));
     assert!(Recording::decode(b"").is_err());
-    let mut sim = run(4, HostConfig::unreliable(4));
+    let mut sim = run_random_cluster(4, HostConfig::unreliable(4));
     let bytes = sim.recording().to_vec();
     for at in (0..bytes.len()).step_by(61) {
         let mut corrupted = bytes.clone();

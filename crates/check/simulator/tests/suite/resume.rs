@@ -81,7 +81,7 @@ fn resumed_run_makes_progress_and_replays() {
         while sim.conductor().is_round_open() {
             sim.run_ms(1);
         }
-        let moment = sim.end();
+        let moment = sim.segment_end();
         let recording = Recording::decode(sim.recording()).expect("invalid recording");
         let recording = match seed % 2 {
             0 => recording,
@@ -110,7 +110,8 @@ fn resumed_run_makes_progress_and_replays() {
             .seek(Goal::Event { event, now })
             .expect("seek failed");
         let at_takeover = playback.hashes().expect("no position");
-        // Late outputs arrived at that instant, so the conductor's state may differ.
+        // Skip the conductor's hash, which may differ because late store outputs were delivered at
+        // the instant of the takeover.
         let known = (at_takeover.run, at_takeover.stores);
         assert_eq!(known, (moment.run, moment.stores), "seed {seed}");
     }
@@ -128,7 +129,7 @@ fn resumed_run_keeps_leader_and_crashed_stores() {
     let before = sim.conductor_mut().frame();
     let recording = Recording::decode(sim.recording()).expect("invalid recording");
     let mut host = Host::take_over(replay_to_end(recording));
-    // Less than an election timeout.
+    // Run for less than an election timeout, so that no new election can start.
     host.run_until(before.now.plus(50_000));
     let after = host.conductor.frame();
     let store_states = |frame: &types::frame::Frame| -> Vec<_> {

@@ -17,7 +17,7 @@ use types::{
 
 use crate::support::{Sim, act, crash, frame, peer, seconds, set, start, store, store_ids};
 
-/// A candidate wins with a single vote.
+/// Faulty Raft rules under which a candidate wins an election with a single vote.
 static ONE_VOTE_WINS: Rules = Rules {
     raft: &raft::Rules {
         vote_result: |_, yes, _| {
@@ -82,7 +82,7 @@ fn two_leaders_in_one_term_are_reported() {
 }
 
 #[test]
-fn same_seed_passes_with_correct_rules() {
+fn high_latency_is_safe_with_correct_rules() {
     let mut sim = checked_cluster(SimulationConfig::without_faults(4));
     set(&mut sim, "latency_ms_max", 900);
     set(&mut sim, "latency_ms_min", 800);
@@ -106,7 +106,7 @@ fn run_replays_with_rule_changes() {
         assert!(frame(&mut sim).stores[0].rules.is_some());
         set_rule(&mut sim, store(1), None);
         sim.run_until(until);
-        let end = sim.end();
+        let end = sim.segment_end();
         let recording = Recording::decode(sim.recording()).expect("invalid recording");
         assert_eq!(recording.segments[0].engine_version, ENGINE_VERSION);
         let replayed = replay_nodes::<Server>(&recording, &RuleRegistries::from(REGISTRY))
@@ -162,7 +162,7 @@ fn rules_survive_crashes_and_reloads() {
 fn unknown_rules_are_rejected() {
     let mut sim = checked_cluster(SimulationConfig::without_faults(1));
     sim.run_ms(100);
-    let before = (sim.end(), sim.recording().len());
+    let before = (sim.segment_end(), sim.recording().len());
     let name = "no such rule".to_owned();
     let refused = sim.act(Action::Rule {
         store: store(1),
@@ -174,5 +174,5 @@ fn unknown_rules_are_rejected() {
         name: None,
     });
     assert_eq!(unknown_store, Err(Misuse::NoSuchStore { store: store(99) }));
-    assert_eq!((sim.end(), sim.recording().len()), before);
+    assert_eq!((sim.segment_end(), sim.recording().len()), before);
 }

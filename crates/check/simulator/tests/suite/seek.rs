@@ -46,7 +46,7 @@ fn seek_reproduces_original_hashes() {
         for moment in 1..=20 {
             sim.run_until(VirtualTime::new(moment * 271_828));
             if !sim.conductor().is_round_open() {
-                ends.push(sim.end());
+                ends.push(sim.segment_end());
             }
             if moment == 10 {
                 sim.reload();
@@ -120,7 +120,8 @@ fn stepping_back_mirrors_stepping_forward() {
             segments.contains(&1) && segments.contains(&2),
             "{segments:?}"
         );
-        // An action between two rounds belongs to the moment after the second one.
+        // Compare only the event and the run hash, because playback attributes an action between
+        // two rounds to the position after the second round.
         for end in forward.iter().skip(1).rev() {
             playback.seek(Goal::Back).expect("step failed");
             let found = playback.hashes().expect("no position");
@@ -134,10 +135,10 @@ fn stepping_back_mirrors_stepping_forward() {
 fn seek_by_time_includes_events_up_to_that_time() {
     let mut sim = Sim::new(SimulationConfig::without_faults(5));
     sim.run_ms(2_000);
-    let early = sim.end();
+    let early = sim.segment_end();
     crash(&mut sim, store(1));
     sim.run_ms(3_000);
-    let late = sim.end();
+    let late = sim.segment_end();
     let mut playback = playback(&mut sim);
     let mut at = |ms: u64| {
         playback
@@ -158,13 +159,13 @@ fn leader(sim: &Sim) -> StoreId {
     let mut stores = (1..=5).map(store);
     let leads = |id: &StoreId| {
         let node = sim.node(*id).and_then(|node| node.store());
-        node.is_some_and(|node| node.leads(RegionId::new(1)))
+        node.is_some_and(|node| node.is_leader_of(RegionId::new(1)))
     };
     stores.find(leads).expect("no leader")
 }
 
 #[test]
-fn why_traces_leader_to_previous_leader_crash() {
+fn new_leader_is_traced_to_previous_leader_crash() {
     for seed in 0..5 {
         let mut sim = Sim::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
@@ -228,7 +229,7 @@ fn extended_recording_matches_fresh_playback() {
             }
             sim.run_ms(1_500);
             let recording = sim.recording();
-            let continued = followed.continued(next, &recording[known..]);
+            let continued = followed.append_chunks(next, &recording[known..]);
             followed = continued.expect("invalid recording");
             let recording = Recording::decode(recording).expect("invalid recording");
             followed.seek(end).expect("seek failed");
@@ -245,7 +246,7 @@ fn extended_recording_matches_fresh_playback() {
 }
 
 #[test]
-fn later_hashes_are_checked_after_discarding_old() {
+fn divergence_is_detected_after_discarding_checked_hashes() {
     let mut sim = Sim::new(simulator::random_config(2, seconds(4)));
     sim.run_ms(4_000);
     let mut recording = Recording::decode(sim.recording()).expect("invalid recording");
@@ -271,7 +272,7 @@ fn later_hashes_are_checked_after_discarding_old() {
     }
 }
 
-fn put(sim: &mut Sim) -> OperationId {
+fn submit_put(sim: &mut Sim) -> OperationId {
     let command = Command::put("colour", "red");
     match sim.act(Action::Submit { command, via: None }) {
         Ok(ActionOutcome::Submitted(id)) => id,
@@ -305,13 +306,13 @@ fn step_kinds(why: &[TimelineItem]) -> (Vec<(Option<StoreId>, &'static str)>, Op
 }
 
 #[test]
-fn why_traces_write_from_request_to_commit() {
+fn write_is_traced_from_request_to_commit() {
     for seed in 0..5 {
         let mut sim = Sim::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
         let leader = leader(&sim);
         let follower = store(if leader == store(1) { 2 } else { 1 });
-        let id = put(&mut sim);
+        let id = submit_put(&mut sim);
         sim.run_ms(1_000);
         let mut playback = playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(3_000_000));
@@ -344,7 +345,7 @@ fn why_traces_write_from_request_to_commit() {
 }
 
 #[test]
-fn why_omits_commit_without_quorum() {
+fn explanation_omits_commit_without_quorum() {
     let mut sim = Sim::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let leader = leader(&sim);
@@ -352,7 +353,7 @@ fn why_omits_commit_without_quorum() {
     for follower in others.take(3).collect::<Vec<_>>() {
         crash(&mut sim, follower);
     }
-    let id = put(&mut sim);
+    let id = submit_put(&mut sim);
     sim.run_ms(200);
     let mut playback = playback(&mut sim);
     let end = Goal::Time(VirtualTime::new(2_200_000));
@@ -367,7 +368,7 @@ fn why_omits_commit_without_quorum() {
 
 /// Queries causes for many topics in runs with faults.
 #[test]
-fn why_cites_past_events_and_answers_most_topics() {
+fn explanations_cite_past_events_and_cover_most_topics() {
     let (mut queried, mut answered) = (0, 0);
     for seed in 0..8 {
         let mut config = simulator::random_config(seed, seconds(5));
@@ -497,7 +498,8 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     ),
     (UntilEvent::Term(Term::new(8)), None, |before, frame| {
         let reaches = |frame: &Frame| frame.stores.iter().any(|it| it.term >= Term::new(8));
-        // A restarted store had reached its term before.
+        // Ignore stores that just restarted, because they had already reached their term before the
+        // crash.
         let starts = |fact: &FactFrame| matches!(fact.fact.body, FactBody::Started { .. });
         reaches(frame) && !reaches(before) && !frame.facts.iter().any(starts)
     }),
@@ -520,7 +522,7 @@ fn is_vote(fact: &FactFrame) -> bool {
     verdict == VoteVerdict::Granted && !pre_vote
 }
 
-/// A run with crashes, and with or without a reload.
+/// Runs a cluster with store crashes, and also reloads it if `reloads` is set.
 fn run_with_crashes(seed: u64, reloads: bool) -> Sim {
     let mut sim = Sim::new(SimulationConfig::without_faults(seed));
     for round in 0..4 {
@@ -612,13 +614,16 @@ fn run_until_stops_at_first_search_match() {
         let run = run.and_then(|run| run.advance(found.now));
         let mut run = run.expect("replay diverged").finish();
         let (conductor, host) = (&mut run.conductor, &mut run.host);
-        conductor.run_until(Some(until));
+        conductor.set_stop_event(Some(until));
         while conductor.event() < found.event {
-            assert!(!conductor.take_reached(), "{until:?} is met too early");
+            assert!(
+                !conductor.take_stop_event_reached(),
+                "{until:?} is met too early"
+            );
             let is_open = host.open_round(conductor, |conductor| conductor.next(found.now));
             assert!(is_open, "{until:?} is not met");
             host.close_round(conductor);
         }
-        assert!(conductor.take_reached(), "{until:?} is not met");
+        assert!(conductor.take_stop_event_reached(), "{until:?} is not met");
     }
 }

@@ -15,7 +15,8 @@ use crate::support::{
 
 const KEYS: u64 = 40;
 
-/// Three stores. S3 was cut off while the others wrote and compacted their logs.
+/// Creates a three-store cluster in which S3 was partitioned while the other stores accepted writes
+/// and compacted their logs.
 fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> Sim {
     let mut config = SimulationConfig::without_faults(seed);
     let settings = &mut config.cluster.settings;
@@ -60,7 +61,7 @@ fn assert_catches_up(sim: &mut Sim) {
 fn snapshot_chunks_do_not_starve_heartbeats() {
     for seed in 0..3 {
         let mut sim = cluster_with_lagging_store(seed, |_| {});
-        // A chunk takes a hundred milliseconds.
+        // At this bandwidth, sending one snapshot chunk takes 100 ms.
         set(&mut sim, "bytes_per_ms", 20);
         act(&mut sim, Action::Heal);
         let (mut chunks, mut states) = (BTreeSet::new(), BTreeSet::new());
@@ -132,9 +133,9 @@ fn snapshot_survives_crash_during_install() {
         let is_down = |sim: &mut Sim| sim.node(store(3)).is_none();
         assert!(sim.run_until_condition(30_000, is_down), "seed {seed}");
         assert_eq!(sim.counts().crashes_in_snapshot_install, 1);
-        // The snapshot is on its disk, so it needs no other store.
+        // S3 has already persisted the snapshot, so it must recover even while isolated.
         isolate(&mut sim, &[store(3)]);
-        // The host may have restarted it already.
+        // Ignore the error if the host has already restarted the store.
         drop(sim.act(Action::Start { store: store(3) }));
         assert_catches_up(&mut sim);
         act(&mut sim, Action::Heal);

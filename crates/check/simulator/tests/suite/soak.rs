@@ -50,7 +50,7 @@ fn run_soak(profile: Profile, seeds: u64) -> Totals {
 /// Formats each failure with the command that reproduces it.
 fn format_failures(totals: &Totals) -> Vec<String> {
     let failures = totals.failures.iter();
-    let lines = failures.map(|failure| format!("{failure}\n  {}", failure.command(None)));
+    let lines = failures.map(|failure| format!("{failure}\n  {}", failure.repro_command(None)));
     lines.collect()
 }
 

@@ -8,7 +8,7 @@ use types::action::{Action, MessageAction};
 
 use crate::support::{Sim, act, crash, frame, put, seconds, set, store, submit, wait_for_leader};
 
-/// A part of the state, and a change to it.
+/// The name of a part of the state, and a function that modifies that part.
 type Change = (&'static str, fn(&mut Sim));
 
 const CHANGES: [Change; 9] = [

@@ -27,9 +27,9 @@ fn step_processes_exactly_one_event() {
 #[test]
 fn step_delivers_at_most_one_input() {
     let mut conductor = new_conductor();
-    conductor.begin();
+    conductor.take_initial_effects();
     for id in 1..=3 {
-        conductor.loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
     for _ in 0..3 {
         match conductor.step_one() {
@@ -54,18 +54,18 @@ fn hashes_are_stable_without_steps() {
     config.host = HostConfig::unreliable(9);
     let mut sim = Sim::new(config);
     sim.run_until(until);
-    let end = sim.end();
+    let end = sim.segment_end();
     sim.conductor_mut().frame();
     sim.recording();
-    assert_eq!(sim.end(), end);
+    assert_eq!(sim.segment_end(), end);
     sim.run_until(until);
-    assert_eq!(sim.end(), end, "the clock should not advance");
+    assert_eq!(sim.segment_end(), end, "the clock should not advance");
 }
 
 #[test]
-fn boot_waits_for_loads_then_uses_one_round() {
+fn stores_boot_in_one_round_after_disks_load() {
     let mut conductor = new_conductor();
-    let effects = conductor.begin();
+    let effects = conductor.take_initial_effects();
     let load = |id| HostEffect::Load {
         store: StoreId::new(id),
         incarnation: types::id::Incarnation::new(1),
@@ -80,11 +80,11 @@ fn boot_waits_for_loads_then_uses_one_round() {
         Next::Held(vec![pending(1), pending(2), pending(3)])
     );
     for id in [3, 1] {
-        conductor.loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
     assert_eq!(conductor.next(seconds(9)), Next::Held(vec![pending(2)]));
     assert_eq!(conductor.now(), VirtualTime::ZERO);
-    conductor.load_late(StoreId::new(2));
+    conductor.on_load_late(StoreId::new(2));
     let Next::Round(round) = conductor.next(seconds(9)) else {
         panic!("expected a round that boots two stores");
     };
@@ -120,7 +120,7 @@ fn early_disk_completion_is_deferred() {
         conductor.submit_output(StoreId::new(id), output_with_write());
     }
     let before = conductor.state_hash();
-    conductor.disk_done(StoreId::new(2), Cycle::new(1));
+    conductor.on_write_done(StoreId::new(2), Cycle::new(1));
     assert_eq!(conductor.state_hash(), before);
     let Next::Held(pending) = conductor.next(seconds(1)) else {
         panic!("expected to wait for two disks");
@@ -179,9 +179,9 @@ fn new_conductor() -> Conductor {
 /// Returns a conductor that is waiting for the first outputs of its three stores.
 fn booting_conductor() -> Conductor {
     let mut conductor = new_conductor();
-    conductor.begin();
+    conductor.take_initial_effects();
     for id in 1..=3 {
-        conductor.loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
     assert!(matches!(conductor.next(VirtualTime::ZERO), Next::Round(_)));
     conductor

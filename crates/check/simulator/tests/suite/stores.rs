@@ -13,7 +13,7 @@ use crate::support::{
     Sim, act, check_replay, cluster_with_leader, frame, isolate, read, set, store, write,
 };
 
-/// Three replicas on four stores, and a scheduler.
+/// Creates a four-store cluster with three replicas and a scheduler.
 fn four_stores(seed: u64) -> Sim {
     cluster_with_stores(4, seed)
 }
@@ -196,8 +196,8 @@ fn stale_peer_learns_of_removal_via_scheduler() {
         act(&mut sim, Action::Operator { request });
         wait_for_members(&mut sim, |on| *on == [store(4), store(5)]);
         act(&mut sim, Action::Heal);
-        // Every member in the peer's view has left the region. It gets the current members from the
-        // scheduler, and they notify it of its removal.
+        // All members that the stale peer knows of have left the region. The peer gets the current
+        // members from the scheduler, and they notify it of its removal.
         let is_removed = |sim: &mut Sim| peer_count(sim, removed) == 0;
         assert!(
             sim.run_until_condition(20_000, is_removed),

@@ -106,7 +106,7 @@ pub(crate) fn region_count(sim: &Sim, store: StoreId) -> usize {
     node.map_or(0, |node| node.groups().count())
 }
 
-/// Changes a live setting.
+/// Changes a setting of the running cluster.
 pub(crate) fn set(sim: &mut Sim, name: &str, value: u64) {
     let name = name.to_owned();
     act(sim, Action::Set { name, value });
@@ -244,7 +244,11 @@ pub(crate) fn check_replay(sim: &mut Sim) -> Vec<SegmentEnd> {
     let seed = sim.conductor().settings().seed;
     match replay(&recording) {
         Ok(replayed) => {
-            assert_eq!(replayed.segments.last(), Some(&sim.end()), "seed {seed}");
+            assert_eq!(
+                replayed.segments.last(),
+                Some(&sim.segment_end()),
+                "seed {seed}"
+            );
             replayed.segments
         }
         Err(divergence) => panic!("seed {seed}: {divergence}"),

@@ -26,7 +26,7 @@ use crate::{
 const REGION: RegionId = RegionId::new(1);
 
 /// Returns the causal chain for `topic` at the end of the run.
-fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<TimelineItem> {
+fn causal_chain(sim: &mut Sim, topic: WhyTopic) -> Vec<TimelineItem> {
     let mut playback = playback(sim);
     let end = Goal::Time(VirtualTime::new(1 << 40));
     playback.seek(end).expect("seek failed");
@@ -34,7 +34,7 @@ fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<TimelineItem> {
 }
 
 /// Returns the store and a label for each step in the chain. User actions have no store.
-fn labels(why: &[TimelineItem]) -> Vec<(Option<StoreId>, &'static str)> {
+fn step_labels(why: &[TimelineItem]) -> Vec<(Option<StoreId>, &'static str)> {
     let label = |body: &FactBody| match body {
         FactBody::PeerRemoved { .. } => "destroyed",
         FactBody::Crashed(_) => "crashed",
@@ -64,7 +64,7 @@ fn labels(why: &[TimelineItem]) -> Vec<(Option<StoreId>, &'static str)> {
     why.iter().map(link).collect()
 }
 
-fn stores(sim: &mut Sim) -> Vec<StoreFrame> {
+fn store_frames(sim: &mut Sim) -> Vec<StoreFrame> {
     frame(sim).stores
 }
 
@@ -75,19 +75,19 @@ fn vote_is_traced_to_campaign_and_crash() {
         crash(&mut sim, first);
         let second = wait_for_leader(&mut sim, &[first]);
         sim.run_ms(300);
-        let stores = stores(&mut sim);
+        let stores = store_frames(&mut sim);
         let mut voters = stores.iter().filter(|it| it.vote == Some(second));
         let voter = voters
             .find(|it| it.id != second)
             .expect("no other voter")
             .id;
-        let why = why(&mut sim, WhyTopic::Vote(voter));
+        let why = causal_chain(&mut sim, WhyTopic::Vote(voter));
         let wanted = [
             (None, "you"),
             (Some(second), "campaigns"),
             (Some(voter), "votes"),
         ];
-        assert_eq!(labels(&why), wanted, "seed {seed}");
+        assert_eq!(step_labels(&why), wanted, "seed {seed}");
         let Some(TimelineItem::Fact(vote)) = why.last() else {
             panic!("{why:?}");
         };
@@ -109,20 +109,21 @@ fn missed_election_explains_missing_vote() {
         let (mut sim, first) = cluster_with_leader(seed);
         let others = store_ids(&sim).into_iter().filter(|it| *it != first);
         let others: Vec<StoreId> = others.collect();
-        // It learns of the new term only from the new leader.
+        // Isolate one follower, so that it misses the election and learns of the new term only from
+        // the new leader.
         isolate(&mut sim, &[others[0]]);
         crash(&mut sim, first);
         let second = wait_for_leader(&mut sim, &[first, others[0]]);
         act(&mut sim, Action::Heal);
         let follows = |sim: &mut Sim| {
-            let stores = stores(sim);
+            let stores = store_frames(sim);
             let missed = stores.iter().find(|it| it.id == others[0]);
             missed.is_some_and(|it| it.leader == Some(second) && it.vote.is_none())
         };
         if !sim.run_until_condition(2_000, follows) {
             continue;
         }
-        let steps = labels(&why(&mut sim, WhyTopic::Vote(others[0])));
+        let steps = step_labels(&causal_chain(&mut sim, WhyTopic::Vote(others[0])));
         assert!(steps.contains(&(Some(second), "leads")), "{steps:?}");
         assert!(steps.contains(&(Some(others[0]), "follows")), "{steps:?}");
         return;
@@ -169,9 +170,9 @@ fn rejected_append_reports_missing_entry() {
         "no append was rejected"
     );
     let cause = cause.get().expect("condition was met");
-    let why = why(&mut sim, WhyTopic::Report(behind, cause));
+    let why = causal_chain(&mut sim, WhyTopic::Report(behind, cause));
     assert_eq!(
-        labels(&why).last(),
+        step_labels(&why).last(),
         Some(&(Some(behind), "refuses entries"))
     );
     let Some(TimelineItem::Fact(fact)) = why.last() else {
@@ -216,9 +217,9 @@ fn rejected_vote_is_traced_to_campaign() {
                 continue;
             };
             let topic = WhyTopic::Report(refusal.store, refusal.fact.cause);
-            let why = why(&mut sim, topic);
+            let why = causal_chain(&mut sim, topic);
             assert!(
-                labels(&why).contains(&(Some(behind), "campaigns")),
+                step_labels(&why).contains(&(Some(behind), "campaigns")),
                 "{why:?}"
             );
             assert_eq!(why.last(), Some(&TimelineItem::Fact(Box::new(refusal))));
@@ -255,12 +256,12 @@ fn destroyed_peer_is_traced_to_conf_change() {
     };
     act(&mut sim, Action::Operator { request });
     let is_gone = |sim: &mut Sim| {
-        let stores = stores(sim);
+        let stores = store_frames(sim);
         stores.iter().any(|it| it.id == gone && it.peer.is_none())
     };
     assert!(sim.run_until_condition(20_000, is_gone), "peer remains");
-    let why = why(&mut sim, WhyTopic::Role(gone));
-    let steps = labels(&why);
+    let why = causal_chain(&mut sim, WhyTopic::Role(gone));
+    let steps = step_labels(&why);
     let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "members", "destroyed"]);
     assert_eq!(steps[2].0, Some(gone));
@@ -280,10 +281,10 @@ fn missing_replica_is_traced_to_partition() {
         sim.run_until_condition(20_000, is_member),
         "peer was not added"
     );
-    let steps = labels(&why(&mut sim, WhyTopic::Role(new)));
+    let steps = step_labels(&causal_chain(&mut sim, WhyTopic::Role(new)));
     let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "you", "members"]);
-    let stores = stores(&mut sim);
+    let stores = store_frames(&mut sim);
     assert!(stores.iter().any(|it| it.id == new && it.peer.is_none()));
 }
 
@@ -296,7 +297,7 @@ fn missing_leader_is_traced_to_crash_and_campaign() {
         crash(&mut sim, store);
     }
     sim.run_ms(3_000);
-    let steps = labels(&why(&mut sim, WhyTopic::NoLeader));
+    let steps = step_labels(&causal_chain(&mut sim, WhyTopic::NoLeader));
     assert_eq!(steps[..2], [(Some(leader), "leads"), (None, "you")]);
     assert_eq!(steps[2].1, "campaigns");
 }
@@ -308,11 +309,11 @@ fn paused_store_is_traced_to_user_action() {
     let store = other.expect("no follower");
     act(&mut sim, Action::Pause { store });
     sim.run_ms(100);
-    let steps = labels(&why(&mut sim, WhyTopic::Role(store)));
+    let steps = step_labels(&causal_chain(&mut sim, WhyTopic::Role(store)));
     assert_eq!(steps, [(None, "you")]);
     act(&mut sim, Action::Resume { store });
     sim.run_ms(100);
-    let steps = labels(&why(&mut sim, WhyTopic::Role(store)));
+    let steps = step_labels(&causal_chain(&mut sim, WhyTopic::Role(store)));
     assert!(steps.contains(&(Some(leader), "leads")), "{steps:?}");
 }
 
@@ -333,7 +334,7 @@ fn new_leader_is_traced_to_clogged_links() {
         act(&mut sim, Action::Link { from, to, plan });
     }
     let second = wait_for_leader(&mut sim, &[first]);
-    let chain = why(&mut sim, WhyTopic::Role(second));
+    let chain = causal_chain(&mut sim, WhyTopic::Role(second));
     let clogged = |link: &TimelineItem| match link {
         TimelineItem::Act { action, .. } => {
             matches!(action, Action::Link { from, .. } if *from == first)
@@ -341,14 +342,14 @@ fn new_leader_is_traced_to_clogged_links() {
         TimelineItem::Fact(_) => false,
     };
     assert!(chain.iter().any(clogged), "{chain:?}");
-    let cut = why(&mut sim, WhyTopic::Cut(first));
+    let cut = causal_chain(&mut sim, WhyTopic::Cut(first));
     assert!(cut.iter().any(clogged), "{cut:?}");
     for to in &others {
         let (from, to) = (first, *to);
         let plan = None;
         act(&mut sim, Action::Link { from, to, plan });
     }
-    assert_eq!(why(&mut sim, WhyTopic::Cut(first)), []);
+    assert_eq!(causal_chain(&mut sim, WhyTopic::Cut(first)), []);
 }
 
 #[test]
@@ -359,8 +360,8 @@ fn planned_crash_explains_downtime_and_new_leader() {
     submit(&mut sim, put("key", "value"), None);
     let leader = wait_for_leader(&mut sim, &[store]);
     let crashed = (Some(store), "crashed");
-    let down = why(&mut sim, WhyTopic::Role(store));
-    assert_eq!(labels(&down), [(None, "you"), crashed]);
-    let leads = why(&mut sim, WhyTopic::Role(leader));
-    assert_eq!(labels(&leads[..1]), [crashed]);
+    let down = causal_chain(&mut sim, WhyTopic::Role(store));
+    assert_eq!(step_labels(&down), [(None, "you"), crashed]);
+    let leads = causal_chain(&mut sim, WhyTopic::Role(leader));
+    assert_eq!(step_labels(&leads[..1]), [crashed]);
 }

@@ -12,7 +12,7 @@ use types::{
 
 use crate::support::{act, check_replay, cluster_with_leader, converge, crash, frame, set};
 
-fn writers() -> Workload {
+fn write_only_workload() -> Workload {
     Workload {
         per_second: 50,
         write_percent: 100,
@@ -23,7 +23,7 @@ fn writers() -> Workload {
 #[test]
 fn load_samples_reflect_elections_and_latency() {
     let (mut sim, leader) = cluster_with_leader(2);
-    act(&mut sim, Action::Workload(Some(writers())));
+    act(&mut sim, Action::Workload(Some(write_only_workload())));
     sim.run_ms(3_000);
     let calm = frame(&mut sim).load.samples;
     crash(&mut sim, leader);
@@ -70,7 +70,7 @@ fn history_stays_decidable_after_quorum_loss() {
 #[test]
 fn frame_keeps_election_facts_when_truncated() {
     let (mut sim, leader) = cluster_with_leader(2);
-    act(&mut sim, Action::Workload(Some(writers())));
+    act(&mut sim, Action::Workload(Some(write_only_workload())));
     frame(&mut sim);
     crash(&mut sim, leader);
     sim.run_ms(10_000);
@@ -87,7 +87,7 @@ fn frame_keeps_election_facts_when_truncated() {
 fn workload_can_be_replaced_and_stopped() {
     let (mut sim, _) = cluster_with_leader(3);
     for _ in 0..3 {
-        act(&mut sim, Action::Workload(Some(writers())));
+        act(&mut sim, Action::Workload(Some(write_only_workload())));
         sim.run_ms(4_000);
     }
     act(&mut sim, Action::Workload(None));

@@ -44,7 +44,8 @@ impl Client {
             return;
         };
         let at = ctx.now;
-        // Only a session resends an operation while an earlier attempt is unanswered.
+        // An earlier attempt can still be unanswered only if the client has a session, because only
+        // then does it resend without waiting for a reply.
         let has_pending_attempt = self.unanswered.values().any(|open| *open == id);
         let is_undetermined = matches!(
             rejection,
@@ -67,8 +68,8 @@ impl Client {
             (OperationState::Unknown { .. }, Rejection::ConnectionRefused) => {
                 self.finish(id, OperationState::NeverSent { at }, ctx);
             }
-            // The user chose the store, so leave any retry to them. Later writes may have changed
-            // the key.
+            // The user chose the store, so let the user decide whether to retry. Later writes may
+            // have changed the key in the meantime.
             (
                 OperationState::Open,
                 Rejection::Error(
@@ -105,7 +106,8 @@ impl Client {
         if let Rejection::Error(ReplyError::EpochNotMatch { .. }) = rejection {
             let cached = self.routes.find(operation.command().key());
             let is_newer = cached.is_some_and(|cached| cached.region.epoch != operation.epoch);
-            // A newer epoch is progress, so it does not count toward the next search.
+            // Learning a newer epoch is progress, so this rejection does not count toward the limit
+            // that triggers the next leader search.
             operation.rejections_at_search += u32::from(is_newer);
         }
         // No earlier attempt can still take effect, so start a fresh deadline.

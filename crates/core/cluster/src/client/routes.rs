@@ -39,16 +39,16 @@ impl Route {
         }
     }
 
-    pub(crate) fn store(&self) -> StoreId {
+    pub(crate) fn target_store(&self) -> StoreId {
         self.leader.unwrap_or(self.next_store)
     }
 
     /// Inherits the target store from `before`, an older overlapping region, if that store has a
     /// peer of this region. The cached leader is kept only if the region ID is the same.
-    fn inherit(&mut self, before: &Self) {
+    fn inherit_target(&mut self, before: &Self) {
         let has_peer = |store: &StoreId| self.region.peer_on(*store).is_some();
         let leader = before.leader.filter(has_peer);
-        let target = Some(before.store()).filter(has_peer);
+        let target = Some(before.target_store()).filter(has_peer);
         if before.region.id == self.region.id {
             self.leader = leader;
             self.timed_out = before.timed_out;
@@ -93,7 +93,7 @@ impl Routes {
         let mut cached = Route::new(region);
         for start in old {
             if let Some(before) = self.by_start.remove(&start) {
-                cached.inherit(&before);
+                cached.inherit_target(&before);
             }
         }
         self.by_start.insert(cached.region.start.clone(), cached);
@@ -278,14 +278,17 @@ mod tests {
     }
 
     #[test]
-    fn epoch_not_match_targets_sender_unless_stale() {
+    fn epoch_not_match_routes_to_sender_unless_sender_is_stale() {
         let id = RegionId::new(1);
         let parts = [region(1, "", "m", 2), region(2, "m", "", 2)];
         let mut routes = Routes::with_region(region(1, "", "", 1));
         let targets = |routes: &Routes| {
             ["a", "x"].map(|key| {
                 let cached = routes.find(&Bytes::from_static(key.as_bytes()));
-                cached.expect("key should have a route").store().get()
+                cached
+                    .expect("key should have a route")
+                    .target_store()
+                    .get()
             })
         };
         routes.on_epoch_not_match(id, StoreId::new(2), &parts);
@@ -304,7 +307,7 @@ mod tests {
         routes.try_next_store(RegionId::new(1), StoreId::new(1));
         routes.update(region(1, "", "m", 2));
         let cached = routes.find(&Bytes::from_static(b"a"));
-        assert_eq!(cached.map(|cached| cached.store().get()), Some(2));
+        assert_eq!(cached.map(|cached| cached.target_store().get()), Some(2));
     }
 
     #[test]
@@ -312,7 +315,7 @@ mod tests {
         let mut routes = Routes::with_region(region(1, "", "", 1));
         let id = RegionId::new(1);
         let key = Bytes::from_static(b"k");
-        let store = |routes: &Routes| routes.find(&key).map(|cached| cached.store().get());
+        let store = |routes: &Routes| routes.find(&key).map(|cached| cached.target_store().get());
         for expected in [1, 2, 3, 1] {
             assert_eq!(store(&routes), Some(expected));
             routes.try_next_store(id, StoreId::new(expected));

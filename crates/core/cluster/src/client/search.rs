@@ -50,9 +50,9 @@ impl LeaderSearch {
             .count()
     }
 
-    /// The most credible claim. A newer region beats an older one, then more supporters beat fewer.
-    /// For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3 name
-    /// S2.
+    /// Returns the store that is most likely the leader, and its region. Prefers an up-to-date
+    /// region, then the store that more stores report as the leader. For example, if S1 is
+    /// partitioned and S2 is the new leader, S1 reports itself, but S2 and S3 report S2.
     fn best_claim(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
         let timed_out = route.and_then(|route| route.timed_out);
         let claims = self.claims.iter().map(|(store, region)| (*store, region));
@@ -67,7 +67,8 @@ impl LeaderSearch {
     }
 
     /// Whether all stores have responded, or a majority of the region's peers agrees on the leader.
-    /// Stale peers can form such a majority, so it does not count for a store that timed out.
+    /// Stale peers can form such a majority, so a majority is not enough if a request to that
+    /// leader has timed out.
     fn is_decided(&self, routes: &Routes, route: Option<&Route>) -> bool {
         let has_majority = |(store, region): (StoreId, &Region)| {
             routes.is_current(region)
@@ -80,7 +81,7 @@ impl LeaderSearch {
 
 /// Whether `store` replied within the last election timeout, which is too recent for another leader
 /// to have been elected.
-pub(super) fn replied_recently(
+pub(super) fn has_replied_recently(
     last_reply_at: &SortedMap<StoreId, VirtualTime>,
     store: StoreId,
     ctx: &ClientContext<'_>,
@@ -90,7 +91,8 @@ pub(super) fn replied_recently(
     last.is_some_and(|last| ctx.now.since(*last) < timeout)
 }
 
-/// Whether the key may now be in another region. A region without a leader cannot report a split.
+/// Whether `error` suggests that the key is now in another region. This includes a region without a
+/// leader, which cannot report that it was split.
 pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
     matches!(
         error,

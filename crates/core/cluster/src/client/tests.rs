@@ -29,7 +29,7 @@ struct Fixture {
     queue: Queue,
     rng: Rng,
     history: History,
-    /// The keys for which the client asked the scheduler.
+    /// The keys whose routes the client requested from the scheduler.
     looked_up: Vec<Bytes>,
 }
 
@@ -81,8 +81,8 @@ impl Fixture {
         self.submit(Command::put("k", "v"), via)
     }
 
-    /// Changes two keys.
-    fn batch(&mut self) -> OperationId {
+    /// Submits a batch that deletes two keys.
+    fn submit_batch(&mut self) -> OperationId {
         let change = |key| Change {
             cf: ColumnFamily::Default,
             key: Bytes::from_static(key),
@@ -205,7 +205,7 @@ fn stale_command_is_retried() {
 }
 
 #[test]
-fn stale_command_for_fixed_store_is_not_retried() {
+fn stale_command_is_not_retried_if_user_chose_store() {
     let mut fixture = Fixture::new();
     let id = fixture.put(Some(1));
     let (store, request) = fixture.next_request().expect("no request");
@@ -228,11 +228,11 @@ fn invalid_command_is_not_retried() {
 }
 
 #[test]
-fn key_not_in_region_is_final_only_for_batches() {
+fn key_not_in_region_is_retried_except_for_batches() {
     let region = RegionId::new(1);
     let mut fixture = Fixture::new();
     fixture.settings.scheduler = false;
-    let id = fixture.batch();
+    let id = fixture.submit_batch();
     let (store, request) = fixture.next_request().expect("no request");
     let error = ReplyError::KeyNotInRegion { region };
     fixture.reply(store, request, Err(error.clone()));
@@ -249,11 +249,11 @@ fn key_not_in_region_is_final_only_for_batches() {
 }
 
 #[test]
-fn final_error_is_unknown_with_pending_attempt() {
+fn final_error_with_pending_attempt_leaves_outcome_unknown() {
     let mut fixture = Fixture::new();
     (fixture.settings.sessions, fixture.settings.scheduler) =
         (types::settings::Override::On, false);
-    let id = fixture.batch();
+    let id = fixture.submit_batch();
     let (first, unanswered) = fixture.next_request().expect("no request");
     let (store, request) = fixture.next_request().expect("no retry");
     let next = fixture.put(None);
@@ -285,7 +285,7 @@ fn refused_connections_end_as_never_sent() {
 }
 
 #[test]
-fn fixed_store_operation_fails_on_not_leader() {
+fn not_leader_fails_operation_if_user_chose_store() {
     let mut fixture = Fixture::new();
     let id = fixture.put(Some(2));
     let (store, request) = fixture.next_request().expect("no request");
@@ -452,7 +452,7 @@ fn old_operations_are_dropped_unless_open() {
 }
 
 #[test]
-fn session_stays_open_while_attempt_is_pending() {
+fn session_operation_stays_open_while_attempt_is_pending() {
     for via in [None, Some(1)] {
         let mut fixture = Fixture::new();
         fixture.settings.sessions = types::settings::Override::On;
@@ -469,7 +469,7 @@ fn session_stays_open_while_attempt_is_pending() {
 }
 
 #[test]
-fn session_abandons_overdue_operation_for_next() {
+fn session_abandons_overdue_operation_when_next_is_submitted() {
     let mut fixture = Fixture::new();
     fixture.settings.sessions = types::settings::Override::On;
     let stuck = fixture.put(Some(2));
@@ -521,7 +521,7 @@ fn epoch_not_match(current: Vec<Region>) -> Result<CommandResult, ReplyError> {
 
 #[test]
 fn split_triggers_immediate_retry_at_same_store() {
-    // The key is in the left or in the right region.
+    // Test both cases: after the split, the key is in the left region or in the right one.
     for (parts, expected) in [
         (vec![region(1, "", "m", 1)], 1),
         (vec![region(1, "", "a", 1), region(2, "a", "", 1)], 2),

@@ -28,7 +28,7 @@ impl Conductor {
     ///
     /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
-        let settings = self.check(&action)?;
+        let settings = self.check_action(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
             self.record_output(store);
         }
@@ -37,13 +37,13 @@ impl Conductor {
             Action::Crash { store } => {
                 self.cancel_pending_output(store);
                 self.end_process(store, ProcessState::Crashed);
-                self.close_if_complete();
+                self.close_round_if_complete();
             }
             Action::Start { store } => {
-                let due = self.draw_disk_due();
+                let due = self.draw_write_due();
                 self.start_store(store, due);
             }
-            Action::Partition { groups } => self.network.partition(groups),
+            Action::Partition { groups } => self.network.set_partition(groups),
             Action::Heal => {
                 self.network.heal();
                 self.deliver_unclogged();
@@ -53,7 +53,7 @@ impl Conductor {
                 self.broadcast_options(&before);
             }
             Action::Operator { request } => self.send_operator(request),
-            Action::Block { ways } => self.network.block(ways),
+            Action::Block { ways } => self.network.set_blocked_links(ways),
             Action::Rule { store, name } => {
                 let due = ceil_ms(self.now);
                 self.slot(store).rules = name;
@@ -67,7 +67,9 @@ impl Conductor {
             } => self.handle_message((id, duplicate), action),
             Action::Admin { store, request } => self.send_admin(store, request),
             Action::Wipe { store, identity } => {
-                return Ok(ActionOutcome::StoreAssigned(self.wipe(store, identity)));
+                return Ok(ActionOutcome::StoreAssigned(
+                    self.wipe_disk(store, identity),
+                ));
             }
             Action::AddStore => return Ok(ActionOutcome::StoreAssigned(self.add_store())),
             Action::RemoveStore { store } => self.remove_store(store),
@@ -88,7 +90,7 @@ impl Conductor {
     }
 
     /// Validates an action against the current state and returns the resulting settings.
-    pub(super) fn check(&self, action: &Action) -> Result<Settings, Misuse> {
+    pub(super) fn check_action(&self, action: &Action) -> Result<Settings, Misuse> {
         match action {
             Action::Crash { store } => {
                 let store = *store;
@@ -117,10 +119,10 @@ impl Conductor {
                     return Err(Misuse::BadRate);
                 }
             }
-            Action::CorruptRow { store, .. } => self.check_down(*store)?,
+            Action::CorruptRow { store, .. } => self.check_store_is_down(*store)?,
             Action::Wipe { store, identity } => self.check_wipe(*store, *identity)?,
-            Action::AddStore => self.check_add()?,
-            Action::RemoveStore { store } => self.check_remove(*store)?,
+            Action::AddStore => self.check_add_store()?,
+            Action::RemoveStore { store } => self.check_remove_store(*store)?,
             Action::Partition { groups } => {
                 let is_valid = is_partition(groups, &self.store_ids());
                 return is_valid.then_some(self.settings).ok_or(Misuse::BadGroups);
@@ -154,19 +156,20 @@ impl Conductor {
         Ok(self.settings)
     }
 
-    /// The scheduler's disk cannot be wiped, because it holds the only record of the allocated IDs.
+    /// Checks that the store's disk can be wiped. The scheduler's disk cannot be wiped, because it
+    /// holds the only record of the allocated IDs.
     fn check_wipe(&self, store: StoreId, identity: Identity) -> Result<(), Misuse> {
         if store == StoreId::SCHEDULER {
             return Err(Misuse::NoSuchStore { store });
         }
-        self.check_down(store)?;
+        self.check_store_is_down(store)?;
         if identity == Identity::New && self.next_store.get() >= MAX_STORE_ID {
             return Err(Misuse::NoIdLeft);
         }
         Ok(())
     }
 
-    fn check_add(&self) -> Result<(), Misuse> {
+    fn check_add_store(&self) -> Result<(), Misuse> {
         let limit = MAX_STORES;
         if self.store_ids().len() as u64 >= limit {
             return Err(Misuse::TooManyStores { limit });
@@ -177,7 +180,7 @@ impl Conductor {
         Ok(())
     }
 
-    fn check_remove(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_remove_store(&self, store: StoreId) -> Result<(), Misuse> {
         let store_ids = self.store_ids();
         if !store_ids.contains(&store) {
             return Err(Misuse::NoSuchStore { store });
@@ -244,7 +247,7 @@ impl Conductor {
         Ok(())
     }
 
-    fn check_down(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_store_is_down(&self, store: StoreId) -> Result<(), Misuse> {
         if self.require_slot(store)?.is_alive() {
             return Err(Misuse::NotDown { store });
         }
@@ -303,7 +306,7 @@ fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
     if !(1..=limit).contains(&changes) {
         return Err(Misuse::BadBatch { changes, limit });
     }
-    let bytes = batch.iter().map(|change| change.bytes() as u64).sum();
+    let bytes = batch.iter().map(|change| change.size_bytes() as u64).sum();
     let limit = MAX_BATCH_BYTES;
     if bytes > limit {
         return Err(Misuse::BatchTooLong { bytes, limit });

@@ -17,7 +17,7 @@ use crate::queue::Event;
 impl Conductor {
     pub(super) fn check_admin(&self, store: StoreId, command: &AdminCommand) -> Result<(), Misuse> {
         self.check_store(store)?;
-        self.check_membership(command.changes_members())?;
+        self.check_membership_change(command.changes_members())?;
         match command {
             _ if command.supplies_new_ids() => Err(Misuse::NamesNewIds),
             AdminCommand::AddVoter { store } => self.check_store(*store),
@@ -38,7 +38,7 @@ impl Conductor {
 
     pub(super) fn check_operator(&self, request: &OperatorRequest) -> Result<(), Misuse> {
         self.check_scheduler()?;
-        self.check_membership(request.changes_members())?;
+        self.check_membership_change(request.changes_members())?;
         match request {
             OperatorRequest::Split { key: Some(key), .. } => check_length(key, MAX_KEY_BYTES),
             _ => Ok(()),
@@ -52,7 +52,7 @@ impl Conductor {
         self.require_slot(store).map(drop)
     }
 
-    fn check_membership(&self, changes: bool) -> Result<(), Misuse> {
+    fn check_membership_change(&self, changes: bool) -> Result<(), Misuse> {
         if changes && self.settings.dialect().fixed_membership {
             return Err(Misuse::FixedMembership);
         }
@@ -80,7 +80,7 @@ impl Conductor {
 
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
         self.admin.on_reply(reply, self.now, |action| {
-            self.projection.newest(action.region()?).cloned()
+            self.projection.newest_region(action.region()?).cloned()
         });
     }
 

@@ -17,15 +17,15 @@ pub(super) struct BufferPool {
 }
 
 impl BufferPool {
-    pub(super) fn output(&mut self) -> Box<Output> {
+    pub(super) fn take_output(&mut self) -> Box<Output> {
         self.outputs.pop().unwrap_or_default()
     }
 
-    pub(super) fn inputs(&mut self) -> Vec<Delivered> {
+    pub(super) fn take_inputs(&mut self) -> Vec<Delivered> {
         self.inputs.pop().unwrap_or_default()
     }
 
-    pub(super) fn deliveries(&mut self) -> Vec<Delivery> {
+    pub(super) fn take_deliveries(&mut self) -> Vec<Delivery> {
         std::mem::take(&mut self.deliveries)
     }
 

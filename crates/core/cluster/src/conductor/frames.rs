@@ -31,14 +31,18 @@ impl Conductor {
             run_hash: self.run_hash,
             pace: Pace::default(),
             settings: self.settings,
-            region: self.projection.region().unwrap_or(&self.region).clone(),
+            region: self
+                .projection
+                .shown_region()
+                .unwrap_or(&self.region)
+                .clone(),
             regions: self.projection.region_frames(),
             scheduler: self.scheduler_status(),
             stores: ids.into_iter().map(|id| self.store_frame(id)).collect(),
-            messages: self.messages(),
-            lost: self.projection.recently_lost(self.now),
-            cut: self.network.groups().to_vec(),
-            blocked: self.network.blocked(),
+            messages: self.message_frames(),
+            lost: self.projection.recently_lost_messages(self.now),
+            cut: self.network.partition_groups().to_vec(),
+            blocked: self.network.blocked_links(),
             links: self.network.link_overrides(),
             operations: self.newest_operations(),
             logged: self.projection.newest_logged(),
@@ -48,7 +52,7 @@ impl Conductor {
             facts_skipped,
             checks: Checks {
                 checked: self.invariant_counts().observations,
-                broken: self.violation().map(Violation::brief),
+                broken: self.violation().map(Violation::summary),
                 ..Checks::default()
             },
             arrived: self.projection.take_arrived(),
@@ -67,16 +71,17 @@ impl Conductor {
         self.projection.take_facts().0
     }
 
-    /// Whether the facts or message arrivals since the last frame already fill half of the next
-    /// one.
+    /// Whether the facts or message arrivals buffered since the last frame have reached half of a
+    /// frame's capacity.
     #[must_use]
     pub fn is_frame_half_full(&self) -> bool {
         self.projection.is_half_full()
     }
 
-    /// Selects the region shown in frames. Falls back to the first region if it does not exist.
-    pub fn show(&mut self, region: RegionId) {
-        self.projection.show(region);
+    /// Selects the region shown in frames. If `region` does not exist, frames show the first
+    /// region.
+    pub fn select_region(&mut self, region: RegionId) {
+        self.projection.select_region(region);
     }
 
     fn scheduler_status(&self) -> Option<ProcessStatus> {
@@ -84,7 +89,7 @@ impl Conductor {
     }
 
     fn store_frame(&mut self, id: StoreId) -> StoreFrame {
-        let projected = self.projection.store(id, self.now);
+        let projected = self.projection.store_frame(id, self.now);
         let slot = &self.slots[&id];
         StoreFrame {
             life: process_status(slot),
@@ -103,7 +108,7 @@ impl Conductor {
     }
 
     /// The messages in flight, sorted by ID.
-    fn messages(&self) -> Vec<MessageFrame> {
+    fn message_frames(&self) -> Vec<MessageFrame> {
         let in_flight = |event: &Event| match event {
             Event::Message(flight) => Some(flight.frame.clone()),
             _ => None,

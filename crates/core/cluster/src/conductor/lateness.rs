@@ -18,7 +18,7 @@ use crate::{
 impl Conductor {
     /// Stops waiting for `store` in the open round. Call this if the store has not responded within
     /// 100 ms of real time. Its inputs are queued until it responds.
-    pub fn store_late(&mut self, store: StoreId) {
+    pub fn on_store_late(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let pending = round.and_then(|round| round.pending.get(&store));
         if pending.is_none_or(|pending| pending.output.is_some()) {
@@ -27,12 +27,12 @@ impl Conductor {
         self.record(ExternalInput::StoreLate(store));
         self.remove_pending_output(store);
         self.slot(store).late = Some(Late::default());
-        self.close_if_complete();
+        self.close_round_if_complete();
     }
 
     /// Accepts a late store's output and schedules it for the next whole millisecond. Returns
     /// `false` if the store was not late.
-    pub fn late_output(&mut self, store: StoreId, output: Box<Output>) -> bool {
+    pub fn submit_late_output(&mut self, store: StoreId, output: Box<Output>) -> bool {
         let late = self.slots.get(&store).and_then(|slot| slot.late.as_ref());
         if late.is_none_or(|late| late.output_event.is_some()) {
             return false;
@@ -48,7 +48,7 @@ impl Conductor {
 
     /// Reports that the host has completed a write. The store is notified at the simulated
     /// completion time, or at the next whole millisecond if that time has passed.
-    pub fn disk_done(&mut self, store: StoreId, cycle: Cycle) {
+    pub fn on_write_done(&mut self, store: StoreId, cycle: Cycle) {
         let Some(slot) = self.slots.get(&store).filter(|slot| slot.is_alive()) else {
             return;
         };
@@ -65,7 +65,7 @@ impl Conductor {
     }
 
     /// Lets the clock advance past a pending write. Call this after waiting 100 ms of real time.
-    pub fn disk_late(&mut self, store: StoreId, cycle: Cycle) {
+    pub fn on_write_late(&mut self, store: StoreId, cycle: Cycle) {
         let slot = self.slots.get(&store);
         let open = slot.and_then(|slot| slot.write);
         let Some(due) = open
@@ -89,7 +89,7 @@ impl Conductor {
     /// # Panics
     ///
     /// Panics if the load effect requested an image and `image` is `None`. The recording needs it.
-    pub fn loaded(&mut self, store: StoreId, last_cycle: Cycle, image: Option<DiskImage>) {
+    pub fn on_disk_loaded(&mut self, store: StoreId, last_cycle: Cycle, image: Option<DiskImage>) {
         let Some(slot) = self.slots.get(&store) else {
             return;
         };
@@ -132,7 +132,7 @@ impl Conductor {
     }
 
     /// Lets the clock advance while a starting store is still loading its disk.
-    pub fn load_late(&mut self, store: StoreId) {
+    pub fn on_load_late(&mut self, store: StoreId) {
         let state = self.slots.get(&store).map(|slot| &slot.state);
         if let Some(&ProcessState::Starting(Load::Due {
             boot,
@@ -146,13 +146,13 @@ impl Conductor {
     }
 
     /// Reports that a starting store failed to load its disk.
-    pub fn load_failed(&mut self, store: StoreId, stop: Stop) {
+    pub fn on_load_failed(&mut self, store: StoreId, stop: Stop) {
         let state = self.slots.get(&store).map(|slot| &slot.state);
         if matches!(state, Some(ProcessState::Starting(_))) {
             self.record(ExternalInput::LoadFailed(store, stop.clone()));
             self.cancel_pending_output(store);
             self.on_stop(store, stop);
-            self.close_if_complete();
+            self.close_round_if_complete();
         }
     }
 
@@ -163,7 +163,7 @@ impl Conductor {
             self.record(ExternalInput::Exited(store, stop.clone()));
             self.cancel_pending_output(store);
             self.on_stop(store, stop);
-            self.close_if_complete();
+            self.close_round_if_complete();
         }
     }
 

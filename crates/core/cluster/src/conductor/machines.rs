@@ -23,7 +23,7 @@ impl Conductor {
             Action::Pause { store } => self.slot(store).pause = Some(Pause::default()),
             Action::Resume { store } => self.resume_store(store),
             Action::Drift { store, rate } => self.set_clock_rate(store, rate),
-            Action::FillDisk { store, full } => self.fill_disk(store, full),
+            Action::FillDisk { store, full } => self.set_disk_full(store, full),
             Action::CorruptRow { store, nth } => {
                 self.effects.push(HostEffect::Corrupt { store, nth });
             }
@@ -79,26 +79,26 @@ impl Conductor {
     }
 
     /// Marks a disk as full or not full. Freeing space retries any failed write.
-    pub(super) fn fill_disk(&mut self, store: StoreId, full: bool) {
+    pub(super) fn set_disk_full(&mut self, store: StoreId, full: bool) {
         self.slot(store).is_full = full;
         self.effects.push(HostEffect::Fill { store, full });
         let failed = self.slots[&store].write.filter(|write| write.fails);
         if let (Some(write), false) = (failed, full) {
-            let due = self.draw_disk_due();
+            let due = self.draw_write_due();
             let slot = self.slots.get_mut(&store).expect("unknown store");
             slot.write = None;
-            slot.open_write(write.cycle, due, &mut self.queue);
+            slot.start_write(write.cycle, due, &mut self.queue);
         }
     }
 
-    pub(super) fn draw_disk_due(&mut self) -> VirtualTime {
+    pub(super) fn draw_write_due(&mut self) -> VirtualTime {
         let (min, max) = (self.settings.disk_ms_min, self.settings.disk_ms_max);
         after_ms(self.now, self.rng.between(min, max))
     }
 
     /// Wipes a disk and restarts the store. The store keeps its clock and its side of a partition.
     /// A full disk stays full.
-    pub(super) fn wipe(&mut self, store: StoreId, identity: Identity) -> StoreId {
+    pub(super) fn wipe_disk(&mut self, store: StoreId, identity: Identity) -> StoreId {
         let replacement = match identity {
             Identity::Kept => store,
             Identity::New => {
@@ -120,11 +120,11 @@ impl Conductor {
             ..Slot::new(replacement, incarnation, ProcessState::Crashed)
         };
         self.slots.insert(replacement, slot);
-        self.network.rename(store, replacement);
+        self.network.rename_store(store, replacement);
         self.deliver_unclogged();
         self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
-        let due = self.draw_disk_due();
+        let due = self.draw_write_due();
         self.start_store(replacement, due);
         replacement
     }
@@ -145,10 +145,10 @@ impl Conductor {
         self.next_store = store.next();
         let slot = Slot::new(store, Incarnation::ZERO, ProcessState::Crashed);
         self.slots.insert(store, slot);
-        self.network.join(store);
+        self.network.add_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });
-        let due = self.draw_disk_due();
+        let due = self.draw_write_due();
         self.start_store(store, due);
         store
     }
@@ -166,12 +166,13 @@ impl Conductor {
         self.projection.remove_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });
-        self.close_if_complete();
+        self.close_round_if_complete();
     }
 }
 
-/// When a timer for the store's time `at` fires, rounded up to a whole millisecond. This is at
-/// least 1 ms after `now`, so that timers set in the past cannot stall virtual time.
+/// Converts `at`, a time on the store's clock, to the virtual time at which its timer fires,
+/// rounded up to a whole millisecond. The result is at least 1 ms after `now`, so that timers set
+/// in the past cannot stall virtual time.
 pub(super) fn wake_time(clock: &StoreClock, now: VirtualTime, at: StoreTime) -> VirtualTime {
     let earliest = ceil_ms(now.plus(US_PER_MS));
     ceil_ms(clock.virtual_time_at(at)).max(earliest)

@@ -16,7 +16,7 @@ use crate::{client::Client, recording::ExternalInput};
 /// A call made by a test that drives clients. It is recorded so that it can be replayed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientInput {
-    /// A call to [`Conductor::drive_via`].
+    /// A call to [`Conductor::submit_as_client_via`].
     Drive {
         client: ClientId,
         command: Command,
@@ -54,8 +54,9 @@ impl Conductor {
         self.client_loss.map_or(0, |loss| loss.lost)
     }
 
-    /// Decides whether to drop a request or its reply.
-    pub(super) fn drops_client_message(&mut self, request: RequestId, is_reply: bool) -> bool {
+    /// Applies the simulated loss to a request or its reply. Returns `true`, and counts the loss,
+    /// if the message is dropped.
+    pub(super) fn try_drop_client_message(&mut self, request: RequestId, is_reply: bool) -> bool {
         let seed = self.settings.seed;
         let Some(loss) = &mut self.client_loss else {
             return false;
@@ -79,11 +80,11 @@ impl Conductor {
                 via,
             } => {
                 let submitted = command.clone();
-                self.check(&Action::Submit {
+                self.check_action(&Action::Submit {
                     command: submitted,
                     via,
                 })?;
-                self.drive_via(client, command, via);
+                self.submit_as_client_via(client, command, via);
             }
             ClientInput::AllowAnyStore { client, operation } => {
                 self.allow_any_store(client, operation);
@@ -95,12 +96,12 @@ impl Conductor {
 
     /// Submits a command as `client`, creating the client on first use. Its operations are recorded
     /// in the history.
-    pub fn drive(&mut self, client: ClientId, command: Command) -> OperationId {
-        self.drive_via(client, command, None)
+    pub fn submit_as_client(&mut self, client: ClientId, command: Command) -> OperationId {
+        self.submit_as_client_via(client, command, None)
     }
 
-    /// Like [`Conductor::drive`], but sends only to the store `via` if one is given.
-    pub fn drive_via(
+    /// Like [`Conductor::submit_as_client`], but sends only to the store `via` if one is given.
+    pub fn submit_as_client_via(
         &mut self,
         client: ClientId,
         command: Command,

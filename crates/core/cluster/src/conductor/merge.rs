@@ -23,8 +23,8 @@ use crate::{
     slot::{ProcessState, Timer},
 };
 
-/// Hashes an output without its facts. Facts are only diagnostic, so later versions can report more
-/// of them without breaking old recordings.
+/// Hashes an output without its facts (reports such as "became leader"). Facts are only diagnostic,
+/// so later versions can report more of them without breaking old recordings.
 fn hash_without_facts(output: &mut Output) -> u64 {
     let facts = std::mem::take(&mut output.facts);
     let hash = fingerprint::hash(output);
@@ -58,7 +58,7 @@ impl Conductor {
         }
         let crashes = is_alive && self.reaches_crash_moment(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
-            self.send(message, OutputId { event, nth });
+            self.send_message(message, OutputId { event, nth });
         }
         for reply in output.replies.drain(..) {
             self.send_reply(store, reply);
@@ -102,12 +102,12 @@ impl Conductor {
         }
         self.slot(store).state = ProcessState::Up;
         if let Some(write) = &output.write {
-            self.open_write(store, write);
+            self.start_write(store, write);
         }
         self.set_timer(store, output.wake_at, event);
     }
 
-    fn send(&mut self, message: StoreMessage, id: OutputId) {
+    fn send_message(&mut self, message: StoreMessage, id: OutputId) {
         self.projection.check_stop_event(Until {
             event: UntilEvent::Sent(message.body.kind()),
             store: Some(message.from.store),
@@ -161,11 +161,11 @@ impl Conductor {
         self.queue.push(after_ms(self.now, latency), event);
     }
 
-    fn open_write(&mut self, store: StoreId, write: &DiskWrite) {
-        let (cycle, due) = (write.cycle, self.draw_disk_due());
+    fn start_write(&mut self, store: StoreId, write: &DiskWrite) {
+        let (cycle, due) = (write.cycle, self.draw_write_due());
         self.counter.on_write(write, due.since(self.now));
         let slot = self.slots.get_mut(&store).expect("unknown store");
-        slot.open_write(cycle, due, &mut self.queue);
+        slot.start_write(cycle, due, &mut self.queue);
     }
 
     pub(super) fn set_timer(&mut self, store: StoreId, wake_at: Option<StoreTime>, event: EventId) {
@@ -196,7 +196,7 @@ impl Conductor {
     pub(super) fn end_process(&mut self, store: StoreId, state: ProcessState) {
         let slot = self.slots.get_mut(&store).expect("unknown store");
         let pending_write = slot.write.map(|write| write.cycle);
-        slot.end(state, &mut self.queue);
+        slot.end_process(state, &mut self.queue);
         self.completed_writes.retain(|(other, _)| *other != store);
         self.projection.on_process_end(store, pending_write);
         self.admin.on_process_end(store, self.now);

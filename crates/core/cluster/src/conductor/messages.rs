@@ -39,7 +39,7 @@ impl Conductor {
     pub(super) fn set_link(&mut self, from: StoreId, to: StoreId, plan: Option<LinkPlan>) {
         self.network.set_plan((from, to), plan);
         if self.network.is_clogged(from, to) {
-            for flight in self.queue.take_link(from, to) {
+            for flight in self.queue.take_link_messages(from, to) {
                 self.network.hold_on_link(flight, self.now);
             }
         }
@@ -53,7 +53,7 @@ impl Conductor {
             self.schedule_message(flight);
         }
         for link in self.network.faster_links(self.now, &self.settings) {
-            let mut flights = self.queue.take_link(link.0, link.1);
+            let mut flights = self.queue.take_link_messages(link.0, link.1);
             let (now, settings) = (self.now, &self.settings);
             self.network.reschedule(link, &mut flights, now, settings);
             for flight in flights {
@@ -80,8 +80,8 @@ impl Conductor {
 
     /// Finds an undelivered message, whether held or in flight.
     fn find_message(&self, key: MessageKey) -> Option<&Flight> {
-        let in_flight = || self.queue.find(key).map(|(_, flight)| flight);
-        self.network.find(key).or_else(in_flight)
+        let in_flight = || self.queue.find_message(key).map(|(_, flight)| flight);
+        self.network.find_held(key).or_else(in_flight)
     }
 
     pub(super) fn check_message(
@@ -126,7 +126,7 @@ impl Conductor {
         };
         self.counter.exclude(key);
         match action {
-            MessageAction::Hold => self.network.hold(flight, self.now),
+            MessageAction::Hold => self.network.hold_message(flight, self.now),
             MessageAction::Release => {
                 if !self.is_clogged(&flight) {
                     flight.frame.due = ceil_ms(self.now);
@@ -146,10 +146,10 @@ impl Conductor {
     }
 
     fn take_message(&mut self, key: MessageKey) -> Option<Flight> {
-        if let Some(flight) = self.network.take(key) {
+        if let Some(flight) = self.network.take_held(key) {
             return Some(flight);
         }
-        let (position, _) = self.queue.find(key)?;
+        let (position, _) = self.queue.find_message(key)?;
         match self.queue.remove(position) {
             Some(Event::Message(flight)) => Some(*flight),
             _ => None,

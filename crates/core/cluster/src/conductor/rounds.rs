@@ -23,7 +23,7 @@ use crate::{
     slot::{Load, ProcessState, Slot},
 };
 
-/// The request for one store in the new round.
+/// The request being assembled for one store in the next round.
 enum PendingRequest {
     Boot(EventId),
     Inputs(Vec<Delivered>),
@@ -100,8 +100,8 @@ impl Conductor {
             .collect()
     }
 
-    /// Processes the events up to `last`, which are all due at the same instant. The clock is held
-    /// if any of them needs a disk load or write that the host has not finished.
+    /// Processes the events up to `last`, which are all due at the same instant. The clock does not
+    /// advance if any of them needs a disk load or write that the host has not finished.
     fn process_events(&mut self, last: Key) -> Next {
         let blockers = self.blockers_up_to(last);
         self.now = self.now.max(last.due);
@@ -118,7 +118,7 @@ impl Conductor {
             self.run_hash = fingerprint::chain(self.run_hash, &name);
             self.handle_event(event, &mut pending_requests);
         }
-        let deliveries = self.dispatch(pending_requests);
+        let deliveries = self.open_round(pending_requests);
         Next::Round(Round {
             at: self.now,
             first,
@@ -151,24 +151,24 @@ impl Conductor {
 
     fn handle_event(&mut self, event: Event, pending_requests: &mut PendingRequests) {
         match event {
-            Event::Boot { store } => self.boot(store, pending_requests),
+            Event::Boot { store } => self.boot_store(store, pending_requests),
             Event::Wake { store } => {
                 self.slot(store).timer = None;
-                self.deliver(store, Input::Wake, pending_requests);
+                self.deliver_input(store, Input::Wake, pending_requests);
             }
             Event::Message(flight) => self.deliver_message(*flight, pending_requests),
             Event::Durable { store, cycle } => self.finish_write(store, cycle, pending_requests),
             Event::LateOutput { store, output } => {
                 self.merge_late_output(store, output, pending_requests);
             }
-            Event::Request { request, .. } if self.drops_client_message(request.id, false) => {}
+            Event::Request { request, .. } if self.try_drop_client_message(request.id, false) => {}
             Event::Request { store, request } => {
                 if self.is_up(store) {
                     self.counter.on_request(&request);
                     self.notify_monitor(|invariant_monitor, moment| {
                         invariant_monitor.on_request(moment, store, &request);
                     });
-                    self.deliver(store, Input::Request(*request), pending_requests);
+                    self.deliver_input(store, Input::Request(*request), pending_requests);
                 } else {
                     let latency = draw_client_latency(&self.settings, &mut self.rng);
                     let request = request.id;
@@ -193,16 +193,16 @@ impl Conductor {
             | Event::FromScheduler { .. }
             | Event::FindRoute { .. }
             | Event::Operator { .. } => self.handle_scheduler_event(event, pending_requests),
-            // A store that is down receives the rules when it restarts.
+            // A store that is down receives its injected bug when it restarts.
             Event::Rules { store } => {
                 if self.is_up(store) {
                     let rules = self.slots[&store].rules.clone();
-                    self.deliver(store, Input::Rules(rules), pending_requests);
+                    self.deliver_input(store, Input::Rules(rules), pending_requests);
                 }
             }
             Event::Admin { id, store, request } if self.is_up(store) => {
                 self.admin.mark_delivered(id, self.event);
-                self.deliver(store, Input::Admin(*request), pending_requests);
+                self.deliver_input(store, Input::Admin(*request), pending_requests);
             }
             Event::Admin { id, store, .. } => {
                 self.admin.fail(id, AdminError::StoreDown(store), self.now);
@@ -227,7 +227,7 @@ impl Conductor {
             pending_requests.remove(&store);
             self.crash_as_planned(store);
         } else {
-            self.deliver(store, Input::Durable(cycle), pending_requests);
+            self.deliver_input(store, Input::Durable(cycle), pending_requests);
         }
     }
 
@@ -235,7 +235,7 @@ impl Conductor {
     fn handle_client_event(&mut self, event: Event) {
         let id = self.event;
         match event {
-            Event::Reply { reply, .. } if self.drops_client_message(reply.id, true) => {}
+            Event::Reply { reply, .. } if self.try_drop_client_message(reply.id, true) => {}
             Event::Reply { from, reply } => {
                 let client = reply.id.client;
                 self.with_client(client, |client, ctx| client.on_reply(from, *reply, ctx));
@@ -270,7 +270,7 @@ impl Conductor {
             Event::ToScheduler { from, message } => {
                 if self.reaches_scheduler(from) {
                     let message = *message;
-                    self.deliver(
+                    self.deliver_input(
                         scheduler,
                         Input::ToScheduler { from, message },
                         pending_requests,
@@ -284,7 +284,11 @@ impl Conductor {
                     self.counter.fault_counts.scheduler_unreached += 1;
                     AdminError::SchedulerUnavailable
                 } else if self.is_up(to) {
-                    return self.deliver(to, Input::FromScheduler(*message), pending_requests);
+                    return self.deliver_input(
+                        to,
+                        Input::FromScheduler(*message),
+                        pending_requests,
+                    );
                 } else {
                     AdminError::StoreDown(to)
                 };
@@ -294,7 +298,7 @@ impl Conductor {
             }
             Event::FindRoute { request } => {
                 if self.reaches_scheduler(scheduler) {
-                    self.deliver(scheduler, Input::FindRoute(*request), pending_requests);
+                    self.deliver_input(scheduler, Input::FindRoute(*request), pending_requests);
                 }
             }
             Event::Operator { id, request } => {
@@ -302,7 +306,7 @@ impl Conductor {
                     if let Some(id) = id {
                         self.admin.mark_delivered(id, self.event);
                     }
-                    self.deliver(scheduler, Input::Operator(*request), pending_requests);
+                    self.deliver_input(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
                     self.admin
                         .fail(id, AdminError::SchedulerUnavailable, self.now);
@@ -335,10 +339,10 @@ impl Conductor {
         } else {
             Input::Options(self.settings.store_options())
         };
-        self.deliver(store, input, pending_requests);
+        self.deliver_input(store, input, pending_requests);
     }
 
-    fn boot(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
+    fn boot_store(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
         self.slot(store).state = ProcessState::Starting(Load::Booting);
         pending_requests.insert(store, PendingRequest::Boot(self.event));
     }
@@ -352,7 +356,7 @@ impl Conductor {
             self.drop_message(frame, LossReason::Cut);
         } else if up {
             self.counter.on_arrived(&frame);
-            self.deliver(frame.to, Input::Message(flight.message), pending_requests);
+            self.deliver_input(frame.to, Input::Message(flight.message), pending_requests);
             self.projection.on_arrived(frame, self.now);
         } else {
             self.drop_message(frame, LossReason::Down);
@@ -366,7 +370,12 @@ impl Conductor {
     }
 
     /// Adds an input to the store's envelope, or queues it while the store is paused or late.
-    fn deliver(&mut self, store: StoreId, input: Input, pending_requests: &mut PendingRequests) {
+    fn deliver_input(
+        &mut self,
+        store: StoreId,
+        input: Input,
+        pending_requests: &mut PendingRequests,
+    ) {
         let delivered = Delivered {
             event: self.event,
             input,
@@ -381,7 +390,7 @@ impl Conductor {
             late.waiting.push(delivered);
             return;
         }
-        let empty = || PendingRequest::Inputs(self.buffers.inputs());
+        let empty = || PendingRequest::Inputs(self.buffers.take_inputs());
         match pending_requests.entry(store).or_insert_with(empty) {
             PendingRequest::Inputs(inputs) => inputs.push(delivered),
             PendingRequest::Boot(_) => unreachable!("{store} received input before booting"),
@@ -412,13 +421,14 @@ impl Conductor {
         }
     }
 
-    /// Opens a round with these requests.
-    fn dispatch(&mut self, pending_requests: PendingRequests) -> Vec<Delivery> {
+    /// Opens a round and returns the deliveries that carry `pending_requests` to the stores.
+    fn open_round(&mut self, pending_requests: PendingRequests) -> Vec<Delivery> {
         let mut round = OpenRound::default();
-        let mut deliveries = self.buffers.deliveries();
+        let mut deliveries = self.buffers.take_deliveries();
         for (store, pending_request) in pending_requests {
             let slot = self.slot(store);
-            // Decide this before the store runs, so that the host can still withhold its write.
+            // Decide whether a vote triggers a crash before the store runs, so that the host can
+            // still discard the store's write.
             let moment = slot.planned_crash.map(|planned| planned.moment);
             slot.crashes_at_vote = moment == Some(CrashMoment::BeforeVote);
             let incarnation = slot.incarnation;
@@ -451,7 +461,7 @@ impl Conductor {
 
     /// Accepts a store's output for the open round. The last output closes the round, and all
     /// outputs are then merged in store ID order. A late store's output is forwarded to
-    /// [`Conductor::late_output`].
+    /// [`Conductor::submit_late_output`].
     ///
     /// Returns `false` if no output was expected, for example after a crash.
     pub fn submit_output(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
@@ -463,15 +473,15 @@ impl Conductor {
         match pending {
             Some(pending) if pending.output.is_none() => {
                 pending.output = Some(output);
-                self.close_if_complete();
+                self.close_round_if_complete();
                 true
             }
-            _ => self.late_output(store, output),
+            _ => self.submit_late_output(store, output),
         }
     }
 
     /// Closes the round if all outputs have arrived.
-    pub(super) fn close_if_complete(&mut self) {
+    pub(super) fn close_round_if_complete(&mut self) {
         let has_output = |pending: &PendingOutput| pending.output.is_some();
         let complete =
             |round: &OpenRound| round.pending.iter().all(|(_, pending)| has_output(pending));

@@ -40,7 +40,8 @@ const ENTRY_BYTES: u64 = 32;
 
 /// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
 const HEARTBEAT_SHARE: u64 = 8;
-/// The heartbeats that each region may send per minimum election timeout, regardless of that share.
+/// The number of heartbeats that each region may send per minimum election timeout, even if they
+/// exceed [`HEARTBEAT_SHARE`].
 const MIN_HEARTBEATS: u64 = 2;
 
 /// The latency at every fifth percentile, in thousandths of the latency range, interpolated
@@ -113,13 +114,13 @@ struct HeartbeatRound {
     since: VirtualTime,
     /// The total transmission time of the batch, in microseconds.
     duration_us: u64,
-    /// When the next round may begin.
+    /// The earliest time at which the next batch of heartbeats may be sent.
     next: VirtualTime,
 }
 
 impl HeartbeatRound {
     /// Whether a heartbeat may be sent now. Starts the next round if it is due.
-    fn admits(&mut self, now: VirtualTime, settings: &Settings) -> bool {
+    fn try_admit(&mut self, now: VirtualTime, settings: &Settings) -> bool {
         if now >= self.next {
             (self.since, self.duration_us) = (now, 0);
         }
@@ -128,7 +129,7 @@ impl HeartbeatRound {
 
     /// Adds a heartbeat that takes `duration_us` microseconds to send. Postpones the next round if
     /// heartbeats use too much bandwidth.
-    fn add(&mut self, duration_us: u64, is_busy: bool, settings: &Settings) {
+    fn add_heartbeat(&mut self, duration_us: u64, is_busy: bool, settings: &Settings) {
         self.duration_us += duration_us;
         let tick = settings.tick_ms * US_PER_MS;
         let mut pause = self.duration_us.max(tick * settings.heartbeat_ticks);
@@ -176,9 +177,9 @@ impl Link {
         self.ordinary.free_at > now || self.chunks.free_at > now
     }
 
-    /// Reserves bandwidth for a message and returns when its last byte is sent. `None` if the
-    /// message is dropped: the backlog is too long, or heartbeats exceed their share.
-    pub(super) fn send_at(
+    /// Reserves bandwidth for a message and returns when its last byte is sent. Returns `None` if
+    /// the message is dropped: the backlog is too long, or heartbeats exceed their share.
+    pub(super) fn reserve_bandwidth(
         &mut self,
         message: &StoreMessage,
         (plan, settings): (&LinkPlan, &Settings),
@@ -194,7 +195,7 @@ impl Link {
             kind,
             MessageKind::Heartbeat | MessageKind::HeartbeatResponse
         );
-        if is_heartbeat && !self.heartbeats.admits(now, settings) {
+        if is_heartbeat && !self.heartbeats.try_admit(now, settings) {
             return None;
         }
         let mut start = self.short.free_at.max(now);
@@ -221,7 +222,8 @@ impl Link {
         let end = start.plus(duration_us);
         self.lane(lane).free_at = end;
         if is_heartbeat {
-            self.heartbeats.add(duration_us, is_busy, settings);
+            self.heartbeats
+                .add_heartbeat(duration_us, is_busy, settings);
         }
         Some(end)
     }
@@ -258,7 +260,8 @@ impl Link {
         due
     }
 
-    /// Holds a message. If the message is already held, it keeps its `since` time.
+    /// Holds a message while the link is clogged. If the message is already held, it keeps its
+    /// `since` time.
     pub(super) fn hold_on_link(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
         let by = HoldReason::Link;
@@ -357,7 +360,8 @@ pub(super) fn draw_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rn
     }
 }
 
-/// Maps a uniform value to a long-tailed one. Both are below [`DRAW_RANGE`].
+/// Maps a uniformly distributed value to a long-tailed distribution. The input and the result are
+/// both below [`DRAW_RANGE`].
 fn long_tail(draw: u64) -> u64 {
     let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
     let (part, rest) = (draw / (DRAW_RANGE / parts), draw % (DRAW_RANGE / parts));

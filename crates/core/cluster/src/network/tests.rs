@@ -114,9 +114,9 @@ fn partition_drops_only_cross_group_messages() {
 }
 
 #[test]
-fn block_affects_one_direction() {
+fn blocking_link_affects_only_one_direction() {
     let mut network = Network::default();
-    network.block(vec![(StoreId::new(1), StoreId::new(2))]);
+    network.set_blocked_links(vec![(StoreId::new(1), StoreId::new(2))]);
     assert!(network.is_cut(StoreId::new(1), StoreId::new(2)));
     assert!(!network.is_cut(StoreId::new(2), StoreId::new(1)));
     network.heal();
@@ -238,7 +238,7 @@ fn link_plan_overrides_only_its_link() {
 }
 
 #[test]
-fn link_plan_counter_counts_changed_outcomes() {
+fn link_override_is_counted_only_if_it_changes_outcome() {
     let settings = Settings {
         latency_ms_max: Settings::default().latency_ms_max + 50,
         ..Settings::default()
@@ -250,7 +250,7 @@ fn link_plan_counter_counts_changed_outcomes() {
         change(&mut plan);
         network.set_plan(link_id, Some(plan));
         if cut {
-            network.block(vec![link_id]);
+            network.set_blocked_links(vec![link_id]);
         }
         for nth in 0..100 {
             let now = VirtualTime::ZERO;
@@ -272,7 +272,8 @@ fn link_plan_counter_counts_changed_outcomes() {
 
 #[test]
 fn bandwidth_limit_spaces_messages_by_size() {
-    // 64 bytes of message, 32 of entry, 104 of data: 200 in all, or 20 ms.
+    // Each append has 64 bytes of message and packet overhead, 32 bytes of entry overhead and 104
+    // bytes of data. Sending these 200 bytes takes 20 ms.
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
     let due = [0, 0, 5, 100].map(|at| fixture.due_ms(append(1, 2, 104), at));
     // Queued messages share a packet, and so save its 40 bytes of overhead.
@@ -311,7 +312,7 @@ fn full_backlog_drops_messages() {
 #[test]
 fn heartbeat_overtakes_long_message() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
-    // The append takes 1,000 ms. A heartbeat takes one, or less if it shares a packet.
+    // The append takes 1,000 ms. A heartbeat takes 1 ms, or less if it shares a packet.
     assert_eq!(fixture.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
     assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
     assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
@@ -339,7 +340,7 @@ fn heartbeats_are_throttled_on_busy_link() {
             }
         }
     }
-    // Each region gets a heartbeat through every 300 ms. Sending all heartbeats would take 2 s.
+    // One heartbeat per region is delivered every 300 ms. Sending all heartbeats would take 2 s.
     for arrived in arrived {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
@@ -431,7 +432,9 @@ fn clogged_link_drops_messages_over_limit() {
 fn renamed_store_keeps_links_and_releases_messages() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
-    fixture.network.rename(StoreId::new(2), StoreId::new(9));
+    fixture
+        .network
+        .rename_store(StoreId::new(2), StoreId::new(9));
     assert_eq!(
         fixture.release_unclogged(50),
         [(1, 50)],
@@ -457,7 +460,7 @@ fn latency_shape_does_not_affect_other_draws() {
 #[test]
 fn append_delays_chunks_it_overtakes() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
-    // Each chunk takes 100 ms, each empty append one.
+    // Each chunk takes 100 ms to send, and each empty append takes 1 ms.
     assert_eq!(fixture.due_ms(chunk(6_400), 0), 110);
     assert_eq!(fixture.due_ms(chunk(6_400), 0), 210);
     assert_eq!(fixture.due_ms(chunk(6_400), 0), 309);

@@ -14,13 +14,17 @@ use super::{
 
 const MAGIC: [u8; 4] = *b"RPln";
 /// The maximum compression level.
-const LEVEL: u8 = 10;
+const COMPRESSION_LEVEL: u8 = 10;
 
 impl Recording {
     /// Encodes the recording for a share link. Decode it with [`Recording::decode_any`].
     #[must_use]
     pub fn encode_link(&self) -> Vec<u8> {
-        [&MAGIC[..], &compress_to_vec(&self.encode(), LEVEL)].concat()
+        [
+            &MAGIC[..],
+            &compress_to_vec(&self.encode(), COMPRESSION_LEVEL),
+        ]
+        .concat()
     }
 
     /// Encodes the recording as chunks, omitting the output hashes.
@@ -42,7 +46,7 @@ impl Recording {
 
     /// Appends actions to the end of the run. They must be valid at that point.
     #[must_use]
-    pub fn followed_by(mut self, actions: Vec<Action>) -> Self {
+    pub fn append_actions(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
             let at = Position {
                 seq: segment.end.seq,
@@ -78,7 +82,8 @@ impl Recording {
     pub fn engine_version(chunks: &[u8]) -> Option<u32> {
         let records = chunks.get(HEADER_BYTES..);
         let records = records.filter(|_| chunks.starts_with(&super::MAGIC))?;
-        // The number of records, the variant of the first one, and its first field.
+        // The payload starts with the record count, the first record's variant tag, and that
+        // record's first field, which is the engine version.
         let (start, _) = postcard::take_from_bytes::<(u64, u32, u32)>(records).ok()?;
         (start.1 == 0).then_some(start.2)
     }

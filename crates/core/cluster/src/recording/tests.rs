@@ -2,7 +2,7 @@ use types::settings::Settings;
 
 use super::*;
 
-fn start() -> Record {
+fn start_record() -> Record {
     Record::Start {
         engine_version: ENGINE_VERSION,
         saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
@@ -17,7 +17,7 @@ fn checkpoint(seq: u64, now: u64) -> Record {
     })
 }
 
-fn step(seq: u64, closed: bool, now: u64) -> Record {
+fn step_record(seq: u64, closed: bool, now: u64) -> Record {
     let now = VirtualTime::new(now);
     Record::Input(RecordedInput {
         at: Position { seq, closed, now },
@@ -34,31 +34,31 @@ fn decode_rejects_inconsistent_records() {
     let invalid: [Vec<Record>; 9] = [
         vec![],
         vec![checkpoint(0, 0)],
-        vec![start()],
-        vec![start(), start(), checkpoint(0, 0)],
-        vec![start(), checkpoint(3, 0), checkpoint(2, 0)],
+        vec![start_record()],
+        vec![start_record(), start_record(), checkpoint(0, 0)],
+        vec![start_record(), checkpoint(3, 0), checkpoint(2, 0)],
         vec![
-            start(),
-            step(2, true, 9),
-            step(1, true, 9),
+            start_record(),
+            step_record(2, true, 9),
+            step_record(1, true, 9),
             checkpoint(3, 9),
         ],
         vec![
-            start(),
-            step(1, true, 9),
-            step(1, false, 9),
+            start_record(),
+            step_record(1, true, 9),
+            step_record(1, false, 9),
             checkpoint(3, 9),
         ],
-        vec![start(), step(4, true, 9), checkpoint(3, 9)],
-        vec![start(), checkpoint(3, 1 << 52)],
+        vec![start_record(), step_record(4, true, 9), checkpoint(3, 9)],
+        vec![start_record(), checkpoint(3, 1 << 52)],
     ];
     for records in invalid {
         assert!(decode(&records).is_err(), "{records:?}");
     }
     let good = [
-        start(),
-        step(1, false, 9),
-        step(1, true, 9),
+        start_record(),
+        step_record(1, false, 9),
+        step_record(1, true, 9),
         checkpoint(3, 9),
     ];
     assert!(decode(&good).is_ok());
@@ -79,7 +79,8 @@ fn decode_rejects_invalid_cluster() {
     ));
 }
 
-/// Released pages read the version at this offset and cannot be updated.
+/// Earlier releases of the web app read the engine version at this offset, so the offset must not
+/// change.
 #[test]
 fn engine_version_offset_is_stable() {
     let start = Record::Start {
@@ -88,7 +89,8 @@ fn engine_version_offset_is_stable() {
     };
     let file = encode_chunk(1, 0, &[start, checkpoint(0, 0)]);
     assert_eq!(&file[..4], b"RPrc");
-    // Two records, the first variant, and 300, each as LEB128.
+    // The bytes are the record count (2), the variant tag (0) and the engine version (300), each
+    // encoded as LEB128.
     assert_eq!(file[26..30], [2, 0, 0xac, 0x02]);
     let link = Recording::decode(&file)
         .expect("valid recording")
@@ -100,7 +102,7 @@ fn engine_version_offset_is_stable() {
 
 #[test]
 fn decode_rejects_out_of_order_chunks() {
-    let first = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
+    let first = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
     let second = encode_chunk(1, 1, &[checkpoint(1, 1)]);
     let third = encode_chunk(1, 2, &[checkpoint(2, 2)]);
     let all = [first.clone(), second.clone(), third.clone()].concat();
@@ -121,7 +123,7 @@ fn decode_rejects_out_of_order_chunks() {
 
 #[test]
 fn decode_rejects_huge_length_before_allocating() {
-    let mut chunk = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
+    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
     chunk[14..18].copy_from_slice(&u32::MAX.to_le_bytes());
     assert!(matches!(
         Recording::decode(&chunk),
@@ -141,7 +143,7 @@ fn decode_rejects_huge_length_before_allocating() {
 
 #[test]
 fn unknown_format_error_includes_version() {
-    let mut chunk = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
+    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
     chunk[4] = 9;
     let other = RecordingError::UnsupportedFormat {
         found: 9,

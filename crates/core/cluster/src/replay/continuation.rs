@@ -52,7 +52,7 @@ impl<N: Node> Continuation<N> {
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.enable_invariant_checks();
         conductor.record_ui_client();
-        conductor.begin();
+        conductor.take_initial_effects();
         Ok(Self {
             earlier: recording,
             cursor: Cursor::beginning(0),
@@ -67,7 +67,7 @@ impl<N: Node> Continuation<N> {
         let end = self.segment.end;
         let is_last = until >= end.now;
         let limit = if is_last { MAX_INSTANT } else { until };
-        let mut replayer = self.current.replayer(&self.segment, &self.setup);
+        let mut replayer = self.current.into_replayer(&self.segment, &self.setup);
         while replayer.replay_next(&self.segment, &mut self.cursor, limit)? {}
         replayer.conductor.advance_to(until.min(end.now));
         self.current = replayer.into_keyframe(&self.segment);
@@ -90,7 +90,7 @@ impl<N: Node> Continuation<N> {
 
     /// The time of the user's next action, except for reads and writes of keys.
     #[must_use]
-    pub fn next_action(&self) -> Option<VirtualTime> {
+    pub fn next_action_at(&self) -> Option<VirtualTime> {
         let next = self.segment.inputs[self.cursor.inputs..].iter();
         let mut next = next.filter(|event| match &event.input {
             ExternalInput::Act(action) => !matches!(action, Action::Submit { .. }),

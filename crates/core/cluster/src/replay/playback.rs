@@ -37,9 +37,10 @@ const MAX_KEYFRAMES: usize = 24;
 /// The minimum virtual time between keyframes, in microseconds.
 const KEYFRAME_INTERVAL_US: u64 = 500_000;
 /// The virtual time between keyframes while the seek target is far away, in microseconds.
-const FAR_INTERVAL_US: u64 = 5_000_000;
-/// The distance from the current position at which keyframe gaps may double, in microseconds.
-const NEAR_US: u64 = 10_000_000;
+const FAR_KEYFRAME_INTERVAL_US: u64 = 5_000_000;
+/// The distance from the current position, in microseconds, at which the eviction policy tolerates
+/// twice as large a gap between keyframes.
+const NEAR_DISTANCE_US: u64 = 10_000_000;
 /// A keyframe's memory overhead excluding its disks, expressed as a number of disk rows.
 const KEYFRAME_OVERHEAD_ROWS: u64 = 500;
 
@@ -54,9 +55,9 @@ pub enum Goal {
         /// If set, the clock then advances to this instant, replaying user actions but no events.
         now: Option<VirtualTime>,
     },
-    /// One round of events back.
+    /// The previous round of events.
     Back,
-    /// One round of events forward.
+    /// The next round of events.
     Forward,
     /// The end of the recording.
     End,
@@ -134,10 +135,10 @@ impl<N: Node> Playback<N> {
         }
     }
 
-    /// Appends later chunks to the recording (see [`Recording::continued`]). Keyframes are kept, so
-    /// only the new part has to be replayed.
-    pub fn continued(mut self, next: u32, chunks: &[u8]) -> Result<Self, RecordingError> {
-        self.recording = self.recording.continued(next, chunks)?;
+    /// Appends later chunks to the recording (see [`Recording::append_chunks`]). Keyframes are
+    /// kept, so only the new part has to be replayed.
+    pub fn append_chunks(mut self, next: u32, chunks: &[u8]) -> Result<Self, RecordingError> {
+        self.recording = self.recording.append_chunks(next, chunks)?;
         Ok(self)
     }
 
@@ -250,7 +251,7 @@ impl<N: Node> Playback<N> {
         let (mut cursor, keyframe) =
             self.nearest_keyframe(current.segment, Target::Event(current.seq, None));
         let segment = &self.recording.segments[current.segment];
-        let mut replayer = keyframe.replayer(segment, &self.setup);
+        let mut replayer = keyframe.into_replayer(segment, &self.setup);
         let mut before = cursor.seq;
         while replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
             if replayer.conductor.is_round_open() {
@@ -276,7 +277,8 @@ impl<N: Node> Playback<N> {
                 && match until {
                     Target::Time(now) => keyframe.conductor.now() <= now,
                     Target::End => true,
-                    // At the same event, the user may have acted already.
+                    // A keyframe at event `seq` itself may already include later user actions, so
+                    // require an earlier one.
                     Target::Event(seq, _) => cursor.seq < seq,
                 }
         });
@@ -293,16 +295,17 @@ impl<N: Node> Playback<N> {
         check_engine(&self.recording.segments[nth])?;
         let (mut cursor, keyframe) = self.nearest_keyframe(nth, until);
         let segment = &self.recording.segments[nth];
-        let mut replayer = keyframe.replayer(segment, &self.setup);
+        let mut replayer = keyframe.into_replayer(segment, &self.setup);
         let begin = replayer.conductor.now();
-        let max_interval =
-            FAR_INTERVAL_US.max(until.remaining_us(segment, &replayer) / MAX_KEYFRAMES as u64);
+        let max_interval = FAR_KEYFRAME_INTERVAL_US
+            .max(until.remaining_us(segment, &replayer) / MAX_KEYFRAMES as u64);
         // The time of the last keyframe. The starting point may already have one.
         let mut last_keyframe_at = self.keyframes.contains_key(&cursor).then_some(begin);
         while !until.is_reached(&replayer.conductor) {
             let now = replayer.conductor.now();
             let interval = match until {
-                // The user is not browsing near this goal, so few keyframes are needed.
+                // The user is not stepping through this part of the run, so sparse keyframes are
+                // enough.
                 Target::End => max_interval,
                 _ => (until.remaining_us(segment, &replayer) / 4)
                     .clamp(KEYFRAME_INTERVAL_US, max_interval),
@@ -354,7 +357,7 @@ impl<N: Node> Playback<N> {
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
         let (_, current) = self.current.as_mut()?;
         if let Some(region) = region {
-            current.conductor.show(region);
+            current.conductor.select_region(region);
         }
         Some(current.conductor.frame())
     }
@@ -369,14 +372,14 @@ impl<N: Node> Playback<N> {
             return Ok(Vec::new());
         };
         let mut conductor = keyframe.conductor.clone();
-        conductor.show(region);
+        conductor.select_region(region);
         let frame = conductor.frame();
         let mut history = Causes::new(region);
         let mut entries = EntryHistory::new(region, topic, &frame);
         let current = self.cursor();
         // A reload restarts every store, so earlier segments contain no causes.
         let segment = &self.recording.segments[current.segment];
-        let mut replayer = Keyframe::<N>::first(segment).replayer(segment, &self.setup);
+        let mut replayer = Keyframe::<N>::first(segment).into_replayer(segment, &self.setup);
         let mut cursor = Cursor::beginning(current.segment);
         // Include the last round and its outputs.
         while cursor < current || replayer.conductor.is_round_open() {
@@ -409,7 +412,7 @@ impl<N: Node> Playback<N> {
 
     /// Encodes the whole recording, omitting the output hashes.
     #[must_use]
-    pub fn recording(&self) -> Vec<u8> {
+    pub fn encode_recording(&self) -> Vec<u8> {
         self.recording.encode()
     }
 
@@ -503,13 +506,18 @@ struct Cost {
 fn pick_eviction(keyframes: &[Cost], current: u64) -> Option<usize> {
     let victim = keyframes.windows(3).enumerate().min_by_key(|(_, window)| {
         let gap = u128::from(window[2].us.saturating_sub(window[0].us));
-        let distance = u128::from(window[1].us.abs_diff(current).saturating_add(NEAR_US));
+        let distance = u128::from(
+            window[1]
+                .us
+                .abs_diff(current)
+                .saturating_add(NEAR_DISTANCE_US),
+        );
         (gap << 32) / (distance * u128::from(window[1].rows + KEYFRAME_OVERHEAD_ROWS))
     });
     victim.map(|(nth, _)| nth + 1)
 }
 
-/// How far to play.
+/// The point at which a replay stops.
 #[derive(Debug, Clone, Copy)]
 enum Target {
     Time(VirtualTime),
@@ -582,7 +590,11 @@ impl<N: Node> Keyframe<N> {
         }
     }
 
-    pub(super) fn replayer<'a>(self, segment: &'a Segment, setup: &'a N::Setup) -> Replayer<'a, N> {
+    pub(super) fn into_replayer<'a>(
+        self,
+        segment: &'a Segment,
+        setup: &'a N::Setup,
+    ) -> Replayer<'a, N> {
         let to_skip = segment.discarded_outputs;
         Replayer {
             conductor: self.conductor,
@@ -624,7 +636,8 @@ impl<N: Node> Replayer<'_, N> {
         let next = segment.inputs.get(cursor.inputs);
         if let Some(input) = next.filter(|item| item.at.seq == current && item.at.closed != is_open)
         {
-            // A single step can process an event that is due later.
+            // A recorded `Step` may process an event that is due after the step's own timestamp, so
+            // use the event's time.
             let due = match input.input {
                 ExternalInput::Step => self.conductor.next_at().unwrap_or_default(),
                 _ => input.at.now,
@@ -647,7 +660,7 @@ impl<N: Node> Replayer<'_, N> {
                 Next::Round(round) => self.dispatch(&round)?,
                 Next::Held(pending) => self.finish_writes(&pending)?,
                 Next::Idle { .. } if limit > until => return Ok(false),
-                Next::Idle { .. } => return Err(self.position_missed(segment.end.seq, false)),
+                Next::Idle { .. } => return Err(self.missed_position_error(segment.end.seq, false)),
             }
         }
         cursor.seq = self.event().seq;
@@ -679,7 +692,7 @@ impl<N: Node> Replayer<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cost, FAR_INTERVAL_US, MAX_KEYFRAMES, pick_eviction};
+    use super::{Cost, FAR_KEYFRAME_INTERVAL_US, MAX_KEYFRAMES, pick_eviction};
 
     /// Adds a keyframe time with the same eviction policy as [`super::insert_keyframe`].
     fn insert_keyframe(times: &mut Vec<u64>, now: u64) {
@@ -697,7 +710,7 @@ mod tests {
         const SECOND: u64 = 1_000_000;
         let end = 600 * SECOND;
         let mut times = Vec::new();
-        for now in (0..=end).step_by(FAR_INTERVAL_US as usize) {
+        for now in (0..=end).step_by(FAR_KEYFRAME_INTERVAL_US as usize) {
             insert_keyframe(&mut times, now);
         }
         // Simulate a user seeking near the end.

@@ -19,7 +19,7 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-/// The maximum length of a chain.
+/// The maximum number of items in a causal chain.
 pub const MAX_CHAIN_LENGTH: usize = 6;
 
 const fn timestamp(happening: &TimelineItem) -> VirtualTime {
@@ -119,9 +119,12 @@ impl Causes {
             }
             WhyTopic::Report(store, event) => {
                 let all = &self.happenings;
-                if let Some(nth) = all.iter().rposition(|item| is_report(item, store, event)) {
+                if let Some(nth) = all
+                    .iter()
+                    .rposition(|item| is_explainable_fact(item, store, event))
+                {
                     self.happenings.truncate(nth + 1);
-                    self.explain(nth, &frame.region, &mut links);
+                    self.explain_fact(nth, &frame.region, &mut links);
                     let reported_at = timestamp(&self.happenings[nth]);
                     links.retain(|link| timestamp(&self.happenings[*link]) <= reported_at);
                 }
@@ -133,7 +136,8 @@ impl Causes {
         self.build_chain(links)
     }
 
-    /// Returns the newest links in chronological order.
+    /// Returns the newest [`MAX_CHAIN_LENGTH`] items that `links` refers to, in chronological
+    /// order.
     fn build_chain(&self, mut links: Vec<usize>) -> Vec<TimelineItem> {
         links.sort_unstable();
         links.dedup();
@@ -305,8 +309,8 @@ impl Causes {
         campaign.nth
     }
 
-    /// Adds the last leader, the user action that disrupted it, and why no later election
-    /// succeeded.
+    /// Explains why there is no leader by adding the last leader, the user action that disrupted
+    /// it, and the reasons that later elections failed.
     fn explain_no_leader(&self, links: &mut Vec<usize>) {
         let leads = |change: &RoleChange| change.role == Role::Leader;
         let mut from = 0;
@@ -333,7 +337,7 @@ impl Causes {
     /// which candidates it rejected.
     fn explain_vote(&self, store: StoreId, term: Term, region: &Region, links: &mut Vec<usize>) {
         if let Some(vote) = self.find_vote(store, term) {
-            return self.explain(vote, region, links);
+            return self.explain_fact(vote, region, links);
         }
         let enters_term = |change: &RoleChange| change.store == store && change.term == term;
         links.extend(
@@ -372,7 +376,7 @@ impl Causes {
     }
 
     /// Adds the fact at index `nth` and its causes.
-    fn explain(&self, nth: usize, region: &Region, links: &mut Vec<usize>) {
+    fn explain_fact(&self, nth: usize, region: &Region, links: &mut Vec<usize>) {
         links.push(nth);
         let TimelineItem::Fact(fact) = &self.happenings[nth] else {
             return;
@@ -481,7 +485,7 @@ impl Causes {
 
 /// Whether `happening` is a fact of `store` that can be explained. The fact must be caused by
 /// `event`, or have waited for it.
-fn is_report(happening: &TimelineItem, store: StoreId, event: EventId) -> bool {
+fn is_explainable_fact(happening: &TimelineItem, store: StoreId, event: EventId) -> bool {
     let TimelineItem::Fact(fact) = happening else {
         return false;
     };

@@ -153,7 +153,7 @@ impl EntryHistory {
             links.extend(self.submissions.iter().find(is_match).cloned());
         }
         if !self.entry.is_some_and(|entry| is_committed(frame, entry)) {
-            // The commit facts refer to a different entry at the same index.
+            // Drop the commit facts, because they refer to a different entry at the same index.
             self.links.retain(|link| !is_commit(link));
         }
         let capacity = MAX_CHAIN_LENGTH - links.len();

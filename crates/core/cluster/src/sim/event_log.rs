@@ -4,7 +4,7 @@ use invariants::Moment;
 use types::{disk::DiskWrite, id::StoreId};
 
 use crate::{
-    checker_adapter::{changes, data_change},
+    checker_adapter::{data_change, disk_changes},
     host_event::{HostEvent, Observed},
 };
 
@@ -42,7 +42,7 @@ impl EventLog {
     /// Adds the events of a write that became durable.
     pub(super) fn on_write(&mut self, moment: Moment, store: StoreId, write: &DiskWrite) {
         if self.0.is_some() {
-            for change in changes(write) {
+            for change in disk_changes(write) {
                 self.push(moment, store, || HostEvent::Written(change));
             }
             self.push(moment, store, || HostEvent::Data(data_change(write)));

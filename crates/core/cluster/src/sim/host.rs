@@ -18,7 +18,7 @@ use types::{
 
 use crate::{
     conductor::{Conductor, has_voted},
-    fault_counts::{holds_raft_state, installs_snapshot, writes_entries},
+    fault_counts::{has_raft_state, installs_snapshot, writes_entries},
     host_event::HostEvent,
     node::{Machine, Node},
     rng::Rng,
@@ -26,13 +26,13 @@ use crate::{
     sim::{CrashPoint, event_log::EventLog},
 };
 
-/// Fault injection settings for a simulated host. By default, nothing is late.
+/// Fault injection settings for a simulated host. By default, no delays are injected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostConfig {
     pub seed: u64,
     /// The probability that a store's output is late, in thousandths.
     pub late_outputs_permille: u64,
-    /// The probability that a write that the clock waits for is late, in thousandths.
+    /// The probability that a write is delayed when the conductor waits for it, in thousandths.
     pub late_disks_permille: u64,
     /// The probability that a disk load is late, in thousandths.
     pub late_loads_permille: u64,
@@ -73,7 +73,7 @@ impl HostConfig {
     }
 }
 
-/// Statistics for a whole run.
+/// Counts of the faults and traffic in a whole simulated run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct HostCounts {
     /// Crashes after which an in-flight write was still persisted.
@@ -106,7 +106,7 @@ pub struct HostCounts {
     pub crashes_in_snapshot_install: u64,
     /// Crashes at [`CrashPoint::BetweenSplitSteps`].
     pub crashes_between_split_steps: u64,
-    /// Writes of entries, a vote or a snapshot to a full disk.
+    /// Writes of entries, a vote or a snapshot that a full disk rejected.
     pub full_disks: u64,
     /// Rows with a flipped bit.
     pub rows_corrupted: u64,
@@ -209,7 +209,7 @@ pub(super) struct SimulatedHost<N: Node> {
 enum CrashCause {
     /// The conductor ends the process, for example after [`Action::Crash`].
     Conductor,
-    /// At random, while a round is open; see [`HostConfig::crashes_permille`].
+    /// The host injects a random crash while a round is open. See [`HostConfig::crashes_permille`].
     Random,
     /// The store reached the [`CrashPoint`] that a script has set.
     CrashPoint,
@@ -282,7 +282,7 @@ impl<N: Node> SimulatedHost<N> {
         true
     }
 
-    /// Runs one event.
+    /// Processes exactly one event.
     pub(super) fn step(&mut self, conductor: &mut Conductor) {
         loop {
             match conductor.step_one() {
@@ -308,8 +308,8 @@ impl<N: Node> SimulatedHost<N> {
                     self.loading.insert(store, image);
                 }
                 HostEffect::Fill { store, full } => self.set_disk_full(store, full),
-                HostEffect::Corrupt { store, nth } => self.corrupt(store, nth),
-                HostEffect::Wipe { store, replacement } => self.wipe(store, replacement),
+                HostEffect::Corrupt { store, nth } => self.corrupt_disk(store, nth),
+                HostEffect::Wipe { store, replacement } => self.wipe_disk(store, replacement),
             }
         }
     }
@@ -328,7 +328,7 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    fn corrupt(&mut self, store: StoreId, nth: u64) {
+    fn corrupt_disk(&mut self, store: StoreId, nth: u64) {
         if let Some(machine) = self.machines.get_mut(&store)
             && machine.corrupt_row(nth)
         {
@@ -337,7 +337,7 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     /// Gives the replacement store an empty disk, which is marked full if the old one was.
-    fn wipe(&mut self, store: StoreId, replacement: StoreId) {
+    fn wipe_disk(&mut self, store: StoreId, replacement: StoreId) {
         let old = self.machines.remove(&store);
         if old.is_some_and(|machine| !machine.disk().rows().is_empty()) {
             self.counts.disks_wiped += 1;
@@ -375,7 +375,7 @@ impl<N: Node> SimulatedHost<N> {
             return;
         };
         let was_running = machine.node().is_some();
-        let writing = machine.pending_writes();
+        let writing = machine.pending_write_count();
         let bound = u64::try_from(writing).expect("count fits") + 1;
         let mut durable = usize::try_from(self.rng.below(bound)).expect("count fits");
         if self.unwritable.remove(&store) {
@@ -395,7 +395,7 @@ impl<N: Node> SimulatedHost<N> {
             self.counts.entries_lost += 1;
         }
         let was_leader = self.leading.remove(&store);
-        if was_leader || lost.iter().any(|write| holds_raft_state(write)) {
+        if was_leader || lost.iter().any(|write| has_raft_state(write)) {
             match self.crash_cause {
                 CrashCause::Conductor => self.counts.effective_crashes += 1,
                 CrashCause::Random => self.counts.effective_crashes_in_round += 1,
@@ -411,7 +411,7 @@ impl<N: Node> SimulatedHost<N> {
         let random_crash = self.draw_crash(&round);
         for delivery in &round.deliveries {
             let store = delivery.store;
-            let output = self.call(conductor, delivery);
+            let output = self.call_store(conductor, delivery);
             let late_by_chance = self.rng.chance(self.config.late_outputs_permille);
             if late_by_chance || self.stuck.contains(&store) {
                 late.push((store, output));
@@ -436,9 +436,9 @@ impl<N: Node> SimulatedHost<N> {
                 .pending_outputs()
                 .contains(&PendingIo::Output { store })
             {
-                conductor.store_late(store);
+                conductor.on_store_late(store);
                 self.counts.late_outputs += 1;
-                self.delay(store, LateKind::Output(output));
+                self.delay_event(store, LateKind::Output(output));
             }
         }
         conductor.recycle_round(round);
@@ -448,7 +448,7 @@ impl<N: Node> SimulatedHost<N> {
     fn reaches_crash_point(&mut self, round: &Round, store: StoreId, output: &Output) -> bool {
         let write = output.write.as_deref();
         let is_reached = match self.crash_points.get(&store) {
-            Some(CrashPoint::BeforeWrite) => write.is_some_and(holds_raft_state),
+            Some(CrashPoint::BeforeWrite) => write.is_some_and(has_raft_state),
             Some(CrashPoint::AfterMessages) => {
                 !output.messages.is_empty()
                     && self.wrote_raft_state.contains(&store)
@@ -476,7 +476,7 @@ impl<N: Node> SimulatedHost<N> {
         let open = self.machines.get(&store).and_then(Machine::next_write);
         let counts = &mut self.counts;
         let count = match (self.crash_points.get(&store), open) {
-            (Some(CrashPoint::AfterWrite), Some(write)) if holds_raft_state(write) => {
+            (Some(CrashPoint::AfterWrite), Some(write)) if has_raft_state(write) => {
                 &mut counts.crashes_after_write
             }
             (Some(CrashPoint::InSnapshotInstall), Some(write)) if installs_snapshot(write) => {
@@ -514,11 +514,11 @@ impl<N: Node> SimulatedHost<N> {
             self.crash_cause = cause;
             self.execute_effects(conductor);
             self.crash_cause = CrashCause::Conductor;
-            self.delay(store, LateKind::Start);
+            self.delay_event(store, LateKind::Start);
         }
     }
 
-    fn call(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
+    fn call_store(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
         let (buffer, crashes_at_vote) = (conductor.take_buffer(), conductor.crashes_at_vote(store));
         let (log, moment) = (&mut self.event_log, conductor.moment());
@@ -534,7 +534,7 @@ impl<N: Node> SimulatedHost<N> {
         }
         let machine = self.machines.get_mut(&store).expect("unknown store");
         let output = if self.config.catch_panics {
-            machine.call_guarded(&delivery.request, &self.setup, buffer)
+            machine.call_catching_panic(&delivery.request, &self.setup, buffer)
         } else {
             machine.call(&delivery.request, &self.setup, buffer)
         };
@@ -542,7 +542,7 @@ impl<N: Node> SimulatedHost<N> {
             && self.full.contains(&store)
         {
             self.unwritable.insert(store);
-            self.counts.full_disks += u64::from(holds_raft_state(write));
+            self.counts.full_disks += u64::from(has_raft_state(write));
         }
         if crashes_at_vote && has_voted(&output) {
             self.unwritable.insert(store);
@@ -580,21 +580,21 @@ impl<N: Node> SimulatedHost<N> {
             match *pending {
                 PendingIo::Disk { store, cycle } => {
                     if self.rng.chance(self.config.late_disks_permille) {
-                        conductor.disk_late(store, cycle);
+                        conductor.on_write_late(store, cycle);
                         let open = self.machines.get(&store).and_then(Machine::next_write);
-                        self.counts.late_disks += u64::from(open.is_some_and(holds_raft_state));
-                        self.delay(store, LateKind::Disk(cycle));
+                        self.counts.late_disks += u64::from(open.is_some_and(has_raft_state));
+                        self.delay_event(store, LateKind::Disk(cycle));
                     } else {
                         self.complete_write(conductor, store, cycle);
                     }
                 }
                 PendingIo::Load { store } => {
                     if self.rng.chance(self.config.late_loads_permille) {
-                        conductor.load_late(store);
+                        conductor.on_load_late(store);
                         self.counts.late_loads += 1;
-                        self.delay(store, LateKind::Load);
+                        self.delay_event(store, LateKind::Load);
                     } else {
-                        self.load(conductor, store);
+                        self.load_disk(conductor, store);
                     }
                 }
                 PendingIo::Output { .. } => {
@@ -612,7 +612,7 @@ impl<N: Node> SimulatedHost<N> {
         let crashes = self.write_reaches_crash_point(store);
         let (log, moment) = (&mut self.event_log, conductor.moment());
         let machine = self.machines.get_mut(&store).expect("unknown store");
-        if machine.next_write().is_some_and(holds_raft_state) {
+        if machine.next_write().is_some_and(has_raft_state) {
             self.wrote_raft_state.insert(store);
         } else {
             self.wrote_raft_state.remove(&store);
@@ -623,21 +623,21 @@ impl<N: Node> SimulatedHost<N> {
         if crashes {
             self.crash_store(conductor, store, CrashCause::CrashPoint);
         } else {
-            conductor.disk_done(store, cycle);
+            conductor.on_write_done(store, cycle);
         }
     }
 
-    fn load(&mut self, conductor: &mut Conductor, store: StoreId) {
+    fn load_disk(&mut self, conductor: &mut Conductor, store: StoreId) {
         if let Some(wants_image) = self.loading.remove(&store) {
             let image = self.machines[&store].disk().image();
             match rows::last_cycle(&image) {
-                Ok(cycle) => conductor.loaded(store, cycle, wants_image.then_some(image)),
-                Err(stop) => conductor.load_failed(store, stop),
+                Ok(cycle) => conductor.on_disk_loaded(store, cycle, wants_image.then_some(image)),
+                Err(stop) => conductor.on_load_failed(store, stop),
             }
         }
     }
 
-    fn delay(&mut self, store: StoreId, kind: LateKind) {
+    fn delay_event(&mut self, store: StoreId, kind: LateKind) {
         let due_step = self.steps + self.rng.between(1, MAX_LATE_STEPS);
         self.late.push(LateEvent {
             due_step,
@@ -667,10 +667,10 @@ impl<N: Node> SimulatedHost<N> {
             let store = late.store;
             match late.kind {
                 LateKind::Output(output) => {
-                    conductor.late_output(store, output);
+                    conductor.submit_late_output(store, output);
                 }
                 LateKind::Disk(cycle) => self.complete_write(conductor, store, cycle),
-                LateKind::Load => self.load(conductor, store),
+                LateKind::Load => self.load_disk(conductor, store),
                 // The script may have started the store already.
                 LateKind::Start => drop(conductor.act(Action::Start { store })),
             }

@@ -25,7 +25,7 @@ const COMPLETED_RETAINED: usize = 1_024;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct HistoryChecker {
     live: LiveHistory,
-    /// Operations that may still be answered.
+    /// Operations that may still receive a reply.
     open: BTreeMap<(ClientId, OperationId), OpenOperation>,
     /// The most recently completed operations, in completion order, each with its
     /// [`OpenOperation::numbers`].
@@ -144,7 +144,7 @@ impl HistoryChecker {
         }
     }
 
-    /// The verdict so far.
+    /// Returns the linearizability verdict for the history observed so far.
     #[must_use]
     pub fn check(&self) -> HistoryCheck {
         let verdict = match self.live.verdict() {

@@ -174,7 +174,7 @@ pub fn decode_key(register: &[u8]) -> (ColumnFamily, Bytes) {
     (cf, Bytes::copy_from_slice(key))
 }
 
-/// A [`encode_key`] and the checker's action on it.
+/// A key encoded by [`encode_key`], and the checker's action on that key.
 pub(super) type KeyAction = (Vec<u8>, Action);
 
 /// The result type does not match the command.

@@ -75,7 +75,8 @@ pub(crate) struct OperationGenerator {
     /// The size to which put values are padded. Set only for the user's workload.
     #[serde(skip_serializing_if = "Option::is_none")]
     value_bytes: Option<u32>,
-    /// Excluded from the state hash, because it is derived from the plan.
+    /// The key distribution. It is excluded from the state hash, because it is derived from the
+    /// plan.
     #[serde(skip)]
     keys: KeyTable,
 }
@@ -110,7 +111,8 @@ impl OperationGenerator {
             client_loop: ClientLoop::Open {
                 open_max: MAX_OPEN_OPERATIONS,
             },
-            // Pauses are uniform from 1 ms to this, so all clients together average `per_second`.
+            // Think times are uniformly distributed between 1 ms and this maximum, so that all
+            // clients together average `per_second` operations per second.
             think_ms_max: 2_000 * workload.clients / workload.per_second - 1,
             put_permille: 10 * workload.write_percent,
             delete_permille: 0,

@@ -17,8 +17,8 @@ pub enum HistoryEvent {
         at: VirtualTime,
         command: Command,
     },
-    /// The operation got a result. If this is `Unknown`, a second event may follow with the real
-    /// result.
+    /// The operation returned to the client. If `state` is `Unknown`, a second event may follow
+    /// with the actual result.
     Returned {
         client: ClientId,
         operation: OperationId,
@@ -33,7 +33,7 @@ pub struct History {
     pub events: Vec<HistoryEvent>,
     /// The number of events dropped because the history was full.
     pub skipped: u64,
-    /// The number of operations that open-loop clients skipped because too many were open.
+    /// The number of operations that open-loop clients skipped because too many were in flight.
     pub shed: u64,
 }
 
@@ -46,7 +46,7 @@ impl History {
         }
     }
 
-    /// Appends a later history.
+    /// Appends the events of `later` to this history and adds up the counters.
     pub fn extend(&mut self, later: Self) {
         self.events.extend(later.events);
         self.skipped += later.skipped;

@@ -1,10 +1,11 @@
-//! Measures the throughput and latency of the user's workload. Never affects the run.
+//! Measures the throughput and latency of the user's workload. Measuring does not affect the
+//! simulation.
 
 use std::collections::VecDeque;
 
 use types::{
     time::VirtualTime,
-    workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_US, Workload},
+    workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_INTERVAL_US, Workload},
 };
 
 #[derive(Debug, Clone, Default)]
@@ -12,7 +13,7 @@ pub(crate) struct LoadMeter {
     running: Option<Workload>,
     done: u64,
     samples: VecDeque<LoadSample>,
-    /// The sample in progress. Its latency field holds the running sum.
+    /// The sample in progress. Until it ends, `latency_us` holds the total latency, not the mean.
     open: LoadSample,
 }
 
@@ -43,7 +44,7 @@ impl LoadMeter {
     /// Closes the samples that have ended by `now`. A sample with no acknowledged operation is kept
     /// only while a workload runs.
     fn advance(&mut self, now: VirtualTime) {
-        let current = now.get() / SAMPLE_US;
+        let current = now.get() / SAMPLE_INTERVAL_US;
         while self.open.number < current && (self.running.is_some() || self.open.done > 0) {
             let sample = std::mem::take(&mut self.open);
             let latency_us = sample.latency_us / u64::from(sample.done.max(1));
@@ -65,8 +66,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn empty_samples_are_kept_only_while_running() {
-        let at = |samples: u64| VirtualTime::new(samples * SAMPLE_US + 1);
+    fn empty_samples_are_kept_only_while_workload_runs() {
+        let at = |samples: u64| VirtualTime::new(samples * SAMPLE_INTERVAL_US + 1);
         let mut meter = LoadMeter::default();
         meter.set_workload(at(10), Some(Workload::default()));
         meter.record(at(10), 4_000);

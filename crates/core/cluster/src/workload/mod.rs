@@ -23,7 +23,7 @@ pub const MAX_WORKLOAD_KEYS: u32 = 100_000;
 /// The maximum think time between a client's operations, in milliseconds.
 pub const MAX_WORKLOAD_THINK_MS: u32 = 60_000;
 /// The maximum number of concurrent operations per open-loop client.
-pub const MAX_WORKLOAD_OPEN: u32 = 64;
+pub const MAX_OPEN_OPERATIONS: u32 = 64;
 
 /// The configuration of a simulated workload. Every written value is unique, so the checker can
 /// determine which write a read observed.
@@ -38,17 +38,18 @@ pub struct WorkloadPlan {
     /// The maximum think time in milliseconds, from 1 to [`MAX_WORKLOAD_THINK_MS`]. Each delay is
     /// drawn uniformly from 1 ms to this value.
     pub think_ms_max: u32,
-    /// Puts, in thousandths of all operations.
+    /// The share of operations that are puts, in thousandths.
     pub put_permille: u32,
-    /// Deletes, in thousandths.
+    /// The share of operations that are deletes, in thousandths.
     pub delete_permille: u32,
-    /// Appends, in thousandths.
+    /// The share of operations that are appends, in thousandths.
     pub append_permille: u32,
-    /// Scans, in thousandths.
+    /// The share of operations that are scans, in thousandths.
     pub scan_permille: u32,
-    /// Compare-and-sets, in thousandths.
+    /// The share of operations that are compare-and-sets, in thousandths.
     pub compare_and_set_permille: u32,
-    /// Batches, in thousandths. The remaining operations are gets.
+    /// The share of operations that are batches, in thousandths. Operations that no share covers
+    /// are gets.
     pub batch_permille: u32,
     /// The share of keys in the `lock` or `write` column family, in thousandths. Appends and
     /// compare-and-sets always use the default column family.
@@ -58,7 +59,7 @@ pub struct WorkloadPlan {
     pub until: Option<VirtualTime>,
 }
 
-/// Three clients and four keys, with 50% puts, 10% deletes and 40% gets.
+/// The default plan has three clients and four keys, with 50% puts, 10% deletes and 40% gets.
 impl Default for WorkloadPlan {
     fn default() -> Self {
         Self {
@@ -91,19 +92,21 @@ pub enum KeyChoice {
 /// When a client starts its next operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientLoop {
-    /// After the previous operation ends, plus a think time. At most one operation is open.
+    /// The client waits for the previous operation to finish, and then for a think time. At most
+    /// one operation is in flight.
     Closed,
-    /// After each think time, even if earlier operations are still open.
+    /// The client starts an operation after each think time, even if earlier ones are still in
+    /// flight.
     Open {
-        /// The maximum number of open operations, from 1 to [`MAX_WORKLOAD_OPEN`]. Operations
-        /// beyond this limit are skipped and counted in [`History::shed`].
+        /// The maximum number of in-flight operations, from 1 to [`MAX_OPEN_OPERATIONS`].
+        /// Operations beyond this limit are skipped and counted in [`History::shed`].
         open_max: u32,
     },
 }
 
 impl WorkloadPlan {
     /// The shares of all operations except gets.
-    const fn shares(&self) -> [u32; 6] {
+    const fn operation_shares(&self) -> [u32; 6] {
         [
             self.put_permille,
             self.delete_permille,
@@ -117,10 +120,10 @@ impl WorkloadPlan {
     /// Whether all parameters are within their valid ranges.
     #[must_use]
     pub fn is_valid(&self) -> bool {
-        let shares = self.shares().map(u64::from);
+        let shares = self.operation_shares().map(u64::from);
         let open_is_in_range = match self.client_loop {
             ClientLoop::Closed => true,
-            ClientLoop::Open { open_max } => (1..=MAX_WORKLOAD_OPEN).contains(&open_max),
+            ClientLoop::Open { open_max } => (1..=MAX_OPEN_OPERATIONS).contains(&open_max),
         };
         (1..=MAX_WORKLOAD_CLIENTS).contains(&self.clients)
             && (1..=MAX_WORKLOAD_KEYS).contains(&self.keys)

@@ -14,13 +14,13 @@ use types::{
 
 use super::*;
 
-fn generator(plan: WorkloadPlan) -> OperationGenerator {
+fn new_generator(plan: WorkloadPlan) -> OperationGenerator {
     OperationGenerator::new(plan, KeyTable::new(&plan), 1, 1, ClientId::new(2))
 }
 
-/// Draws 1,000 commands for one client.
-fn commands(plan: WorkloadPlan) -> Vec<Command> {
-    let mut generator = generator(plan);
+/// Generates 1,000 random commands for one client.
+fn generate_commands(plan: WorkloadPlan) -> Vec<Command> {
+    let mut generator = new_generator(plan);
     let event = |seq| EventId { segment: 1, seq };
     let draw = |seq| generator.draw_command(ClientId::new(2), event(seq));
     (1..=1_000).map(draw).collect()
@@ -38,7 +38,7 @@ fn command_mix_matches_plan() {
         ..WorkloadPlan::default()
     };
     let mut counts = [0_u32; 7];
-    for command in commands(plan) {
+    for command in generate_commands(plan) {
         counts[match command {
             Command::Put { .. } => 0,
             Command::Delete { .. } => 1,
@@ -62,7 +62,7 @@ fn column_family_mix_matches_plan() {
         ..WorkloadPlan::default()
     };
     let mut counts: BTreeMap<ColumnFamily, usize> = BTreeMap::new();
-    let commands = commands(plan);
+    let commands = generate_commands(plan);
     for (cf, _) in commands.iter().flat_map(Command::keys) {
         *counts.entry(cf).or_default() += 1;
     }
@@ -94,7 +94,10 @@ fn written_values_are_unique() {
         }
         _ => Vec::new(),
     };
-    let values: Vec<Bytes> = commands(plan).into_iter().flat_map(values).collect();
+    let values: Vec<Bytes> = generate_commands(plan)
+        .into_iter()
+        .flat_map(values)
+        .collect();
     let distinct: BTreeSet<&Bytes> = values.iter().collect();
     assert!(values.len() > 800 && distinct.len() == values.len());
 }
@@ -108,7 +111,7 @@ fn key_frequencies_match_distribution() {
             ..WorkloadPlan::default()
         };
         let mut counts: BTreeMap<Bytes, u32> = BTreeMap::new();
-        for command in commands(plan) {
+        for command in generate_commands(plan) {
             *counts.entry(command.key().clone()).or_default() += 1;
         }
         ["k000", "k001", "k049"].map(|key| counts.get(key.as_bytes()).copied().unwrap_or(0))
@@ -138,7 +141,7 @@ fn largest_zipf_table_has_no_zero_weights() {
 
 #[test]
 fn compare_and_set_expects_last_seen_value() {
-    let mut generator = generator(WorkloadPlan {
+    let mut generator = new_generator(WorkloadPlan {
         keys: 1,
         put_permille: 0,
         delete_permille: 0,
@@ -200,7 +203,7 @@ struct CheckedClients {
 }
 
 impl CheckedClients {
-    fn invoke(&mut self, client: u64, command: Command) -> (ClientId, OperationId) {
+    fn record_invocation(&mut self, client: u64, command: Command) -> (ClientId, OperationId) {
         self.last += 1;
         let (client, operation) = (ClientId::new(client), OperationId::new(self.last));
         self.checker.observe(&HistoryEvent::Invoked {
@@ -212,7 +215,11 @@ impl CheckedClients {
         (client, operation)
     }
 
-    fn returned(&mut self, (client, operation): (ClientId, OperationId), state: OperationState) {
+    fn record_return(
+        &mut self,
+        (client, operation): (ClientId, OperationId),
+        state: OperationState,
+    ) {
         self.checker.observe(&HistoryEvent::Returned {
             client,
             operation,
@@ -221,17 +228,17 @@ impl CheckedClients {
         });
     }
 
-    fn done(&mut self, id: (ClientId, OperationId), result: CommandResult) {
+    fn record_success(&mut self, id: (ClientId, OperationId), result: CommandResult) {
         let at = VirtualTime::ZERO;
-        self.returned(id, OperationState::Done { at, result });
+        self.record_return(id, OperationState::Done { at, result });
     }
 
-    /// Client 2 writes another key 2,000 times.
+    /// Records 2,000 puts by client 2 to a key that client 1 does not read.
     fn write_other_key(&mut self) {
         for _ in 0..2_000 {
             let (key, value) = (Bytes::from_static(b"other"), Bytes::new());
-            let put = self.invoke(2, Command::put(key, value));
-            self.done(put, CommandResult::Put);
+            let put = self.record_invocation(2, Command::put(key, value));
+            self.record_success(put, CommandResult::Put);
         }
     }
 }
@@ -244,26 +251,26 @@ fn very_late_reply_is_still_checked() {
         last: 0,
     };
     for round in 0..20 {
-        let get = clients.invoke(1, Command::get(key()));
+        let get = clients.record_invocation(1, Command::get(key()));
         if round % 2 == 1 {
             // The client times out, but the reply still arrives.
             let since = VirtualTime::ZERO;
-            clients.returned(get, OperationState::Unknown { since });
+            clients.record_return(get, OperationState::Unknown { since });
         }
         clients.write_other_key();
         // Simulate another worker resuming from the serialized checker.
         clients.checker =
             codec::decode(&codec::encode(&clients.checker)).expect("checker should round-trip");
-        clients.done(get, CommandResult::Get { value: None });
+        clients.record_success(get, CommandResult::Get { value: None });
         assert_eq!(
             clients.checker.check().verdict,
             HistoryVerdict::Linearizable
         );
     }
-    let get = clients.invoke(1, Command::get(key()));
+    let get = clients.record_invocation(1, Command::get(key()));
     clients.write_other_key();
     let value = Some(Bytes::from_static(b"never written"));
-    clients.done(get, CommandResult::Get { value });
+    clients.record_success(get, CommandResult::Get { value });
     let HistoryVerdict::Broken(unplaced) = clients.checker.check().verdict else {
         panic!("the checker accepted a value that was never written");
     };

@@ -15,7 +15,7 @@ fn entry(index: u64, term: u64) -> Entry {
 }
 
 /// Creates a log truncated at index 5, term 2, followed by entries with the given terms.
-fn log(terms: &[u64]) -> Log {
+fn log_with_terms(terms: &[u64]) -> Log {
     let truncated = LogPosition {
         index: LogIndex::new(5),
         term: Term::new(2),
@@ -28,27 +28,29 @@ fn log(terms: &[u64]) -> Log {
 }
 
 /// Appends a batch with a single entry.
-fn push(log: &mut Log, entry: Entry) {
+fn push_entry(log: &mut Log, entry: Entry) {
     log.push_batch(vec![entry].into());
 }
 
-fn at(index: u64) -> LogIndex {
+fn log_index(index: u64) -> LogIndex {
     LogIndex::new(index)
 }
 
 #[test]
-fn term_is_known_from_truncated_to_last() {
-    let log = log(&[2, 3]);
-    let terms: Vec<Option<u64>> = (4..=8).map(|i| log.term(at(i)).map(Term::get)).collect();
+fn term_lookup_covers_truncated_through_last_index() {
+    let log = log_with_terms(&[2, 3]);
+    let terms: Vec<Option<u64>> = (4..=8)
+        .map(|i| log.term(log_index(i)).map(Term::get))
+        .collect();
     assert_eq!(terms, [None, Some(2), Some(2), Some(3), None]);
-    assert_eq!(log.term(at(types::id::MAX_SAFE)), None);
+    assert_eq!(log.term(log_index(types::id::MAX_SAFE)), None);
 }
 
 #[test]
 fn ranges_are_clamped_to_log_bounds() {
-    let log = log(&[2, 3, 3]);
+    let log = log_with_terms(&[2, 3, 3]);
     let indexes = |from, to| -> Vec<u64> {
-        log.entries(at(from), at(to))
+        log.entries(log_index(from), log_index(to))
             .map(|e| e.index.get())
             .collect()
     };
@@ -61,19 +63,19 @@ fn ranges_are_clamped_to_log_bounds() {
 
 #[test]
 fn truncation_removes_prefix_hashes() {
-    let mut log = log(&[2, 3]);
-    let before = log.prefix_hash(at(6));
-    log.truncate_from(at(7));
+    let mut log = log_with_terms(&[2, 3]);
+    let before = log.prefix_hash(log_index(6));
+    log.truncate_from(log_index(7));
     assert_eq!(
-        (log.prefix_hash(at(6)), log.prefix_hash(at(7))),
+        (log.prefix_hash(log_index(6)), log.prefix_hash(log_index(7))),
         (before, None)
     );
-    push(&mut log, entry(7, 4));
-    let other = log.prefix_hash(at(7));
-    log.truncate_from(at(7));
-    push(&mut log, entry(7, 3));
-    assert_ne!(log.prefix_hash(at(7)), other);
-    assert_eq!(log.prefix_hash(at(5)), Some(77));
+    push_entry(&mut log, entry(7, 4));
+    let other = log.prefix_hash(log_index(7));
+    log.truncate_from(log_index(7));
+    push_entry(&mut log, entry(7, 3));
+    assert_ne!(log.prefix_hash(log_index(7)), other);
+    assert_eq!(log.prefix_hash(log_index(5)), Some(77));
 }
 
 #[test]
@@ -91,44 +93,48 @@ fn prefix_hash_covers_every_entry_field() {
             ..base.clone()
         },
     ];
-    let hash = chain_entry(0, &base);
-    assert!(others.iter().all(|other| chain_entry(0, other) != hash));
-    assert_ne!(chain_entry(1, &base), hash);
+    let hash = extend_prefix_hash(0, &base);
+    assert!(
+        others
+            .iter()
+            .all(|other| extend_prefix_hash(0, other) != hash)
+    );
+    assert_ne!(extend_prefix_hash(1, &base), hash);
 }
 
 #[test]
 fn take_unwritten_returns_each_entry_once() {
-    let mut log = log(&[2]);
+    let mut log = log_with_terms(&[2]);
     assert!(!log.has_unwritten());
-    push(&mut log, entry(7, 3));
+    push_entry(&mut log, entry(7, 3));
     assert_eq!(log.take_unwritten(), [entry(7, 3)]);
     assert!(log.take_unwritten().is_empty());
-    log.truncate_from(at(6));
-    push(&mut log, entry(6, 4));
+    log.truncate_from(log_index(6));
+    push_entry(&mut log, entry(6, 4));
     assert_eq!(log.take_unwritten(), [entry(6, 4)]);
 }
 
 #[test]
-fn persisted_is_clamped_to_last_index() {
-    let mut log = log(&[2]);
-    push(&mut log, entry(7, 3));
-    assert!(log.persist(at(99)));
-    assert_eq!(log.persisted(), at(7));
-    assert!(!log.persist(at(6)));
-    assert_eq!(log.persisted(), at(7));
+fn persisted_index_is_clamped_to_last_index() {
+    let mut log = log_with_terms(&[2]);
+    push_entry(&mut log, entry(7, 3));
+    assert!(log.mark_persisted(log_index(99)));
+    assert_eq!(log.persisted(), log_index(7));
+    assert!(!log.mark_persisted(log_index(6)));
+    assert_eq!(log.persisted(), log_index(7));
 }
 
 #[test]
 #[should_panic(expected = "cannot follow")]
 fn appending_with_a_gap_panics() {
-    push(&mut log(&[2]), entry(8, 2));
+    push_entry(&mut log_with_terms(&[2]), entry(8, 2));
 }
 
 #[test]
 fn merging_batches_preserves_state_hash() {
-    let mut log = log(&[]);
+    let mut log = log_with_terms(&[]);
     for index in 6..=5_000 {
-        push(&mut log, entry(index, 2));
+        push_entry(&mut log, entry(index, 2));
         let before = codec::hash_of(&log);
         if index % 100 == 0 {
             log.merge_batches();
@@ -142,7 +148,7 @@ fn merging_batches_preserves_state_hash() {
 #[derive(Debug, Clone)]
 enum Change {
     Push(u64),
-    /// A batch of entries, each given as its term increment.
+    /// Appends a batch. Each number is how much an entry's term exceeds the previous entry's.
     Batch(Vec<u64>),
     Truncate(u64),
     Compact(u64),
@@ -151,7 +157,7 @@ enum Change {
     Persist(u64),
 }
 
-fn change() -> impl Strategy<Value = Change> {
+fn any_change() -> impl Strategy<Value = Change> {
     prop_oneof![
         4 => (0_u64..2).prop_map(Change::Push),
         4 => prop::collection::vec(0_u64..2, 0..5).prop_map(Change::Batch),
@@ -183,7 +189,7 @@ impl Model {
         match change {
             Change::Push(step) => {
                 self.terms.push(self.last_term() + step);
-                log.push_new(Term::new(self.last_term()), EntryKind::Normal, Bytes::new());
+                log.push_leader_entry(Term::new(self.last_term()), EntryKind::Normal, Bytes::new());
             }
             Change::Batch(steps) => {
                 let mut batch = Vec::new();
@@ -198,14 +204,14 @@ impl Model {
                 log.take_unwritten();
                 if offset(to) <= self.durable {
                     self.compacted = self.compacted.max(offset(to));
-                    log.compact(at(to.max(5)));
+                    log.compact(log_index(to.max(5)));
                 }
             }
             Change::Truncate(from) if from < 6 + self.compacted as u64 => {}
             Change::Truncate(from) => {
                 self.terms.truncate(offset(from - 1));
                 self.durable = self.durable.min(self.terms.len());
-                log.truncate_from(at(from));
+                log.truncate_from(log_index(from));
             }
             Change::Take => {
                 log.take_unwritten();
@@ -213,7 +219,7 @@ impl Model {
             Change::Merge => log.merge_batches(),
             Change::Persist(to) => {
                 self.durable = self.durable.max(offset(to).min(self.terms.len()));
-                log.persist(at(to.max(5)));
+                log.mark_persisted(log_index(to.max(5)));
             }
         }
     }
@@ -224,12 +230,12 @@ proptest! {
 
     #[test]
     fn log_matches_reference_model(
-        changes in prop::collection::vec(change(), 0..40),
+        changes in prop::collection::vec(any_change(), 0..40),
         probe in 0_u64..25,
         term in 0_u64..10,
         limits in (0_u64..25, 0_u64..25, 1_usize..6),
     ) {
-        let mut log = log(&[]);
+        let mut log = log_with_terms(&[]);
         let mut list = Model::default();
         let (mut unmerged, mut unmerged_model) = (log.clone(), Model::default());
         for change in changes {
@@ -244,29 +250,29 @@ proptest! {
         let model: Vec<(u64, u64)> = all.skip(compacted).collect();
         let truncated = (5 + compacted as u64, compacted.checked_sub(1).map_or(2, |last| terms[last]));
         prop_assert_eq!(log.truncated().term.get(), truncated.1);
-        let known: Vec<_> = (0..25).map(|i| log.term(at(i)).map(Term::get)).collect();
+        let known: Vec<_> = (0..25).map(|i| log.term(log_index(i)).map(Term::get)).collect();
         let expected: Vec<_> = (0..25)
             .map(|i| model.iter().chain([&truncated]).find(|(at, _)| *at == i).map(|(_, t)| *t))
             .collect();
         prop_assert_eq!(known, expected);
         let stored: Vec<(u64, u64)> = log
-            .entries(at(0), at(100))
+            .entries(log_index(0), log_index(100))
             .map(|e| (e.index.get(), e.term.get()))
             .collect();
         prop_assert_eq!(&stored, &model);
-        prop_assert_eq!(log.last_index(), at(5 + terms.len() as u64));
-        prop_assert_eq!(log.persisted(), at(5 + durable as u64));
+        prop_assert_eq!(log.last_index(), log_index(5 + terms.len() as u64));
+        prop_assert_eq!(log.persisted(), log_index(5 + durable as u64));
         let possible_match = model
             .iter()
             .rev()
             .find(|(i, t)| *i <= probe && *t <= term)
             .map_or(truncated, |&position| position);
-        let found = log.find_conflict_by_term(at(probe), Term::new(term));
+        let found = log.find_conflict_by_term(log_index(probe), Term::new(term));
         prop_assert_eq!((found.index.get(), found.term.get()), possible_match);
         let (from, to, count) = limits;
         if from > truncated.0 && from <= to && to <= log.last_index().get() {
-            let (entries, bytes) = log.slice_within_limits(at(from), at(to), count, usize::MAX);
-            let range = log.entries(at(from), at(to)).take(count);
+            let (entries, bytes) = log.slice_within_limits(log_index(from), log_index(to), count, usize::MAX);
+            let range = log.entries(log_index(from), log_index(to)).take(count);
             let range: Vec<Entry> = range.cloned().collect();
             prop_assert_eq!(bytes, range.iter().map(|entry| entry.data.len()).sum::<usize>());
             prop_assert_eq!(entries, range);

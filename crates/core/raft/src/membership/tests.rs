@@ -2,15 +2,15 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn ids(ids: &[u64]) -> Vec<PeerId> {
+fn peer_ids(ids: &[u64]) -> Vec<PeerId> {
     ids.iter().copied().map(PeerId::new).collect()
 }
 
 fn membership(voters: &[u64]) -> Membership {
-    Membership::new(ConfState::from_voters(ids(voters))).expect("invalid membership")
+    Membership::new(ConfState::from_voters(peer_ids(voters))).expect("invalid membership")
 }
 
-fn change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
+fn conf_change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
     ConfChange {
         transition,
         changes: changes.to_vec(),
@@ -18,7 +18,7 @@ fn change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
     }
 }
 
-fn add(peer: u64) -> SingleChange {
+fn add_voter(peer: u64) -> SingleChange {
     SingleChange::AddVoter(PeerId::new(peer))
 }
 
@@ -33,43 +33,46 @@ fn remove_peer(peer: u64) -> SingleChange {
 #[test]
 fn single_change_skips_joint_consensus() {
     let next = membership(&[1, 2, 3])
-        .with_change(&ConfChange::single(add(4)))
+        .with_change(&ConfChange::single(add_voter(4)))
         .expect("change failed");
-    assert_eq!(next.state(), &ConfState::from_voters(ids(&[1, 2, 3, 4])));
+    assert_eq!(
+        next.state(),
+        &ConfState::from_voters(peer_ids(&[1, 2, 3, 4]))
+    );
     let next = next
         .with_change(&ConfChange::single(remove_peer(1)))
         .expect("change failed");
-    assert_eq!(next.state(), &ConfState::from_voters(ids(&[2, 3, 4])));
+    assert_eq!(next.state(), &ConfState::from_voters(peer_ids(&[2, 3, 4])));
 }
 
 #[test]
 fn multiple_changes_enter_joint_with_auto_leave() {
-    let changes = change(Transition::Auto, &[add(4), remove_peer(1)]);
+    let changes = conf_change(Transition::Auto, &[add_voter(4), remove_peer(1)]);
     let joint = membership(&[1, 2, 3])
         .with_change(&changes)
         .expect("change failed");
-    assert_eq!(joint.state().voters, ids(&[2, 3, 4]));
-    assert_eq!(joint.state().outgoing, ids(&[1, 2, 3]));
+    assert_eq!(joint.state().voters, peer_ids(&[2, 3, 4]));
+    assert_eq!(joint.state().outgoing, peer_ids(&[1, 2, 3]));
     assert!(joint.state().auto_leave);
     let left = joint
         .with_change(&ConfChange::leave_joint())
         .expect("change failed");
-    assert_eq!(left.state(), &ConfState::from_voters(ids(&[2, 3, 4])));
+    assert_eq!(left.state(), &ConfState::from_voters(peer_ids(&[2, 3, 4])));
 }
 
 #[test]
 fn explicit_joint_config_does_not_auto_leave() {
     let joint = membership(&[1])
-        .with_change(&change(Transition::JointExplicit, &[add(2)]))
+        .with_change(&conf_change(Transition::JointExplicit, &[add_voter(2)]))
         .expect("change failed");
     assert!(joint.is_joint() && !joint.state().auto_leave);
-    let result = joint.with_change(&ConfChange::single(add(3)));
+    let result = joint.with_change(&ConfChange::single(add_voter(3)));
     assert_eq!(result, Err(ConfChangeError::StillJoint));
 }
 
 #[test]
 fn demoted_voter_keeps_vote_until_leaving_joint() {
-    let demoted = change(Transition::Auto, &[add_learner(1), add(4)]);
+    let demoted = conf_change(Transition::Auto, &[add_learner(1), add_voter(4)]);
     let joint = membership(&[1, 2, 3])
         .with_change(&demoted)
         .expect("change failed");
@@ -95,25 +98,29 @@ fn promotion_and_demotion_are_single_changes() {
     let learner = membership(&[1, 2])
         .with_change(&ConfChange::single(add_learner(3)))
         .expect("change failed");
-    assert_eq!(learner.voters(), ids(&[1, 2]));
-    assert_eq!(learner.members(), ids(&[1, 2, 3]));
+    assert_eq!(learner.voters(), peer_ids(&[1, 2]));
+    assert_eq!(learner.members(), peer_ids(&[1, 2, 3]));
     let voter = learner
-        .with_change(&ConfChange::single(add(3)))
+        .with_change(&ConfChange::single(add_voter(3)))
         .expect("change failed");
-    assert_eq!(voter.state(), &ConfState::from_voters(ids(&[1, 2, 3])));
+    assert_eq!(voter.state(), &ConfState::from_voters(peer_ids(&[1, 2, 3])));
     let back = voter
         .with_change(&ConfChange::single(add_learner(2)))
         .expect("change failed");
     assert_eq!(
         (back.voters(), back.state().learners.clone()),
-        (ids(&[1, 3]), ids(&[2]))
+        (peer_ids(&[1, 3]), peer_ids(&[2]))
     );
 }
 
 #[test]
 fn no_op_change_keeps_membership() {
     let group = membership(&[1, 2]);
-    for same in [add(1), remove_peer(9), SingleChange::AddVoter(PeerId::ZERO)] {
+    for same in [
+        add_voter(1),
+        remove_peer(9),
+        SingleChange::AddVoter(PeerId::ZERO),
+    ] {
         assert_eq!(
             group.with_change(&ConfChange::single(same)).as_ref(),
             Ok(&group)
@@ -127,7 +134,7 @@ fn only_simple_change_can_remove_last_voter() {
         .with_change(&ConfChange::single(remove_peer(1)))
         .expect("change failed");
     assert!(empty.members().is_empty());
-    let joint = change(Transition::JointImplicit, &[remove_peer(1)]);
+    let joint = conf_change(Transition::JointImplicit, &[remove_peer(1)]);
     assert_eq!(
         membership(&[1]).with_change(&joint),
         Err(ConfChangeError::NoVoters)
@@ -155,8 +162,8 @@ fn leave_joint_fails_when_not_joint() {
 #[test]
 fn inconsistent_membership_is_rejected() {
     let learner_votes = ConfState {
-        learners: ids(&[1]),
-        ..ConfState::from_voters(ids(&[1, 2]))
+        learners: peer_ids(&[1]),
+        ..ConfState::from_voters(peer_ids(&[1, 2]))
     };
     let result = Membership::new(learner_votes);
     assert_eq!(
@@ -167,19 +174,19 @@ fn inconsistent_membership_is_rejected() {
     );
     let auto_leave_without_joint = ConfState {
         auto_leave: true,
-        ..ConfState::from_voters(ids(&[1, 2]))
+        ..ConfState::from_voters(peer_ids(&[1, 2]))
     };
     assert_eq!(
         Membership::new(auto_leave_without_joint),
         Err(ConfigError::AutoLeaveWithoutJoint)
     );
-    let zero = Membership::new(ConfState::from_voters(ids(&[0, 1])));
+    let zero = Membership::new(ConfState::from_voters(peer_ids(&[0, 1])));
     assert_eq!(zero, Err(ConfigError::ZeroPeer));
 }
 
-fn single_change() -> impl Strategy<Value = SingleChange> {
+fn any_single_change() -> impl Strategy<Value = SingleChange> {
     (1_u64..7, 0..3).prop_map(|(peer, kind)| match kind {
-        0 => add(peer),
+        0 => add_voter(peer),
         1 => add_learner(peer),
         _ => remove_peer(peer),
     })
@@ -189,8 +196,7 @@ fn single_change() -> impl Strategy<Value = SingleChange> {
 fn majorities_overlap(one: &[PeerId], other: &[PeerId]) -> bool {
     let both = one.iter().filter(|peer| other.contains(peer)).count();
     let need = |voters: &[PeerId]| crate::quorum::majority(voters.len());
-    // The smallest possible overlap: each majority contains as few of the common voters as
-    // possible.
+    // The overlap is smallest when each majority contains as few of the common voters as possible.
     let least = |voters: &[PeerId]| need(voters).saturating_sub(voters.len() - both);
     least(one) + least(other) > both
 }
@@ -201,7 +207,7 @@ proptest! {
     #[test]
     fn simple_and_joint_changes_give_same_membership(
         start in prop::collection::btree_set(1_u64..7, 1..6),
-        changes in prop::collection::vec(single_change(), 1..6),
+        changes in prop::collection::vec(any_single_change(), 1..6),
     ) {
         let start = membership(&start.into_iter().collect::<Vec<_>>());
         let mut one_by_one = start.clone();
@@ -213,7 +219,7 @@ proptest! {
             };
             one_by_one = next;
         }
-        let at_once = change(Transition::JointExplicit, &changes);
+        let at_once = conf_change(Transition::JointExplicit, &changes);
         match start.with_change(&at_once) {
             Ok(joint) => {
                 let left = joint.with_change(&ConfChange::leave_joint()).expect("change failed");
@@ -229,10 +235,10 @@ proptest! {
     #[test]
     fn majorities_overlap_across_a_change(
         start in prop::collection::btree_set(1_u64..7, 1..6),
-        changes in prop::collection::vec(single_change(), 1..5),
+        changes in prop::collection::vec(any_single_change(), 1..5),
     ) {
         let before = membership(&start.into_iter().collect::<Vec<_>>());
-        let Ok(after) = before.with_change(&change(Transition::Auto, &changes)) else {
+        let Ok(after) = before.with_change(&conf_change(Transition::Auto, &changes)) else {
             return Ok(());
         };
         prop_assert!(Membership::new(after.state().clone()).is_ok(), "{:?}", after);

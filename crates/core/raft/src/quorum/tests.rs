@@ -16,7 +16,8 @@ fn quorum_index_naive(matched: &[LogIndex]) -> LogIndex {
         .unwrap_or(LogIndex::ZERO)
 }
 
-/// An election is decided if the missing votes cannot change its result.
+/// Reference implementation: an election is decided if the outstanding votes cannot change its
+/// result.
 fn vote_result_naive(voters: usize, yes: usize, no: usize) -> VoteResult {
     let missing = voters - yes - no;
     if 2 * yes > voters {
@@ -56,7 +57,7 @@ fn joint_quorum_index_naive(
         .unwrap_or(LogIndex::ZERO)
 }
 
-fn voter_set_index(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
+fn voter_set_quorum_index(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
     quorum_index(
         &mut voters
             .iter()
@@ -65,7 +66,7 @@ fn voter_set_index(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> L
     )
 }
 
-fn peers(mask: u8) -> Vec<PeerId> {
+fn peers_from_mask(mask: u8) -> Vec<PeerId> {
     (0..7)
         .filter(|nth| mask & (1 << nth) != 0)
         .map(|nth| PeerId::new(nth + 1))
@@ -91,15 +92,15 @@ proptest! {
         matched in prop::collection::vec(0_u64..6, 7),
     ) {
         let conf_state = ConfState {
-            voters: peers(incoming),
-            outgoing: peers(outgoing),
+            voters: peers_from_mask(incoming),
+            outgoing: peers_from_mask(outgoing),
             ..ConfState::default()
         };
         let matched: BTreeMap<PeerId, LogIndex> =
             (1..=7).map(PeerId::new).zip(matched.into_iter().map(LogIndex::new)).collect();
         let both = joint_quorum_index(
-            voter_set_index(&conf_state.voters, &matched),
-            voter_set_index(&conf_state.outgoing, &matched),
+            voter_set_quorum_index(&conf_state.voters, &matched),
+            voter_set_quorum_index(&conf_state.outgoing, &matched),
         );
         prop_assert_eq!(both, joint_quorum_index_naive(&conf_state, &matched));
         for index in 0..7 {
@@ -120,7 +121,7 @@ proptest! {
             voters.iter().filter(has_vote).count()
         };
         let tally = |voters: &[PeerId]| (voters.len(), votes(voters, true), votes(voters, false));
-        let (incoming, outgoing) = (tally(&peers(incoming)), tally(&peers(outgoing)));
+        let (incoming, outgoing) = (tally(&peers_from_mask(incoming)), tally(&peers_from_mask(outgoing)));
         let naive = |(all, yes, no)| vote_result_naive(all, yes, no);
         let expected = match (naive(incoming), naive(outgoing)) {
             (VoteResult::Won, VoteResult::Won) => VoteResult::Won,

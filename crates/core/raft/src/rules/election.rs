@@ -83,7 +83,7 @@ pub struct PreVoteRequest {
     pub term: Term,
     /// The current term of this peer.
     pub own_term: Term,
-    /// The equivalent real vote request.
+    /// The vote request that the candidate would send in the real election.
     pub vote: VoteRequest,
 }
 

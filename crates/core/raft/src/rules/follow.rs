@@ -116,8 +116,8 @@ pub enum SnapshotVerdict {
     Restore,
 }
 
-/// Whether a follower installs a snapshot (paper, section 7; etcd: `restore`). If it does, it
-/// deletes its whole log (pitfall S0-4). Entries after the snapshot's end cannot be kept: they
+/// Decides whether a follower installs a snapshot (paper, section 7; etcd: `restore`). Installing
+/// one deletes the whole log (pitfall S0-4). Entries after the snapshot's end cannot be kept: they
 /// follow an entry that differs from the snapshot's last one.
 #[must_use]
 pub fn decide_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {

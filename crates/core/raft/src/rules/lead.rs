@@ -4,8 +4,8 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
-/// Whether the leader of `leader_term` may still send entries in term `own`. Only the leader of the
-/// current term may (paper, section 5.2; pitfall X27).
+/// Whether a peer that led `leader_term` may still send entries now that its term is `own`. Only
+/// the leader of the current term may send entries (paper, section 5.2; pitfall X27).
 #[must_use]
 pub fn may_send_entries(leader_term: Term, own: Term) -> bool {
     leader_term == own
@@ -77,8 +77,8 @@ pub fn leader_commit(check: &CommitCheck) -> CommitVerdict {
 }
 
 /// The commit index to send in a heartbeat. A heartbeat does not check the log, so the index must
-/// not exceed what the follower has acknowledged. In TinyKV, zero also signals that the store may
-/// need to create the peer.
+/// not exceed what the follower has acknowledged. In TinyKV, a commit index of zero also signals to
+/// the receiving store that it may need to create the peer.
 #[must_use]
 pub fn heartbeat_commit(matched: LogIndex, commit: LogIndex) -> LogIndex {
     matched.min(commit)

@@ -60,7 +60,7 @@ pub fn release(check: &PersistCheck) -> Release {
 }
 
 /// The last index that a completed write made durable. `written` is the last index in the write,
-/// and `intact` is the last of its entries that has not been replaced since.
+/// and `intact` is the last index in the write that a newer leader has not overwritten.
 ///
 /// Example: entries 5 to 9 are being written when a new leader replaces 7 to 9. When the first
 /// write is done, only 5 and 6 are durable.

@@ -2,7 +2,7 @@ use types::raft::LogPosition;
 
 use super::*;
 
-fn at(index: u64) -> LogIndex {
+fn log_index(index: u64) -> LogIndex {
     LogIndex::new(index)
 }
 
@@ -10,13 +10,13 @@ fn hard_state(term: u64, vote: u64, commit: u64) -> HardState {
     HardState {
         term: Term::new(term),
         vote: Some(PeerId::new(vote)),
-        commit: at(commit),
+        commit: log_index(commit),
     }
 }
 
 fn position(index: u64, term: u64) -> LogPosition {
     LogPosition {
-        index: at(index),
+        index: log_index(index),
         term: Term::new(term),
     }
 }
@@ -55,13 +55,13 @@ fn own_vote_counts_once_term_and_vote_are_persisted() {
 fn only_current_term_entries_commit_by_counting() {
     let check = |reached, term| {
         leader_commit(&CommitCheck {
-            reached: at(reached),
+            reached: log_index(reached),
             reached_term: Some(Term::new(term)),
             term: Term::new(3),
-            commit: at(2),
+            commit: log_index(2),
         })
     };
-    assert_eq!(check(5, 3), CommitVerdict::Advance { to: at(5) });
+    assert_eq!(check(5, 3), CommitVerdict::Advance { to: log_index(5) });
     let term = Term::new(2);
     assert_eq!(check(5, 2), CommitVerdict::OldTerm { term });
     assert_eq!(check(2, 3), CommitVerdict::Unchanged);
@@ -74,14 +74,14 @@ fn next_index_after_rejection_stays_in_bounds() {
         for refused in 0..9 {
             for possible_match in 0..9 {
                 let next = next_after_rejection(&Rejection {
-                    matched: at(matched),
-                    refused: at(refused),
-                    possible_match: at(possible_match),
+                    matched: log_index(matched),
+                    refused: log_index(refused),
+                    possible_match: log_index(possible_match),
                 });
-                assert!(next > at(matched));
-                assert!(next <= at(refused.max(matched + 1)));
+                assert!(next > log_index(matched));
+                assert!(next <= log_index(refused.max(matched + 1)));
                 if matched < possible_match && possible_match < refused {
-                    assert_eq!(next, at(possible_match + 1));
+                    assert_eq!(next, log_index(possible_match + 1));
                 }
             }
         }
@@ -92,21 +92,21 @@ fn next_index_after_rejection_stays_in_bounds() {
 fn splice_replaces_only_from_first_conflict() {
     let check = |first, end, conflict: Option<u64>| {
         splice(&SpliceCheck {
-            first: at(first),
-            end: at(end),
-            conflict: conflict.map(at),
-            own_last: at(5),
+            first: log_index(first),
+            end: log_index(end),
+            conflict: conflict.map(log_index),
+            own_last: log_index(5),
         })
     };
     assert_eq!(check(3, 4, None), Splice::Keep);
     assert_eq!(check(6, 5, None), Splice::Keep);
-    assert_eq!(check(3, 8, None), Splice::Append { from: at(6) });
-    assert_eq!(check(6, 8, None), Splice::Append { from: at(6) });
-    assert_eq!(check(3, 8, Some(4)), Splice::Replace { from: at(4) });
+    assert_eq!(check(3, 8, None), Splice::Append { from: log_index(6) });
+    assert_eq!(check(6, 8, None), Splice::Append { from: log_index(6) });
+    assert_eq!(check(3, 8, Some(4)), Splice::Replace { from: log_index(4) });
 }
 
 #[test]
-fn release_delays_messages_that_need_persistence() {
+fn messages_that_depend_on_disk_state_are_delayed() {
     use MessageKind::{
         Append, AppendResponse, Heartbeat, HeartbeatResponse, RequestVote, RequestVoteResponse,
     };

@@ -5,8 +5,8 @@ use raft::Restored;
 use types::raft::{MessageBody, Role};
 
 use crate::group::{
-    Group, drain, drain_all, elect_leader, index, matched, message, new_node, restored, start,
-    term, vote,
+    Group, append_matched, drain_all, drain_messages, elect_leader, index, message, new_node,
+    request_vote_response, restored_log, start, term,
 };
 
 #[test]
@@ -38,7 +38,7 @@ fn entry_commits_only_with_majority() {
             expected,
             "{acknowledging:?} of {peers}"
         );
-        assert_eq!(group.applied(1).len(), usize::from(expected));
+        assert_eq!(group.applied_commands(1).len(), usize::from(expected));
     }
 }
 
@@ -46,21 +46,22 @@ fn entry_commits_only_with_majority() {
 fn new_commit_index_is_broadcast_immediately() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    drain(&mut node);
-    node.step(message(2, 1, 1, matched(1)))
+    drain_messages(&mut node);
+    node.step(message(2, 1, 1, append_matched(1)))
         .expect("step failed");
-    let commits: Vec<_> = drain(&mut node)
+    let commits: Vec<_> = drain_messages(&mut node)
         .into_iter()
         .map(|message| match message.body {
             MessageBody::Append { commit, .. } => (message.to.get(), commit),
             other => panic!("{other:?}"),
         })
         .collect();
-    // Peer 3 has not responded to its probe yet, so nothing more is sent to it.
+    // Peer 3 has not responded to its probe yet, so the leader does not send it the new commit
+    // index.
     assert_eq!(commits, [(2, index(1))]);
-    node.step(message(3, 1, 1, matched(1)))
+    node.step(message(3, 1, 1, append_matched(1)))
         .expect("step failed");
-    let sent = drain(&mut node);
+    let sent = drain_messages(&mut node);
     assert!(
         matches!(sent[0].body, MessageBody::Append { commit, .. } if commit == index(1)),
         "{sent:?}"
@@ -72,16 +73,16 @@ fn old_term_entries_commit_with_current_term_entry() {
     for log in [&[][..], &[2], &[1, 2], &[1]] {
         let restored = Restored {
             hard_state: crate::group::hard_state(2, 0, 0),
-            ..restored(log)
+            ..restored_log(log)
         };
         let mut node = new_node(1, 3, restored);
         elect_leader(&mut node);
-        drain(&mut node);
+        drain_messages(&mut node);
         node.propose(Bytes::from_static(b"word"))
             .expect("propose failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         let last = node.log().last_index();
-        node.step(message(2, 1, 3, matched(last.get())))
+        node.step(message(2, 1, 3, append_matched(last.get())))
             .expect("step failed");
         let (_, applied, _) = drain_all(&mut node);
         let terms: Vec<u64> = applied.iter().map(|entry| entry.term.get()).collect();
@@ -92,11 +93,11 @@ fn old_term_entries_commit_with_current_term_entry() {
 #[test]
 fn only_current_term_entries_commit_by_counting() {
     for (acknowledged, expected) in [(1, 0), (2, 0), (3, 3)] {
-        let mut node = new_node(1, 3, restored(&[1, 2]));
+        let mut node = new_node(1, 3, restored_log(&[1, 2]));
         elect_leader(&mut node);
-        drain(&mut node);
+        drain_messages(&mut node);
         assert_eq!(node.term(), term(3));
-        node.step(message(2, 1, 3, matched(acknowledged)))
+        node.step(message(2, 1, 3, append_matched(acknowledged)))
             .expect("step failed");
         assert_eq!(
             node.commit(),
@@ -135,7 +136,7 @@ fn figure_8_old_term_entry_can_be_overwritten() {
         .filter(|&id| group.log_terms(id).starts_with(&[1, 2]))
         .count();
     assert!(holders >= 3, "a majority has the old entry");
-    assert_eq!(group.commits(), [0; 5]);
+    assert_eq!(group.commit_indexes(), [0; 5]);
     group.heal();
     group.remove_peer(1);
     group.campaign(5);
@@ -158,8 +159,8 @@ fn next_leader_commits_partitioned_leader_entries() {
     assert_eq!(group.node(1).commit(), index(1));
     group.heal();
     group.campaign(2);
-    assert_eq!(group.commits(), [4; 5]);
-    assert_eq!(group.applied(5), ["one", "two"]);
+    assert_eq!(group.commit_indexes(), [4; 5]);
+    assert_eq!(group.applied_commands(5), ["one", "two"]);
 }
 
 #[test]
@@ -175,15 +176,15 @@ fn minority_cannot_commit() {
     for _ in 0..5 {
         group.send_heartbeats(1);
     }
-    assert_eq!(group.commits()[..2], [1, 1]);
+    assert_eq!(group.commit_indexes()[..2], [1, 1]);
     group.campaign(3);
     group.propose(3, "kept");
-    assert_eq!(group.commits(), [1, 1, 3, 3, 3]);
+    assert_eq!(group.commit_indexes(), [1, 1, 3, 3, 3]);
     group.heal();
     group.send_heartbeats(3);
-    assert_eq!(group.commits(), [3; 5]);
+    assert_eq!(group.commit_indexes(), [3; 5]);
     for id in 1..=5 {
-        assert_eq!(group.applied(id), ["kept"]);
+        assert_eq!(group.applied_commands(id), ["kept"]);
     }
 }
 
@@ -193,8 +194,8 @@ fn single_voter_commits_alone() {
     group.campaign(1);
     group.propose(1, "one");
     group.propose(1, "two");
-    assert_eq!(group.commits(), [3]);
-    assert_eq!(group.applied(1), ["one", "two"]);
+    assert_eq!(group.commit_indexes(), [3]);
+    assert_eq!(group.applied_commands(1), ["one", "two"]);
 }
 
 #[test]
@@ -218,8 +219,8 @@ fn proposal_commits_only_if_majority_responds() {
 fn votes_do_not_count_as_append_acks() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    drain(&mut node);
-    node.step(message(3, 1, 1, vote(true)))
+    drain_messages(&mut node);
+    node.step(message(3, 1, 1, request_vote_response(true)))
         .expect("step failed");
     assert_eq!(node.commit(), index(0));
 }

@@ -4,11 +4,12 @@ use raft::Restored;
 use types::raft::{EntryKind, HardState, MessageBody, MessageKind, Role};
 
 use crate::group::{
-    Group, RawNode, append, config, drain, elect_leader, entries, heartbeat, index, matched,
-    message, new_node, peer, position, request_vote, restored, start, term, vote,
+    Group, RawNode, append, append_matched, config, drain_messages, elect_leader, entries,
+    heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
+    restored_log, start, term,
 };
 
-fn follower(term_num: u64) -> RawNode {
+fn follower_in_term(term_num: u64) -> RawNode {
     let hard_state = HardState {
         term: term(term_num),
         ..HardState::default()
@@ -36,7 +37,7 @@ fn higher_term_append_makes_any_role_follower() {
     candidate.campaign();
     let mut leader = new_node(1, 3, Restored::default());
     elect_leader(&mut leader);
-    for mut node in [follower(1), candidate, leader] {
+    for mut node in [follower_in_term(1), candidate, leader] {
         assert_eq!(node.term(), term(1));
         let from_leader = message(2, 1, 2, append(position(0, 0), vec![], 0));
         node.step(from_leader).expect("step failed");
@@ -47,17 +48,20 @@ fn higher_term_append_makes_any_role_follower() {
 
 #[test]
 fn higher_term_vote_request_makes_any_role_follower() {
-    let mut candidate = follower(1);
+    let mut candidate = follower_in_term(1);
     candidate.campaign();
-    let mut leader = follower(1);
+    let mut leader = follower_in_term(1);
     elect_leader(&mut leader);
-    for mut node in [follower(1), candidate, leader] {
-        drain(&mut node);
+    for mut node in [follower_in_term(1), candidate, leader] {
+        drain_messages(&mut node);
         let request = message(2, 1, 3, request_vote(position(42, 3)));
         node.step(request).expect("step failed");
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
         assert_eq!(node.hard_state().vote, Some(peer(2)));
-        assert_eq!(drain(&mut node), [message(1, 2, 3, vote(true))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(1, 2, 3, request_vote_response(true))]
+        );
     }
 }
 
@@ -65,9 +69,9 @@ fn higher_term_vote_request_makes_any_role_follower() {
 fn leader_sends_heartbeats_each_interval() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     node.advance_ticks(1);
-    let sent = drain(&mut node);
+    let sent = drain_messages(&mut node);
     assert_eq!(
         sent,
         [
@@ -81,33 +85,33 @@ fn leader_sends_heartbeats_each_interval() {
 fn tick_burst_sends_one_heartbeat_round() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     node.advance_ticks(1_000);
-    assert_eq!(drain(&mut node).len(), 2);
+    assert_eq!(drain_messages(&mut node).len(), 2);
 }
 
 #[test]
 fn non_leaders_send_no_heartbeats() {
-    let mut candidate = follower(1);
+    let mut candidate = follower_in_term(1);
     candidate.campaign();
-    for mut node in [follower(1), candidate] {
-        drain(&mut node);
+    for mut node in [follower_in_term(1), candidate] {
+        drain_messages(&mut node);
         node.advance_ticks(1);
-        assert_eq!(drain(&mut node), []);
+        assert_eq!(drain_messages(&mut node), []);
     }
 }
 
 #[test]
 fn election_timeout_starts_campaign_in_new_term() {
-    let mut candidate = follower(0);
+    let mut candidate = follower_in_term(0);
     candidate.campaign();
-    for mut node in [follower(1), candidate] {
-        drain(&mut node);
+    for mut node in [follower_in_term(1), candidate] {
+        drain_messages(&mut node);
         node.advance_ticks(19);
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
         assert_eq!(node.hard_state().vote, Some(peer(1)));
         let request = || request_vote(position(0, 0));
-        let sent = drain(&mut node);
+        let sent = drain_messages(&mut node);
         assert_eq!(
             sent,
             [message(1, 2, 2, request()), message(1, 3, 2, request())]
@@ -116,7 +120,7 @@ fn election_timeout_starts_campaign_in_new_term() {
 }
 
 #[test]
-fn ticks_to_deadline_predicts_campaign() {
+fn campaign_starts_exactly_at_ticks_to_deadline() {
     for id in 1..=50 {
         let mut node = new_node(id, 50, Restored::default());
         let deadline = node.ticks_to_deadline();
@@ -142,7 +146,7 @@ fn election_timeouts_cover_full_range() {
         node.step(from_leader).expect("step failed");
         assert_eq!(node.role(), Role::Follower);
         follower_counts[node.ticks_to_deadline() as usize] += 1;
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     for counts in [candidate_counts, follower_counts] {
         let is_drawn: Vec<bool> = counts.iter().map(|&count| count > 0).collect();
@@ -156,11 +160,11 @@ fn stepping_down_randomizes_timeout() {
     for id in 1..=20 {
         let mut node = new_node(id, 20, Restored::default());
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         let drawn = node.timer().timeout();
         node.advance_ticks(5);
         let from = id % 20 + 1;
-        let refused = message(from, id, 2, vote(false));
+        let refused = message(from, id, 2, request_vote_response(false));
         node.step(refused).expect("step failed");
         assert_eq!((node.role(), node.timer().elapsed()), (Role::Follower, 0));
         is_redrawn |= node.timer().timeout() != drawn;
@@ -173,7 +177,7 @@ fn leader_messages_reset_election_timer() {
     let accepted = append(position(0, 0), vec![], 0);
     let refused = append(position(9, 1), vec![], 0);
     for body in [accepted, refused, heartbeat(0)] {
-        let mut node = follower(1);
+        let mut node = follower_in_term(1);
         node.step(message(2, 1, 1, heartbeat(0)))
             .expect("step failed");
         node.advance_ticks(7);
@@ -195,7 +199,7 @@ fn peers_rarely_time_out_simultaneously() {
         collisions += u32::from(deadlines[0] == deadlines[1]);
         for node in &mut nodes {
             node.advance_ticks(19);
-            drain(node);
+            drain_messages(node);
         }
     }
     assert!(collisions <= 300, "{collisions} of 1000 rounds");
@@ -221,9 +225,9 @@ fn candidate_needs_majority_of_votes() {
     for (peers, votes, expected) in rows {
         let mut node = new_node(1, peers, Restored::default());
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         for &(from, granted) in votes {
-            let voted = message(from, 1, 1, vote(granted));
+            let voted = message(from, 1, 1, request_vote_response(granted));
             node.step(voted).expect("step failed");
         }
         assert_eq!(node.role(), expected, "{peers} peers, votes {votes:?}");
@@ -239,9 +243,9 @@ fn candidate_yields_to_current_or_newer_leader() {
         (1, heartbeat(0)),
         (2, heartbeat(0)),
     ] {
-        let mut node = follower(0);
+        let mut node = follower_in_term(0);
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         node.step(message(2, 1, term_num, body))
             .expect("step failed");
         assert_eq!(
@@ -254,17 +258,17 @@ fn candidate_yields_to_current_or_newer_leader() {
 
 #[test]
 fn stepping_down_in_same_term_keeps_vote() {
-    let mut node = follower(0);
+    let mut node = follower_in_term(0);
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
     assert_eq!(node.hard_state().vote, Some(peer(1)));
     let request = message(3, 1, 1, request_vote(position(9, 1)));
     node.step(request).expect("step failed");
     assert_eq!(
-        drain(&mut node).last(),
-        Some(&message(1, 3, 1, vote(false)))
+        drain_messages(&mut node).last(),
+        Some(&message(1, 3, 1, request_vote_response(false)))
     );
 }
 
@@ -321,10 +325,10 @@ fn non_member_responds_but_never_campaigns() {
     node.campaign();
     node.advance_ticks(100);
     assert_eq!((node.role(), node.term()), (Role::Follower, term(0)));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
-    assert_eq!(drain(&mut node).len(), 1);
+    assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
 #[test]
@@ -350,7 +354,7 @@ fn isolated_candidate_rejoins_in_leader_term() {
 }
 
 #[test]
-fn stale_heartbeat_response_deposes_old_leader() {
+fn response_to_stale_heartbeat_deposes_old_leader() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.member(3).node.advance_ticks(19);
@@ -373,13 +377,13 @@ fn stale_heartbeat_response_deposes_old_leader() {
 }
 
 #[test]
-fn only_stale_requests_get_a_response() {
+fn stale_requests_are_answered_but_stale_responses_are_not() {
     let stale_bodies = [
         append(position(0, 0), entries(&[1]), 0),
         heartbeat(0),
         request_vote(position(7, 1)),
-        vote(true),
-        matched(0),
+        request_vote_response(true),
+        append_matched(0),
         MessageBody::HeartbeatResponse {
             commit: index(0),
             last: index(0),
@@ -388,10 +392,10 @@ fn only_stale_requests_get_a_response() {
     ];
     for body in stale_bodies {
         let kind = body.kind();
-        let mut node = follower(5);
-        drain(&mut node);
+        let mut node = follower_in_term(5);
+        drain_messages(&mut node);
         node.step(message(2, 1, 1, body)).expect("step failed");
-        let sent = drain(&mut node);
+        let sent = drain_messages(&mut node);
         assert_eq!(sent.len(), usize::from(!kind.is_response()), "{kind:?}");
         for response in sent {
             assert_eq!(response.term, term(5));
@@ -453,12 +457,13 @@ fn isolated_candidate_concedes_and_catches_up() {
         [Role::Follower, Role::Follower, Role::Leader]
     );
     assert_eq!(group.terms(), [1, 1, 1]);
-    assert_eq!(group.commits(), [2, 2, 2]);
+    assert_eq!(group.commit_indexes(), [2, 2, 2]);
 }
 
 #[test]
 fn new_leader_overwrites_uncommitted_newer_entry() {
-    // Peer 3 led term 2 with the votes of 4 and 5. It left an entry that no other peer has.
+    // Peer 3 led term 2 with the votes of 4 and 5. Its log has an entry from that term that no
+    // other peer has.
     let mut group = Group::from_logs(&[&[1], &[1], &[2], &[], &[]]);
     for id in [4, 5] {
         let member = group.member(id);
@@ -485,16 +490,16 @@ fn new_leader_overwrites_uncommitted_newer_entry() {
 
 #[test]
 fn progress_is_reset_after_each_election() {
-    let mut node = new_node(1, 3, restored(&[1, 1, 1]));
+    let mut node = new_node(1, 3, restored_log(&[1, 1, 1]));
     for round in 0..2 {
         elect_leader(&mut node);
         let end = node.log().last_index();
         for progress in node.progress() {
             assert_eq!((progress.matched(), progress.next()), (index(0), end));
         }
-        drain(&mut node);
+        drain_messages(&mut node);
         let term_num = node.term().get();
-        node.step(message(2, 1, term_num, matched(end.get())))
+        node.step(message(2, 1, term_num, append_matched(end.get())))
             .expect("step failed");
         assert_eq!(
             node.progress()
@@ -523,7 +528,7 @@ fn leader_without_no_op_sends_empty_appends() {
     elect_leader(&mut node);
     assert_eq!(node.log().last_index(), index(0));
     let empty = || append(position(0, 0), vec![], 0);
-    let sent = drain(&mut node);
+    let sent = drain_messages(&mut node);
     assert_eq!(sent, [message(1, 2, 1, empty()), message(1, 3, 1, empty())]);
     assert!(
         sent.iter()
@@ -561,12 +566,12 @@ fn set_timing_changes_timeouts_at_runtime() {
     assert_eq!((node.role(), node.term()), (Role::Candidate, term(1)));
     let mut leader = new_node(1, 3, Restored::default());
     elect_leader(&mut leader);
-    drain(&mut leader);
+    drain_messages(&mut leader);
     leader.set_timing(100, 30).expect("set_timing failed");
     leader.advance_ticks(29);
-    assert_eq!(drain(&mut leader), []);
+    assert_eq!(drain_messages(&mut leader), []);
     leader.advance_ticks(1);
-    assert_eq!(drain(&mut leader).len(), 2);
+    assert_eq!(drain_messages(&mut leader).len(), 2);
 }
 
 #[test]

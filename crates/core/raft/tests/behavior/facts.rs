@@ -1,4 +1,4 @@
-//! Tests for the content and order of the facts that a peer emits.
+//! Tests for the content and order of the facts (trace events) that a peer emits.
 
 use bytes::Bytes;
 use raft::{Restored, Uninstrumented};
@@ -8,11 +8,12 @@ use types::raft::{
 };
 
 use crate::group::{
-    Group, RawNode, append, config, drain_all, elect_leader, entry, hard_state, heartbeat, index,
-    matched, message, new_node, peer, position, request_vote, restored, start_with, term, vote,
+    Group, RawNode, append, append_matched, config, drain_all, elect_leader, entry, hard_state,
+    heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
+    restored_log, start_with, term,
 };
 
-fn brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
+fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
     EntryBrief {
         index: index(at),
         term: term(term_num),
@@ -20,11 +21,11 @@ fn brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
     }
 }
 
-fn facts(node: &mut RawNode) -> Vec<RaftFact> {
+fn drain_facts(node: &mut RawNode) -> Vec<RaftFact> {
     drain_all(node).2
 }
 
-fn hash(node: &RawNode, at: u64) -> u64 {
+fn prefix_hash_at(node: &RawNode, at: u64) -> u64 {
     node.log().prefix_hash(index(at)).expect("no prefix hash")
 }
 
@@ -32,12 +33,12 @@ fn hash(node: &RawNode, at: u64) -> u64 {
 fn startup_reports_persisted_state() {
     let state = Restored {
         hard_state: hard_state(1, 0, 1),
-        ..restored(&[1, 1])
+        ..restored_log(&[1, 1])
     };
     let mut node = new_node(1, 3, state);
-    let prefix_hash = hash(&node, 1);
+    let prefix_hash = prefix_hash_at(&node, 1);
     assert_eq!(
-        facts(&mut node),
+        drain_facts(&mut node),
         [
             RaftFact::RoleChanged {
                 role: Role::Follower,
@@ -61,10 +62,10 @@ fn startup_reports_persisted_state() {
 #[test]
 fn election_reports_each_vote() {
     let mut node = new_node(1, 3, Restored::default());
-    facts(&mut node);
+    drain_facts(&mut node);
     let ticks = node.timer().timeout();
     node.advance_ticks(19);
-    let campaign = facts(&mut node);
+    let campaign = drain_facts(&mut node);
     assert_eq!(
         campaign,
         [
@@ -89,10 +90,10 @@ fn election_reports_each_vote() {
             },
         ]
     );
-    node.step(message(2, 1, 1, vote(true)))
+    node.step(message(2, 1, 1, request_vote_response(true)))
         .expect("step failed");
-    let won = facts(&mut node);
-    let prefix_hash = hash(&node, 1);
+    let won = drain_facts(&mut node);
+    let prefix_hash = prefix_hash_at(&node, 1);
     assert_eq!(
         won,
         [
@@ -112,7 +113,7 @@ fn election_reports_each_vote() {
                 reason: RoleReason::Won,
             },
             RaftFact::Appended {
-                entries: vec![brief(1, 1, EntryKind::NoOp)],
+                entries: vec![entry_brief(1, 1, EntryKind::NoOp)],
                 prefix_hash,
             },
             RaftFact::Durable { to: index(1) },
@@ -124,12 +125,12 @@ fn election_reports_each_vote() {
 fn commit_reports_match_index_of_each_voter() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    facts(&mut node);
-    let prefix_hash = hash(&node, 1);
-    node.step(message(3, 1, 1, matched(1)))
+    drain_facts(&mut node);
+    let prefix_hash = prefix_hash_at(&node, 1);
+    node.step(message(3, 1, 1, append_matched(1)))
         .expect("step failed");
     assert_eq!(
-        facts(&mut node),
+        drain_facts(&mut node),
         [
             RaftFact::Progressed {
                 peer: peer(3),
@@ -156,12 +157,12 @@ fn commit_reports_match_index_of_each_voter() {
 
 #[test]
 fn follower_reports_truncate_append_and_commit() {
-    let mut node = new_node(1, 3, restored(&[1, 2, 2]));
-    facts(&mut node);
+    let mut node = new_node(1, 3, restored_log(&[1, 2, 2]));
+    drain_facts(&mut node);
     let body = append(position(1, 1), vec![entry(2, 3)], 2);
     node.step(message(2, 1, 3, body)).expect("step failed");
-    let reported = facts(&mut node);
-    let prefix_hash = hash(&node, 2);
+    let reported = drain_facts(&mut node);
+    let prefix_hash = prefix_hash_at(&node, 2);
     assert_eq!(
         reported,
         [
@@ -177,7 +178,7 @@ fn follower_reports_truncate_append_and_commit() {
             },
             RaftFact::ConflictsDeleted { from: index(2) },
             RaftFact::Appended {
-                entries: vec![brief(2, 3, EntryKind::Normal)],
+                entries: vec![entry_brief(2, 3, EntryKind::Normal)],
                 prefix_hash,
             },
             RaftFact::Committed {
@@ -195,12 +196,12 @@ fn follower_reports_truncate_append_and_commit() {
 
 #[test]
 fn vote_decisions_are_reported_with_reason() {
-    let mut node = new_node(1, 3, restored(&[1, 2]));
+    let mut node = new_node(1, 3, restored_log(&[1, 2]));
     let mut request_verdict = |from, term_num, last| {
-        facts(&mut node);
+        drain_facts(&mut node);
         node.step(message(from, 1, term_num, request_vote(last)))
             .expect("step failed");
-        match facts(&mut node).pop() {
+        match drain_facts(&mut node).pop() {
             Some(RaftFact::VoteDecided { verdict, .. }) => verdict,
             other => panic!("{other:?}"),
         }
@@ -217,14 +218,14 @@ fn vote_decisions_are_reported_with_reason() {
         request_verdict(3, 2, own),
         VoteVerdict::StaleTerm { own: term(3) }
     );
-    let mut node = new_node(1, 3, restored(&[1]));
+    let mut node = new_node(1, 3, restored_log(&[1]));
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
     node.step(message(3, 1, 1, request_vote(own)))
         .expect("step failed");
     let verdict = VoteVerdict::HasLeader { leader: peer(2) };
     assert_eq!(
-        facts(&mut node).pop(),
+        drain_facts(&mut node).pop(),
         Some(RaftFact::VoteDecided {
             candidate: peer(3),
             term: term(1),
@@ -240,7 +241,7 @@ fn vote_decisions_are_reported_with_reason() {
 fn role_changes_are_reported_with_reason() {
     let mut node = new_node(1, 3, Restored::default());
     let reasons = |node: &mut RawNode| -> Vec<RoleReason> {
-        let reported = facts(node).into_iter();
+        let reported = drain_facts(node).into_iter();
         reported
             .filter_map(|fact| match fact {
                 RaftFact::RoleChanged { reason, .. } => Some(reason),
@@ -248,11 +249,11 @@ fn role_changes_are_reported_with_reason() {
             })
             .collect()
     };
-    facts(&mut node);
+    drain_facts(&mut node);
     node.campaign();
     assert_eq!(reasons(&mut node), [RoleReason::Requested]);
     for from in [2, 3] {
-        node.step(message(from, 1, 1, vote(false)))
+        node.step(message(from, 1, 1, request_vote_response(false)))
             .expect("step failed");
     }
     assert_eq!(reasons(&mut node), [RoleReason::Lost]);
@@ -269,24 +270,26 @@ fn equal_logs_have_equal_prefix_hashes() {
     let mut group = Group::from_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
     group.campaign(1);
     group.propose(1, "word");
-    let hashes: Vec<u64> = (1..=3).map(|id| hash(group.node(id), 4)).collect();
+    let hashes: Vec<u64> = (1..=3)
+        .map(|id| prefix_hash_at(group.node(id), 4))
+        .collect();
     assert_eq!(hashes, [hashes[0]; 3]);
-    assert_ne!(hash(group.node(1), 3), hashes[0]);
+    assert_ne!(prefix_hash_at(group.node(1), 3), hashes[0]);
 }
 
 #[test]
 fn prefix_hash_continues_from_truncated_hash() {
-    let whole = new_node(1, 3, restored(&[1, 1, 2]));
+    let whole = new_node(1, 3, restored_log(&[1, 1, 2]));
     let behind = Restored {
         hard_state: hard_state(2, 0, 2),
         truncated: position(2, 1),
-        truncated_hash: hash(&whole, 2),
+        truncated_hash: prefix_hash_at(&whole, 2),
         entries: vec![entry(3, 2)],
         applied: index(2),
         conf_state: None,
     };
     let node = new_node(2, 3, behind);
-    assert_eq!(hash(&node, 3), hash(&whole, 3));
+    assert_eq!(prefix_hash_at(&node, 3), prefix_hash_at(&whole, 3));
 }
 
 #[test]

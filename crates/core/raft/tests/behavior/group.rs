@@ -3,16 +3,16 @@
 use raft::{Config, Instrumentation, Instrumented, Restored, Rules};
 use types::raft::{Entry, Message, RaftFact};
 
-use crate::harness::{Network, elect, take};
+use crate::harness::{Network, drain_readys, elect};
 pub(crate) use crate::harness::{
-    append, config, drain, entries, entry, hard_state, heartbeat, index, log_terms, matched,
-    message, peer, position, request_vote, restored, term, vote,
+    append, append_matched, config, drain_messages, entries, entry, hard_state, heartbeat, index,
+    log_terms, message, peer, position, request_vote, request_vote_response, restored_log, term,
 };
 
 pub(crate) type RawNode = raft::RawNode<Instrumented>;
 pub(crate) type Group = Network<Instrumented>;
 
-/// Starts a standalone peer that is configured for a group of `peers`.
+/// Starts peer `id` of a group with `peers` members, without starting the other members.
 pub(crate) fn new_node(id: u64, peers: u64, restored: Restored) -> RawNode {
     start(config(id, peers), restored)
 }
@@ -33,7 +33,7 @@ pub(crate) fn start_with<O: Instrumentation>(
 pub(crate) fn drain_all<O: Instrumentation>(
     node: &mut raft::RawNode<O>,
 ) -> (Vec<Message>, Vec<Entry>, Vec<RaftFact>) {
-    let taken = take(node);
+    let taken = drain_readys(node);
     (taken.messages, taken.committed, taken.facts)
 }
 
@@ -56,7 +56,8 @@ impl Group {
     /// A group in which each peer starts with a log of the given terms.
     pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
-        let start = |(id, terms): (u64, &&[u64])| (config(id, logs.len() as u64), restored(terms));
+        let start =
+            |(id, terms): (u64, &&[u64])| (config(id, logs.len() as u64), restored_log(terms));
         Self::from_configs(starts.map(start).collect())
     }
 

@@ -11,25 +11,25 @@ use types::raft::{
 };
 
 use crate::group::{
-    RawNode, append, drain, elect_leader, entry, hard_state, heartbeat, index, matched, message,
-    new_node, position, request_vote, restored, vote,
+    RawNode, append, append_matched, drain_messages, elect_leader, entry, hard_state, heartbeat,
+    index, message, new_node, position, request_vote, request_vote_response, restored_log,
 };
 
 /// A follower in term 3 with entries of terms 1, 1 and 3. The first two are committed.
 fn follower() -> RawNode {
     let state = Restored {
         hard_state: hard_state(3, 0, 2),
-        ..restored(&[1, 1, 3])
+        ..restored_log(&[1, 1, 3])
     };
     let mut node = new_node(1, 3, state);
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
 fn leader() -> RawNode {
     let mut node = follower();
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
@@ -92,7 +92,7 @@ fn second_leader_in_same_term_is_rejected() {
 
 #[test]
 fn ack_beyond_leader_log_is_rejected() {
-    let error = expect_rejected(&mut leader(), message(2, 1, 4, matched(5)));
+    let error = expect_rejected(&mut leader(), message(2, 1, 4, append_matched(5)));
     assert!(matches!(error, StepError::MatchBeyondLog { .. }));
 }
 
@@ -114,14 +114,14 @@ fn non_contiguous_entries_are_rejected() {
 fn out_of_range_terms_and_indexes_are_rejected() {
     let huge = MAX_TERM_OR_INDEX + 1;
     for (term_num, body) in [
-        (huge, vote(true)),
+        (huge, request_vote_response(true)),
         (MAX_SAFE, request_vote(position(0, 0))),
         (4, request_vote(position(huge, 1))),
         (4, request_vote(position(1, huge))),
         (4, append(position(huge, 1), vec![], 0)),
         (4, append(position(MAX_SAFE, 1), vec![entry(1, 1)], 0)),
         (4, append(position(0, 0), vec![], huge)),
-        (4, matched(huge)),
+        (4, append_matched(huge)),
         (4, heartbeat(huge)),
         (0, heartbeat(0)),
     ] {
@@ -140,12 +140,15 @@ fn misaddressed_messages_are_rejected() {
 
 #[test]
 fn non_member_can_send_requests_but_not_responses() {
-    let error = expect_rejected(&mut follower(), message(9, 1, 4, vote(true)));
+    let error = expect_rejected(
+        &mut follower(),
+        message(9, 1, 4, request_vote_response(true)),
+    );
     assert!(matches!(error, StepError::UnknownPeer { .. }));
     let mut node = follower();
     node.step(message(9, 1, 4, heartbeat(0)))
         .expect("step failed");
-    assert_eq!(drain(&mut node).len(), 1);
+    assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
 #[test]
@@ -159,7 +162,7 @@ fn max_accepted_term_leaves_room_for_elections() {
     assert_eq!(node.term(), Term::new(MAX_TERM_OR_INDEX + 3));
 }
 
-// Arbitrary messages.
+// Proptest strategies that generate arbitrary messages.
 
 fn any_number() -> impl Strategy<Value = u64> {
     prop_oneof![8 => 0_u64..8, 1 => Just(MAX_TERM_OR_INDEX), 1 => Just(MAX_SAFE), 1 => 0..=MAX_SAFE]
@@ -227,7 +230,7 @@ fn any_body() -> impl Strategy<Value = MessageBody> {
     ];
     prop_oneof![
         any_position().prop_map(request_vote),
-        any::<bool>().prop_map(vote),
+        any::<bool>().prop_map(request_vote_response),
         any_append(),
         any_append(),
         result.prop_map(|result| MessageBody::AppendResponse { result }),
@@ -315,7 +318,7 @@ enum Input {
     Persist,
 }
 
-fn input() -> impl Strategy<Value = Input> {
+fn any_input() -> impl Strategy<Value = Input> {
     prop_oneof![
         12 => any_message().prop_map(Input::Step),
         1 => prop_oneof![0_u32..30, Just(u32::MAX)].prop_map(Input::Tick),
@@ -326,7 +329,7 @@ fn input() -> impl Strategy<Value = Input> {
     ]
 }
 
-fn indexes_are_ordered(node: &RawNode) -> bool {
+fn has_ordered_indexes(node: &RawNode) -> bool {
     let log = node.log();
     log.truncated().index <= node.commit()
         && node.applied_index() <= node.commit()
@@ -342,7 +345,7 @@ proptest! {
 
     #[test]
     fn arbitrary_messages_preserve_invariants(
-        inputs in prop::collection::vec(input(), 1..200),
+        inputs in prop::collection::vec(any_input(), 1..200),
     ) {
         let mut node = follower();
         let mut taken = 0;
@@ -378,7 +381,7 @@ proptest! {
                 }
             }
             prop_assert!(node.ticks_to_deadline() >= 1);
-            prop_assert!(indexes_are_ordered(&node), "{node:?}");
+            prop_assert!(has_ordered_indexes(&node), "{node:?}");
         }
     }
 }

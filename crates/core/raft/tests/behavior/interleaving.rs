@@ -13,7 +13,8 @@ use types::raft::{LogIndex, Message, Role, Term};
 
 use crate::group::{Group, index};
 
-/// A random event. Its argument selects a peer, or a message modulo the number in flight.
+/// A random event. The argument is a peer ID, or a message index that is taken modulo the number of
+/// messages in flight.
 #[derive(Debug, Clone)]
 enum Step {
     Deliver(usize),
@@ -39,8 +40,8 @@ fn any_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The leader of each term, and the term of the entry committed at each index. Neither may ever
-/// change.
+/// The leader of each term, and the term of the entry committed at each index. Once recorded, these
+/// values must never change.
 #[derive(Default)]
 struct History {
     leaders: BTreeMap<Term, PeerId>,
@@ -67,7 +68,7 @@ impl History {
                     ));
                 }
                 if self.committed.len() > known {
-                    check_on_quorum(group, entry.index, entry.term)?;
+                    check_persisted_on_quorum(group, entry.index, entry.term)?;
                 }
             }
             let durable = member
@@ -87,7 +88,7 @@ impl History {
 }
 
 /// When an entry is first known to be committed, a majority of disks must have it (invariant R6).
-fn check_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
+fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks
         .filter(|disk| {
@@ -113,13 +114,13 @@ fn apply_step(group: &mut Group, step: &Step) -> Result<(), String> {
     match *step {
         Step::Deliver(at) => {
             if let Some(message) = pick(group, at).and_then(|at| group.in_transit.remove(at)) {
-                deliver(group, message)?;
+                deliver_message(group, message)?;
             }
         }
         Step::Duplicate(at) => {
             if let Some(at) = pick(group, at) {
                 let message = group.in_transit[at].clone();
-                deliver(group, message)?;
+                deliver_message(group, message)?;
             }
         }
         Step::Drop(at) => {
@@ -128,7 +129,7 @@ fn apply_step(group: &mut Group, step: &Step) -> Result<(), String> {
             }
         }
         Step::FinishWrite(id) => group.finish_write(id),
-        Step::Crash(id) => crash(group, id),
+        Step::Crash(id) => crash_peer(group, id),
         Step::Campaign(id) => group.member(id).node.campaign(),
         Step::Propose(id) => {
             let _ = group.member(id).node.propose(Bytes::from_static(b"word"));
@@ -141,15 +142,15 @@ fn apply_step(group: &mut Group, step: &Step) -> Result<(), String> {
 
 /// Crashes a peer and makes it reapply all entries. With an injected bug, the disk may be missing
 /// committed entries, so the commit index is clamped to the log.
-fn crash(group: &mut Group, id: u64) {
+fn crash_peer(group: &mut Group, id: u64) {
     let disk = &mut group.member(id).disk;
     disk.applied = LogIndex::ZERO;
     let last = index(disk.entries.len() as u64);
     disk.hard_state.commit = disk.hard_state.commit.min(last);
-    group.crash(id);
+    group.crash_and_restart(id);
 }
 
-fn deliver(group: &mut Group, message: Message) -> Result<(), String> {
+fn deliver_message(group: &mut Group, message: Message) -> Result<(), String> {
     let to = message.to.get();
     let member = group.member(to);
     member
@@ -160,7 +161,7 @@ fn deliver(group: &mut Group, message: Message) -> Result<(), String> {
     Ok(())
 }
 
-fn run(rules: &'static Rules, steps: &[Step]) -> Result<History, String> {
+fn run_steps(rules: &'static Rules, steps: &[Step]) -> Result<History, String> {
     let mut group = Group::with_rules(3, rules);
     for member in group.members.values_mut() {
         member.is_slow = true;
@@ -180,7 +181,7 @@ proptest! {
     fn random_interleavings_are_safe(
         steps in prop::collection::vec(any_step(), 100..500),
     ) {
-        let outcome = run(&CORRECT, &steps);
+        let outcome = run_steps(&CORRECT, &steps);
         prop_assert!(outcome.is_ok(), "{:?}", outcome.err());
     }
 }
@@ -190,13 +191,13 @@ const FAST_FAILING_SEED: [u8; 32] = [58; 32];
 
 /// Runs random interleavings until one fails a check. Returns the number of runs, or `None` if none
 /// fails.
-fn runs_until_caught(rules: &'static Rules) -> Option<usize> {
+fn runs_until_failure(rules: &'static Rules) -> Option<usize> {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &FAST_FAILING_SEED);
     let mut runner = TestRunner::new_with_rng(ProptestConfig::default(), rng);
     let strategy = prop::collection::vec(any_step(), 100..500);
     (1..=3_000).find(|_| {
         let tree = strategy.new_tree(&mut runner).expect("strategy failed");
-        run(rules, &tree.current()).is_err()
+        run_steps(rules, &tree.current()).is_err()
     })
 }
 
@@ -219,7 +220,7 @@ fn checks_detect_durability_bugs() {
         ("release", &RELEASE),
         ("durable_index", &LATE_WRITE),
     ] {
-        let runs = runs_until_caught(rules);
+        let runs = runs_until_failure(rules);
         assert!(runs.is_some(), "{name} was not caught");
     }
 }
@@ -231,7 +232,7 @@ fn random_interleavings_commit_and_change_leaders() {
     let (mut commits, mut leaders) = (0, 0);
     for _ in 0..100 {
         let tree = strategy.new_tree(&mut runner).expect("strategy failed");
-        let history = run(&CORRECT, &tree.current()).expect("run failed");
+        let history = run_steps(&CORRECT, &tree.current()).expect("run failed");
         commits += history.committed.len();
         leaders += history.leaders.len();
     }

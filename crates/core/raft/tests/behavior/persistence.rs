@@ -6,8 +6,9 @@ use raft::{Ready, Restored};
 use types::raft::{AppendResult, MessageBody, MessageKind, RaftFact, Role};
 
 use crate::group::{
-    Group, RawNode, append, drain, elect_leader, entries, entry, hard_state, heartbeat, index,
-    log_terms, matched, message, new_node, position, request_vote, restored, term, vote,
+    Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
+    hard_state, heartbeat, index, log_terms, message, new_node, position, request_vote,
+    request_vote_response, restored_log, term,
 };
 
 fn take_ready(node: &mut RawNode) -> Ready {
@@ -22,7 +23,7 @@ fn step(node: &mut RawNode, from: u64, term_num: u64, body: MessageBody) {
 
 fn new_follower() -> RawNode {
     let mut node = new_node(1, 3, Restored::default());
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
@@ -48,7 +49,7 @@ fn own_vote_counts_once_durable() {
     node.campaign();
     let ready = take_ready(&mut node);
     assert_eq!(node.votes().count(), 0);
-    step(&mut node, 2, 1, vote(true));
+    step(&mut node, 2, 1, request_vote_response(true));
     assert_eq!(node.role(), Role::Candidate, "one vote is not a majority");
     node.persisted(ready.number);
     assert_eq!(node.role(), Role::Leader);
@@ -57,7 +58,7 @@ fn own_vote_counts_once_durable() {
 #[test]
 fn single_voter_waits_for_disk_to_lead_and_commit() {
     let mut node = new_node(1, 1, Restored::default());
-    drain(&mut node);
+    drain_messages(&mut node);
     node.campaign();
     let vote = take_ready(&mut node);
     assert_eq!(node.role(), Role::Candidate);
@@ -74,7 +75,7 @@ fn single_voter_waits_for_disk_to_lead_and_commit() {
 #[test]
 fn own_vote_from_earlier_term_does_not_count() {
     let mut node = new_node(1, 1, Restored::default());
-    drain(&mut node);
+    drain_messages(&mut node);
     node.campaign();
     let first = take_ready(&mut node);
     node.campaign();
@@ -92,7 +93,10 @@ fn granted_vote_waits_for_persistence() {
     let ready = take_ready(&mut node);
     assert_eq!(ready.hard_state, Some(hard_state(1, 2, 0)));
     assert_eq!(ready.messages, []);
-    assert_eq!(ready.messages_after_persist, [message(1, 2, 1, vote(true))]);
+    assert_eq!(
+        ready.messages_after_persist,
+        [message(1, 2, 1, request_vote_response(true))]
+    );
 }
 
 #[test]
@@ -105,20 +109,20 @@ fn vote_rejection_waits_only_for_pending_hard_state() {
     assert_eq!(early.messages, [], "the earlier vote is not persisted yet");
     assert_eq!(
         early.messages_after_persist,
-        [message(1, 3, 1, vote(false))]
+        [message(1, 3, 1, request_vote_response(false))]
     );
     node.persisted(first.number);
     step(&mut node, 3, 1, request_vote(position(0, 0)));
     assert_eq!(
         take_ready(&mut node).messages,
-        [message(1, 3, 1, vote(false))]
+        [message(1, 3, 1, request_vote_response(false))]
     );
 }
 
 #[test]
 fn append_ack_waits_for_disk_but_rejection_does_not() {
-    let mut node = new_node(1, 3, restored(&[1]));
-    drain(&mut node);
+    let mut node = new_node(1, 3, restored_log(&[1]));
+    drain_messages(&mut node);
     step(
         &mut node,
         2,
@@ -130,7 +134,10 @@ fn append_ack_waits_for_disk_but_rejection_does_not() {
         (ready.messages, ready.entries),
         (vec![], vec![entry(2, 1)].into())
     );
-    assert_eq!(ready.messages_after_persist, [message(1, 2, 1, matched(2))]);
+    assert_eq!(
+        ready.messages_after_persist,
+        [message(1, 2, 1, append_matched(2))]
+    );
     step(&mut node, 2, 1, append(position(9, 1), vec![], 0));
     let rejection = take_ready(&mut node).messages;
     assert!(matches!(
@@ -143,8 +150,8 @@ fn append_ack_waits_for_disk_but_rejection_does_not() {
 
 #[test]
 fn duplicate_append_ack_waits_for_earlier_writes() {
-    let mut node = new_node(1, 3, restored(&[1]));
-    drain(&mut node);
+    let mut node = new_node(1, 3, restored_log(&[1]));
+    drain_messages(&mut node);
     step(
         &mut node,
         2,
@@ -161,7 +168,10 @@ fn duplicate_append_ack_waits_for_earlier_writes() {
     let again = take_ready(&mut node);
     assert!(!again.must_persist());
     assert_eq!(again.messages, []);
-    assert_eq!(again.messages_after_persist, [message(1, 2, 1, matched(2))]);
+    assert_eq!(
+        again.messages_after_persist,
+        [message(1, 2, 1, append_matched(2))]
+    );
     node.persisted(first.number);
     step(
         &mut node,
@@ -172,7 +182,7 @@ fn duplicate_append_ack_waits_for_earlier_writes() {
     let third = take_ready(&mut node);
     assert_eq!(
         third.messages,
-        [message(1, 2, 1, matched(2))],
+        [message(1, 2, 1, append_matched(2))],
         "all entries are persisted"
     );
     assert_eq!(third.messages_after_persist, []);
@@ -202,7 +212,7 @@ fn leader_counts_itself_only_after_persisting() {
     let mut node = new_follower();
     elect_leader(&mut node);
     let ready = take_ready(&mut node);
-    step(&mut node, 2, 1, matched(1));
+    step(&mut node, 2, 1, append_matched(1));
     assert_eq!(
         node.commit(),
         index(0),
@@ -217,8 +227,8 @@ fn leader_applies_only_locally_persisted_entries() {
     let mut node = new_follower();
     elect_leader(&mut node);
     let ready = take_ready(&mut node);
-    step(&mut node, 2, 1, matched(1));
-    step(&mut node, 3, 1, matched(1));
+    step(&mut node, 2, 1, append_matched(1));
+    step(&mut node, 3, 1, append_matched(1));
     assert_eq!(node.commit(), index(1));
     assert_eq!(take_ready(&mut node).committed, []);
     node.persisted(ready.number);
@@ -226,15 +236,15 @@ fn leader_applies_only_locally_persisted_entries() {
 }
 
 #[test]
-fn commit_only_ready_needs_no_persist() {
-    let mut node = new_node(1, 3, restored(&[1]));
-    drain(&mut node);
+fn commit_only_ready_needs_no_disk_write() {
+    let mut node = new_node(1, 3, restored_log(&[1]));
+    drain_messages(&mut node);
     step(&mut node, 2, 1, append(position(1, 1), vec![], 1));
     let ready = take_ready(&mut node);
     assert_eq!(ready.hard_state, Some(hard_state(1, 0, 1)));
     assert!(!ready.must_persist());
     assert_eq!(ready.committed, entries(&[1]));
-    assert_eq!(ready.messages, [message(1, 2, 1, matched(1))]);
+    assert_eq!(ready.messages, [message(1, 2, 1, append_matched(1))]);
 }
 
 #[test]
@@ -253,20 +263,20 @@ fn persisting_a_ready_covers_earlier_ones() {
 
 #[test]
 #[should_panic(expected = "Ready 99 cannot be durable")]
-fn persisted_panics_on_unknown_ready() {
+fn persisted_panics_on_unknown_ready_number() {
     new_follower().persisted(99);
 }
 
 #[test]
 #[should_panic(expected = "3 cannot be applied")]
-fn applied_panics_on_unreturned_entry() {
+fn applied_panics_if_entry_was_not_in_a_ready() {
     new_follower().applied(index(3));
 }
 
 #[test]
-fn late_write_does_not_mark_replacement_durable() {
-    let mut node = new_node(1, 3, restored(&[1]));
-    drain(&mut node);
+fn late_write_does_not_mark_newer_entries_durable() {
+    let mut node = new_node(1, 3, restored_log(&[1]));
+    drain_messages(&mut node);
     step(
         &mut node,
         2,
@@ -291,8 +301,8 @@ fn late_write_does_not_mark_replacement_durable() {
 fn rewritten_entry_is_durable_only_after_last_write() {
     // The peer writes entry 2 from term 2. The leader of term 3 replaces it, and the leader of term
     // 4 restores it. The entry is on disk after the first write, but not after the second.
-    let mut node = new_node(1, 3, restored(&[1]));
-    drain(&mut node);
+    let mut node = new_node(1, 3, restored_log(&[1]));
+    drain_messages(&mut node);
     step(
         &mut node,
         2,
@@ -324,8 +334,8 @@ fn rewritten_entry_is_durable_only_after_last_write() {
 
 #[test]
 fn log_truncation_lowers_persisted_index() {
-    let mut node = new_node(1, 3, restored(&[1, 1, 1]));
-    drain(&mut node);
+    let mut node = new_node(1, 3, restored_log(&[1, 1, 1]));
+    drain_messages(&mut node);
     assert_eq!(node.log().persisted(), index(3));
     step(
         &mut node,
@@ -350,7 +360,10 @@ fn unsent_vote_from_earlier_term_is_dropped() {
     step(&mut node, 3, 2, request_vote(position(0, 0)));
     let ready = take_ready(&mut node);
     assert_eq!(ready.hard_state, Some(hard_state(2, 3, 0)));
-    assert_eq!(ready.messages_after_persist, [message(1, 3, 2, vote(true))]);
+    assert_eq!(
+        ready.messages_after_persist,
+        [message(1, 3, 2, request_vote_response(true))]
+    );
 }
 
 #[test]
@@ -369,11 +382,17 @@ fn followers_commit_despite_stalled_leader_disk() {
     group.campaign(1);
     group.member(1).is_slow = true;
     group.propose(1, "word");
-    assert_eq!(group.commits(), [2, 2, 2]);
-    assert_eq!((group.applied(1).len(), group.applied(2).len()), (0, 1));
+    assert_eq!(group.commit_indexes(), [2, 2, 2]);
+    assert_eq!(
+        (
+            group.applied_commands(1).len(),
+            group.applied_commands(2).len()
+        ),
+        (0, 1)
+    );
     group.finish_write(1);
     group.settle();
-    assert_eq!(group.applied(1), ["word"]);
+    assert_eq!(group.applied_commands(1), ["word"]);
 }
 
 #[test]
@@ -385,12 +404,12 @@ fn follower_does_not_ack_write_lost_in_crash() {
     group.propose(1, "word");
     assert_eq!(group.node(2).log().last_index(), index(2));
     assert_eq!(group.node(1).commit(), index(1));
-    group.crash(2);
+    group.crash_and_restart(2);
     assert_eq!(group.node(2).log().last_index(), index(1));
     group.member(2).is_slow = false;
     group.send_heartbeats(1);
     group.send_heartbeats(1);
-    assert_eq!(group.commits(), [2, 2]);
+    assert_eq!(group.commit_indexes(), [2, 2]);
 }
 
 #[test]
@@ -403,7 +422,7 @@ fn candidate_sends_nothing_before_vote_is_durable() {
         [Role::Candidate, Role::Follower, Role::Follower]
     );
     assert_eq!(group.terms(), [1, 0, 0], "no request was sent");
-    group.crash(1);
+    group.crash_and_restart(1);
     assert_eq!(group.node(1).term(), term(0));
 }
 

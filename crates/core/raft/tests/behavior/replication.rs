@@ -7,41 +7,42 @@ use raft::{CORRECT, ProposeError, Restored, Rules};
 use types::raft::{AppendResult, EntryKind, HardState, LogIndex, MessageBody, MessageKind, Role};
 
 use crate::group::{
-    Group, RawNode, append, drain, elect_leader, entries, entry, hard_state, heartbeat, index,
-    log_terms, matched, message, new_node, peer, position, restored, start, term,
+    Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
+    hard_state, heartbeat, index, log_terms, message, new_node, peer, position, restored_log,
+    start, term,
 };
 
 /// Returns the idle leader of a three-peer group in term 1, with its no-op entry committed.
-fn settled_leader() -> RawNode {
+fn idle_leader() -> RawNode {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     for from in [2, 3] {
-        node.step(message(from, 1, 1, matched(1)))
+        node.step(message(from, 1, 1, append_matched(1)))
             .expect("step failed");
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     assert_eq!(node.commit(), index(1));
     node
 }
 
-fn follower(log: &[u64], commit: u64) -> RawNode {
+fn follower_with_log(log: &[u64], commit: u64) -> RawNode {
     let restored = Restored {
         hard_state: HardState {
             commit: index(commit),
             ..hard_state(log.last().copied().unwrap_or(0), 0, 0)
         },
-        ..restored(log)
+        ..restored_log(log)
     };
     let mut node = new_node(1, 3, restored);
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
-fn append_result(node: &mut RawNode, term_num: u64, body: MessageBody) -> AppendResult {
+fn deliver_append(node: &mut RawNode, term_num: u64, body: MessageBody) -> AppendResult {
     node.step(message(2, 1, term_num, body))
         .expect("step failed");
-    match drain(node).pop().map(|message| message.body) {
+    match drain_messages(node).pop().map(|message| message.body) {
         Some(MessageBody::AppendResponse { result }) => result,
         other => panic!("expected an append response: {other:?}"),
     }
@@ -65,7 +66,7 @@ fn non_leader_rejects_proposal_with_leader_hint() {
 
 #[test]
 fn leader_starts_term_with_no_op() {
-    let mut node = new_node(1, 3, restored(&[1]));
+    let mut node = new_node(1, 3, restored_log(&[1]));
     elect_leader(&mut node);
     let last = node.log().entry(index(2)).expect("no entry").clone();
     assert_eq!((last.kind, last.term), (EntryKind::NoOp, term(2)));
@@ -74,7 +75,7 @@ fn leader_starts_term_with_no_op() {
 
 #[test]
 fn proposal_is_sent_to_every_follower() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     let at = node
         .propose(Bytes::from_static(b"word"))
         .expect("propose failed");
@@ -91,11 +92,11 @@ fn proposal_is_sent_to_every_follower() {
 
 #[test]
 fn proposals_in_one_ready_share_one_append() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     for _ in 0..3 {
         node.propose(Bytes::new()).expect("propose failed");
     }
-    let sent = drain(&mut node);
+    let sent = drain_messages(&mut node);
     assert_eq!(sent.len(), 2);
     for message in sent {
         assert!(matches!(message.body, MessageBody::Append { entries, .. } if entries.len() == 3));
@@ -104,7 +105,7 @@ fn proposals_in_one_ready_share_one_append() {
 
 #[test]
 fn payloads_are_not_copied() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     let data = Bytes::from(vec![7; 1_000]);
     node.propose(data.clone()).expect("propose failed");
     let ready = node.ready().expect("no Ready");
@@ -119,10 +120,10 @@ fn payloads_are_not_copied() {
 
 #[test]
 fn appends_are_pipelined() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     for at in 2..=4 {
         node.propose(Bytes::new()).expect("propose failed");
-        let sent = drain(&mut node);
+        let sent = drain_messages(&mut node);
         assert!(sent.iter().all(|message| matches!(
             &message.body,
             MessageBody::Append { prev, entries, .. }
@@ -137,17 +138,17 @@ fn appends_are_pipelined() {
 
 #[test]
 fn in_flight_appends_are_limited_by_window() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     let mut sent = 0;
     let window = Limits::default().in_flight_appends;
     for _ in 0..window + 10 {
         node.propose(Bytes::new()).expect("propose failed");
-        sent += drain(&mut node).len();
+        sent += drain_messages(&mut node).len();
     }
     assert_eq!(sent, 2 * window);
-    node.step(message(2, 1, 1, matched(5)))
+    node.step(message(2, 1, 1, append_matched(5)))
         .expect("step failed");
-    let rest = drain(&mut node);
+    let rest = drain_messages(&mut node);
     let to_two = rest.iter().filter(|message| message.to == peer(2));
     let carried: usize = to_two
         .map(|message| match &message.body {
@@ -160,9 +161,9 @@ fn in_flight_appends_are_limited_by_window() {
 
 #[test]
 fn long_log_is_split_into_bounded_appends() {
-    let mut node = new_node(1, 3, restored(&[1; 1_000]));
+    let mut node = new_node(1, 3, restored_log(&[1; 1_000]));
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     let rejection = MessageBody::AppendResponse {
         result: AppendResult::Rejected {
             refused: index(1_000),
@@ -177,20 +178,24 @@ fn long_log_is_split_into_bounded_appends() {
         });
         sizes.collect()
     };
-    assert_eq!(sizes(drain(&mut node)), [256], "a probe is a single append");
-    node.step(message(2, 1, 2, matched(256)))
+    assert_eq!(
+        sizes(drain_messages(&mut node)),
+        [256],
+        "a probe is a single append"
+    );
+    node.step(message(2, 1, 2, append_matched(256)))
         .expect("step failed");
-    assert_eq!(sizes(drain(&mut node)), [256, 256, 233]);
+    assert_eq!(sizes(drain_messages(&mut node)), [256, 256, 233]);
 }
 
 #[test]
 fn large_entries_are_sent_in_separate_appends() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     for size in [600_000, 600_000, 3_000_000, 10] {
         node.propose(Bytes::from(vec![0; size]))
             .expect("propose failed");
     }
-    let counts: Vec<usize> = drain(&mut node)
+    let counts: Vec<usize> = drain_messages(&mut node)
         .into_iter()
         .filter(|message| message.to == peer(2))
         .map(|message| match message.body {
@@ -203,11 +208,11 @@ fn large_entries_are_sent_in_separate_appends() {
 
 #[test]
 fn leader_tracks_match_index_per_follower() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     for at in 2..=6 {
         node.propose(Bytes::new()).expect("propose failed");
-        drain(&mut node);
-        node.step(message(2, 1, 1, matched(at)))
+        drain_messages(&mut node);
+        node.step(message(2, 1, 1, append_matched(at)))
             .expect("step failed");
         let progress = node.progress().next().expect("no progress");
         assert_eq!(
@@ -227,8 +232,8 @@ fn follower_accepts_append_only_if_prev_matches() {
         (position(2, 1), false),
         (position(3, 3), false),
     ] {
-        let mut node = follower(&[1, 2], 1);
-        let result = append_result(&mut node, 3, append(prev, vec![], 0));
+        let mut node = follower_with_log(&[1, 2], 1);
+        let result = deliver_append(&mut node, 3, append(prev, vec![], 0));
         let expected = AppendResult::Matched { index: prev.index };
         assert_eq!(result == expected, fits, "{prev}");
         assert_eq!(
@@ -251,7 +256,7 @@ fn follower_persists_only_new_entries() {
         (0, 0, &[3], &[3], 1),
     ];
     for (prev, term_num, terms, expected, written) in rows {
-        let mut node = follower(&[1, 2], 0);
+        let mut node = follower_with_log(&[1, 2], 0);
         let new: Vec<_> = (prev + 1..)
             .zip(terms)
             .map(|(at, &term_num)| entry(at, term_num))
@@ -265,16 +270,16 @@ fn follower_persists_only_new_entries() {
 
 #[test]
 fn delayed_short_append_does_not_truncate_log() {
-    let mut node = follower(&[1, 1, 1], 0);
-    let result = append_result(&mut node, 1, append(position(0, 0), entries(&[1]), 0));
+    let mut node = follower_with_log(&[1, 1, 1], 0);
+    let result = deliver_append(&mut node, 1, append(position(0, 0), entries(&[1]), 0));
     assert_eq!(result, AppendResult::Matched { index: index(1) });
     assert_eq!(log_terms(&node), [1, 1, 1]);
 }
 
 #[test]
 fn append_ack_reports_last_index_of_message() {
-    let mut node = follower(&[1, 1, 1, 1], 0);
-    let result = append_result(&mut node, 2, append(position(1, 1), vec![entry(2, 1)], 0));
+    let mut node = follower_with_log(&[1, 1, 1, 1], 0);
+    let result = deliver_append(&mut node, 2, append(position(1, 1), vec![entry(2, 1)], 0));
     assert_eq!(result, AppendResult::Matched { index: index(2) });
 }
 
@@ -292,12 +297,12 @@ fn follower_commit_is_capped_at_end_of_append() {
         (0, 0, vec![], 2, 0),
     ];
     for (prev, term_num, terms, leader_commit, expected) in rows {
-        let mut node = follower(&[1, 2, 2], 0);
+        let mut node = follower_with_log(&[1, 2, 2], 0);
         let new: Vec<_> = (prev + 1..)
             .zip(&terms)
             .map(|(at, &term_num)| entry(at, term_num))
             .collect();
-        append_result(
+        deliver_append(
             &mut node,
             3,
             append(position(prev, term_num), new, leader_commit),
@@ -312,8 +317,8 @@ fn follower_commit_is_capped_at_end_of_append() {
 
 #[test]
 fn commit_index_never_decreases() {
-    let mut node = follower(&[1, 1], 2);
-    append_result(&mut node, 1, append(position(0, 0), vec![], 0));
+    let mut node = follower_with_log(&[1, 1], 2);
+    deliver_append(&mut node, 1, append(position(0, 0), vec![], 0));
     assert_eq!(node.commit(), index(2));
 }
 
@@ -327,8 +332,8 @@ fn rejection_hints_at_last_possible_match() {
         (position(4, 5), position(4, 3)),
         (position(9, 0), position(0, 0)),
     ] {
-        let mut node = follower(&[1, 1, 1, 3, 3, 3], 0);
-        let result = append_result(&mut node, 8, append(prev, vec![], 0));
+        let mut node = follower_with_log(&[1, 1, 1, 3, 3, 3], 0);
+        let result = deliver_append(&mut node, 8, append(prev, vec![], 0));
         let refused = prev.index;
         assert_eq!(result, AppendResult::Rejected { refused, hint }, "{prev}");
     }
@@ -396,7 +401,7 @@ fn figure_7_followers_converge_to_leader_log() {
             let member = group.member(id);
             let at_term_seven = Restored {
                 hard_state: hard_state(7, 0, 0),
-                ..restored(if id == 2 { theirs } else { ours })
+                ..restored_log(if id == 2 { theirs } else { ours })
             };
             member.node = start(member.config.clone(), at_term_seven);
             member.disk.entries = entries(if id == 2 { theirs } else { ours });
@@ -409,18 +414,18 @@ fn figure_7_followers_converge_to_leader_log() {
             assert_eq!(group.log_terms(id), expected, "against {theirs:?}");
             assert_eq!(group.member(id).disk.entries.len(), expected.len());
         }
-        assert_eq!(group.commits(), [12, 12, 12]);
+        assert_eq!(group.commit_indexes(), [12, 12, 12]);
     }
 }
 
 #[test]
 fn stale_rejection_is_ignored() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     node.propose(Bytes::new()).expect("propose failed");
-    drain(&mut node);
-    node.step(message(2, 1, 1, matched(2)))
+    drain_messages(&mut node);
+    node.step(message(2, 1, 1, append_matched(2)))
         .expect("step failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     let before = node.progress().next().cloned();
     let late = MessageBody::AppendResponse {
         result: AppendResult::Rejected {
@@ -435,11 +440,11 @@ fn stale_rejection_is_ignored() {
 
 #[test]
 fn rejection_switches_follower_to_probe() {
-    let mut node = settled_leader();
+    let mut node = idle_leader();
     for _ in 0..3 {
         node.propose(Bytes::new()).expect("propose failed");
     }
-    drain(&mut node);
+    drain_messages(&mut node);
     let rejection = MessageBody::AppendResponse {
         result: AppendResult::Rejected {
             refused: index(4),
@@ -447,7 +452,7 @@ fn rejection_switches_follower_to_probe() {
         },
     };
     node.step(message(2, 1, 1, rejection)).expect("step failed");
-    assert_eq!(drain(&mut node).len(), 1);
+    assert_eq!(drain_messages(&mut node).len(), 1);
     node.propose(Bytes::new()).expect("propose failed");
     let to_two = |messages: &[types::raft::Message]| {
         messages
@@ -455,7 +460,7 @@ fn rejection_switches_follower_to_probe() {
             .filter(|message| message.to == peer(2))
             .count()
     };
-    assert_eq!(to_two(&drain(&mut node)), 0);
+    assert_eq!(to_two(&drain_messages(&mut node)), 0);
     let progress = node.progress().next().expect("no progress");
     assert_eq!(progress.state(), ProgressState::Probe { waiting: true });
     let response = MessageBody::HeartbeatResponse {
@@ -465,7 +470,7 @@ fn rejection_switches_follower_to_probe() {
     };
     node.step(message(2, 1, 1, response)).expect("step failed");
     assert_eq!(
-        to_two(&drain(&mut node)),
+        to_two(&drain_messages(&mut node)),
         1,
         "a heartbeat response repeats the probe"
     );
@@ -473,8 +478,8 @@ fn rejection_switches_follower_to_probe() {
 
 #[test]
 fn duplicate_ack_is_ignored() {
-    let mut node = settled_leader();
-    node.step(message(2, 1, 1, matched(1)))
+    let mut node = idle_leader();
+    node.step(message(2, 1, 1, append_matched(1)))
         .expect("step failed");
     assert!(!node.has_ready());
 }
@@ -492,7 +497,7 @@ fn append_from_earlier_term_is_ignored() {
     for id in 1..=3 {
         assert_eq!(group.log_terms(id), [1, 2, 3, 3]);
     }
-    assert_eq!(group.commits(), [4, 4, 4]);
+    assert_eq!(group.commit_indexes(), [4, 4, 4]);
 }
 
 #[test]
@@ -502,9 +507,9 @@ fn all_peers_apply_commands_in_log_order() {
     group.propose(1, "one");
     group.campaign(2);
     group.propose(2, "two");
-    assert_eq!(group.commits(), [4, 4, 4]);
+    assert_eq!(group.commit_indexes(), [4, 4, 4]);
     for id in 1..=3 {
-        assert_eq!(group.applied(id), ["one", "two"]);
+        assert_eq!(group.applied_commands(id), ["one", "two"]);
     }
 }
 
@@ -515,10 +520,10 @@ fn heartbeat_triggers_catch_up_after_partition() {
     group.isolate(5);
     group.propose(1, "one");
     group.propose(1, "two");
-    assert_eq!(group.commits(), [3, 3, 3, 3, 1]);
+    assert_eq!(group.commit_indexes(), [3, 3, 3, 3, 1]);
     group.heal();
     group.send_heartbeats(1);
-    assert_eq!(group.commits(), [3; 5]);
+    assert_eq!(group.commit_indexes(), [3; 5]);
 }
 
 /// Returns a group in which the leader has committed a fully replicated entry, but the messages
@@ -539,7 +544,7 @@ fn group_with_lost_commit(rules: &'static Rules) -> Group {
             group.deliver(message);
         }
     }
-    assert_eq!(group.commits(), [2, 1, 1]);
+    assert_eq!(group.commit_indexes(), [2, 1, 1]);
     group
 }
 
@@ -547,7 +552,7 @@ fn group_with_lost_commit(rules: &'static Rules) -> Group {
 fn heartbeat_delivers_missed_commit_index() {
     let mut group = group_with_lost_commit(&CORRECT);
     group.send_heartbeats(1);
-    assert_eq!(group.commits(), [2, 2, 2]);
+    assert_eq!(group.commit_indexes(), [2, 2, 2]);
 }
 
 #[test]
@@ -559,16 +564,16 @@ fn heartbeat_response_triggers_commit_index_resend() {
     };
     let mut group = group_with_lost_commit(&BARE_HEARTBEATS);
     group.send_heartbeats(1);
-    assert_eq!(group.commits(), [2, 2, 2]);
+    assert_eq!(group.commit_indexes(), [2, 2, 2]);
 }
 
 #[test]
 fn lost_ack_is_recovered_by_next_heartbeat() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.ignore(MessageKind::AppendResponse);
+    group.drop_messages_of_kind(MessageKind::AppendResponse);
     group.propose(1, "word");
-    assert_eq!(group.commits(), [1, 1, 1]);
+    assert_eq!(group.commit_indexes(), [1, 1, 1]);
     group.heal();
     group.send_heartbeats(1);
     assert_eq!(group.node(1).commit(), index(2));
@@ -587,7 +592,7 @@ fn heartbeat_does_not_commit_unacked_entries() {
         group.propose(2, "kept");
     }
     group.heal();
-    group.ignore(MessageKind::Append);
+    group.drop_messages_of_kind(MessageKind::Append);
     group.send_heartbeats(2);
     assert_eq!(group.node(1).role(), Role::Follower);
     assert_eq!(group.node(1).commit(), index(1));
@@ -604,8 +609,8 @@ fn append_below_truncated_index_acks_commit_index() {
         ..Restored::default()
     };
     let mut node = new_node(1, 3, region);
-    drain(&mut node);
-    let result = append_result(&mut node, 6, append(position(2, 1), vec![entry(3, 1)], 7));
+    drain_messages(&mut node);
+    let result = deliver_append(&mut node, 6, append(position(2, 1), vec![entry(3, 1)], 7));
     assert_eq!(result, AppendResult::Matched { index: index(7) });
     assert_eq!(node.log().last_index(), index(7));
 }
@@ -620,7 +625,7 @@ fn follower_behind_compacted_log_gets_no_appends() {
     };
     let mut node = new_node(1, 3, region);
     elect_leader(&mut node);
-    drain(&mut node);
+    drain_messages(&mut node);
     let rejection = || MessageBody::AppendResponse {
         result: AppendResult::Rejected {
             refused: index(5),
@@ -630,6 +635,6 @@ fn follower_behind_compacted_log_gets_no_appends() {
     for _ in 0..3 {
         node.step(message(2, 1, 6, rejection()))
             .expect("step failed");
-        assert!(drain(&mut node).is_empty());
+        assert!(drain_messages(&mut node).is_empty());
     }
 }

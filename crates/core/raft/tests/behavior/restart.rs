@@ -7,14 +7,14 @@ use types::raft::{Entry, HardState, LogIndex, Message, Role};
 
 use crate::group::{
     Group, config, drain_all, elect_leader, entries, entry, hard_state, heartbeat, index, message,
-    new_node, peer, position, request_vote, restored, start_with, term, vote,
+    new_node, peer, position, request_vote, request_vote_response, restored_log, start_with, term,
 };
 
 #[test]
 fn restart_restores_term_vote_and_log() {
     let state = Restored {
         hard_state: hard_state(3, 2, 1),
-        ..restored(&[1, 3])
+        ..restored_log(&[1, 3])
     };
     let node = new_node(1, 3, state);
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
@@ -28,7 +28,7 @@ fn first_ready_returns_unapplied_committed_entries() {
         let state = Restored {
             hard_state: hard_state(1, 0, 2),
             applied: index(applied),
-            ..restored(&[1, 1, 1])
+            ..restored_log(&[1, 1, 1])
         };
         let mut node = start_with(config(1, 1), state, Uninstrumented);
         let committed = node.ready().map(|ready| {
@@ -52,7 +52,10 @@ fn restarted_peer_does_not_vote_twice() {
     drain_all(&mut node);
     let request = message(2, 1, 2, request_vote(position(9, 2)));
     node.step(request).expect("step failed");
-    assert_eq!(drain_all(&mut node).0, [message(1, 2, 2, vote(false))]);
+    assert_eq!(
+        drain_all(&mut node).0,
+        [message(1, 2, 2, request_vote_response(false))]
+    );
 }
 
 #[test]
@@ -67,7 +70,7 @@ fn restarted_candidate_ignores_earlier_votes() {
             .step(message(1, 2, 1, request.body))
             .expect("step failed");
     }
-    group.crash(1);
+    group.crash_and_restart(1);
     group.settle();
     assert_eq!(
         (group.node(1).role(), group.node(1).term()),
@@ -82,11 +85,11 @@ fn committed_entries_survive_full_group_crash() {
     group.propose(1, "one");
     group.propose(1, "two");
     for id in 1..=3 {
-        group.crash(id);
+        group.crash_and_restart(id);
     }
     group.campaign(2);
     for id in 1..=3 {
-        assert_eq!(group.applied(id), ["one", "two"]);
+        assert_eq!(group.applied_commands(id), ["one", "two"]);
     }
 }
 
@@ -97,11 +100,11 @@ fn lost_commit_index_is_recovered_from_leader() {
     group.propose(1, "word");
     group.member(3).disk.hard_state.commit = LogIndex::ZERO;
     group.member(3).disk.applied = LogIndex::ZERO;
-    group.crash(3);
+    group.crash_and_restart(3);
     assert_eq!(group.node(3).commit(), index(0));
     group.send_heartbeats(1);
     assert_eq!(group.node(3).commit(), index(2));
-    assert_eq!(group.applied(3), ["word"]);
+    assert_eq!(group.applied_commands(3), ["word"]);
 }
 
 #[test]
@@ -118,7 +121,7 @@ fn new_region_starts_at_index_5_term_5() {
     group.campaign(1);
     group.propose(1, "word");
     assert_eq!(group.terms(), [6, 6, 6]);
-    assert_eq!(group.commits(), [7, 7, 7]);
+    assert_eq!(group.commit_indexes(), [7, 7, 7]);
     assert_eq!(group.node(2).log().first_index(), index(6));
 }
 
@@ -137,12 +140,12 @@ fn same_seed_and_inputs_give_same_state() {
 
 /// Elects a peer and proposes an entry. Returns the peer, its messages and its applied entries.
 fn run_as_leader<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, Vec<Entry>) {
-    let mut node = start_with(config(1, 3), restored(&[1]), instrumentation);
+    let mut node = start_with(config(1, 3), restored_log(&[1]), instrumentation);
     elect_leader(&mut node);
     node.propose(Bytes::from_static(b"word"))
         .expect("propose failed");
     let (messages, applied, facts) = drain_all(&mut node);
-    assert_eq!(facts.is_empty(), !instrumentation.traces());
+    assert_eq!(facts.is_empty(), !instrumentation.is_tracing());
     (node, messages, applied)
 }
 
@@ -201,12 +204,12 @@ fn inconsistent_restored_state_is_rejected() {
         |restored| RawNode::new(config(1, 3), restored).expect_err("invalid state was accepted");
     let gap = Restored {
         entries: vec![entry(1, 1), entry(3, 1)],
-        ..restored(&[1])
+        ..restored_log(&[1])
     };
     assert!(matches!(start_error(gap), ConfigError::BrokenLog { .. }));
     let decreasing = Restored {
         entries: vec![entry(1, 2), entry(2, 1)],
-        ..restored(&[2])
+        ..restored_log(&[2])
     };
     assert!(matches!(
         start_error(decreasing),
@@ -214,7 +217,7 @@ fn inconsistent_restored_state_is_rejected() {
     ));
     let lost_tail = Restored {
         hard_state: hard_state(1, 0, 3),
-        ..restored(&[1, 1])
+        ..restored_log(&[1, 1])
     };
     assert!(matches!(
         start_error(lost_tail),
@@ -222,7 +225,7 @@ fn inconsistent_restored_state_is_rejected() {
     ));
     let applied_too_far = Restored {
         applied: index(1),
-        ..restored(&[1])
+        ..restored_log(&[1])
     };
     assert!(matches!(
         start_error(applied_too_far),
@@ -230,7 +233,7 @@ fn inconsistent_restored_state_is_rejected() {
     ));
     let lost_term = Restored {
         hard_state: HardState::default(),
-        ..restored(&[4])
+        ..restored_log(&[4])
     };
     assert!(matches!(
         start_error(lost_term),
@@ -245,7 +248,7 @@ fn inconsistent_restored_state_is_rejected() {
 
 #[test]
 fn restarted_follower_learns_leader_from_heartbeat() {
-    let mut node = new_node(1, 3, restored(&[1]));
+    let mut node = new_node(1, 3, restored_log(&[1]));
     node.step(message(2, 1, 1, heartbeat(1)))
         .expect("step failed");
     assert_eq!((node.leader(), node.commit()), (Some(peer(2)), index(1)));

@@ -4,28 +4,35 @@ use raft::{CORRECT, Instrumented, Restored, Rules};
 use types::raft::{LogPosition, Role};
 
 use crate::group::{
-    RawNode, config, drain, drain_all, elect_leader, entries, hard_state, heartbeat, message,
-    new_node, peer, position, request_vote, start_with, vote,
+    RawNode, config, drain_all, drain_messages, elect_leader, entries, hard_state, heartbeat,
+    message, new_node, peer, position, request_vote, request_vote_response, start_with,
 };
 
-fn voter(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
+fn new_voter(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
     let restored = Restored {
         hard_state: hard_state(term_num, voted, 0),
         entries: entries(log),
         ..Restored::default()
     };
     let mut node = new_node(1, 3, restored);
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
-fn is_granted(node: &mut RawNode, candidate: u64, term_num: u64, last: LogPosition) -> bool {
+fn is_vote_granted(node: &mut RawNode, candidate: u64, term_num: u64, last: LogPosition) -> bool {
     let request = message(candidate, 1, term_num, request_vote(last));
     node.step(request).expect("step failed");
-    let sent = drain(node);
-    let is_granted = sent == [message(1, candidate, term_num, vote(true))];
+    let sent = drain_messages(node);
+    let is_granted = sent == [message(1, candidate, term_num, request_vote_response(true))];
     assert!(
-        is_granted || sent == [message(1, candidate, term_num, vote(false))],
+        is_granted
+            || sent
+                == [message(
+                    1,
+                    candidate,
+                    term_num,
+                    request_vote_response(false)
+                )],
         "{sent:?}"
     );
     is_granted
@@ -41,8 +48,8 @@ fn peer_votes_for_one_candidate_per_term() {
         (2, 3, false),
         (3, 2, false),
     ] {
-        let mut node = voter(1, voted, &[]);
-        let granted = is_granted(&mut node, candidate, 1, position(0, 0));
+        let mut node = new_voter(1, voted, &[]);
+        let granted = is_vote_granted(&mut node, candidate, 1, position(0, 0));
         assert_eq!(
             granted, expected,
             "voted for {voted}, candidate {candidate}"
@@ -64,8 +71,8 @@ fn vote_requires_up_to_date_log() {
         (&[2, 2], position(1, 1), false),
     ];
     for (own, last, expected) in rows {
-        let mut node = voter(2, 0, own);
-        let granted = is_granted(&mut node, 2, 3, last);
+        let mut node = new_voter(2, 0, own);
+        let granted = is_vote_granted(&mut node, 2, 3, last);
         assert_eq!(granted, expected, "own {own:?}, candidate's {last}");
         assert_eq!(node.hard_state().vote, expected.then(|| peer(2)));
     }
@@ -73,42 +80,42 @@ fn vote_requires_up_to_date_log() {
 
 #[test]
 fn candidate_with_empty_or_stale_log_is_rejected() {
-    let mut node = voter(2, 0, &[2, 2]);
+    let mut node = new_voter(2, 0, &[2, 2]);
     for last in [position(0, 0), position(1, 2), position(9, 1)] {
-        assert!(!is_granted(&mut node, 2, 3, last), "{last}");
+        assert!(!is_vote_granted(&mut node, 2, 3, last), "{last}");
     }
-    assert!(is_granted(&mut node, 2, 3, position(2, 2)));
+    assert!(is_vote_granted(&mut node, 2, 3, position(2, 2)));
 }
 
 #[test]
 fn candidate_and_leader_reject_same_term_votes() {
-    let mut candidate = voter(0, 0, &[]);
+    let mut candidate = new_voter(0, 0, &[]);
     candidate.campaign();
-    drain(&mut candidate);
-    let mut leader = voter(0, 0, &[]);
+    drain_messages(&mut candidate);
+    let mut leader = new_voter(0, 0, &[]);
     elect_leader(&mut leader);
-    drain(&mut leader);
+    drain_messages(&mut leader);
     for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
-        assert!(!is_granted(&mut node, 3, 1, position(99, 1)));
+        assert!(!is_vote_granted(&mut node, 3, 1, position(99, 1)));
         assert_eq!(node.role(), role);
     }
 }
 
 #[test]
 fn vote_is_rejected_if_term_has_leader() {
-    let mut node = voter(1, 0, &[]);
+    let mut node = new_voter(1, 0, &[]);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
-    drain(&mut node);
-    assert!(!is_granted(&mut node, 3, 1, position(9, 1)));
+    drain_messages(&mut node);
+    assert!(!is_vote_granted(&mut node, 3, 1, position(9, 1)));
 }
 
 #[test]
 fn only_granted_vote_resets_election_timer() {
     for (last, expected) in [(position(9, 1), 0), (position(0, 0), 7)] {
-        let mut node = voter(1, 0, &[1]);
+        let mut node = new_voter(1, 0, &[1]);
         node.advance_ticks(7);
-        is_granted(&mut node, 2, 2, last);
+        is_vote_granted(&mut node, 2, 2, last);
         assert_eq!(
             node.timer().elapsed(),
             expected,
@@ -121,9 +128,9 @@ fn only_granted_vote_resets_election_timer() {
 fn duplicate_votes_count_once() {
     let mut node = new_node(1, 5, Restored::default());
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     for _ in 0..5 {
-        node.step(message(2, 1, 1, vote(true)))
+        node.step(message(2, 1, 1, request_vote_response(true)))
             .expect("step failed");
     }
     assert_eq!(node.role(), Role::Candidate);
@@ -135,9 +142,9 @@ fn duplicate_votes_count_once() {
 fn only_first_response_from_voter_counts() {
     let mut node = new_node(1, 3, Restored::default());
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     for granted in [false, true, true] {
-        node.step(message(2, 1, 1, vote(granted)))
+        node.step(message(2, 1, 1, request_vote_response(granted)))
             .expect("step failed");
     }
     assert_eq!(node.role(), Role::Candidate);
@@ -146,7 +153,7 @@ fn only_first_response_from_voter_counts() {
 }
 
 #[test]
-fn replaced_rule_applies_from_startup() {
+fn custom_rule_takes_effect_at_startup() {
     static NO_WAIT: Rules = Rules {
         own_vote_counts: |_, _| true,
         ..CORRECT
@@ -168,13 +175,13 @@ fn replaced_rule_applies_from_startup() {
 fn vote_from_earlier_campaign_does_not_count() {
     let mut node = new_node(1, 3, Restored::default());
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     node.campaign();
-    drain(&mut node);
-    node.step(message(2, 1, 1, vote(true)))
+    drain_messages(&mut node);
+    node.step(message(2, 1, 1, request_vote_response(true)))
         .expect("step failed");
     assert_eq!(node.role(), Role::Candidate);
-    node.step(message(2, 1, 2, vote(true)))
+    node.step(message(2, 1, 2, request_vote_response(true)))
         .expect("step failed");
     assert_eq!(node.role(), Role::Leader);
 }

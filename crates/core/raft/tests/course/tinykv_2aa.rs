@@ -5,12 +5,13 @@ use types::id::PeerId;
 use types::raft::{MessageKind, Role};
 
 use crate::harness::{
-    Network, append, config, drain, elect, hard_state, heartbeat, index, message, new_node, peer,
-    position, request_vote, restored_with, start, step, term, vote,
+    Network, append, config, drain_messages, elect, hard_state, heartbeat, index, message,
+    new_node, peer, position, request_vote, request_vote_response, restored_with, start, step,
+    term,
 };
 
-/// The number of timeout samples, as in the course.
-const ROUNDS: u64 = 1_000;
+/// The number of election timeouts to sample, as in the TinyKV tests.
+const TIMEOUT_SAMPLES: u64 = 1_000;
 
 fn follower_in_term(term_num: u64) -> RawNode {
     new_node(1, 3, restored_with(hard_state(term_num, 0, 0), &[]))
@@ -19,7 +20,7 @@ fn follower_in_term(term_num: u64) -> RawNode {
 fn candidate_in_term(term_num: u64) -> RawNode {
     let mut node = follower_in_term(term_num - 1);
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_eq!(
         (node.role(), node.term()),
         (Role::Candidate, term(term_num))
@@ -30,12 +31,12 @@ fn candidate_in_term(term_num: u64) -> RawNode {
 fn leader_in_term(term_num: u64) -> RawNode {
     let mut node = follower_in_term(term_num - 1);
     elect(&mut node, &[2]);
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_eq!(node.term(), term(term_num));
     node
 }
 
-fn assert_follows_term_2_append(mut node: RawNode) {
+fn assert_becomes_follower_on_append(mut node: RawNode) {
     step(&mut node, 2, 2, append(position(0, 0), vec![], 0));
     assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
     assert_eq!(node.leader(), Some(peer(2)));
@@ -43,17 +44,17 @@ fn assert_follows_term_2_append(mut node: RawNode) {
 
 #[test]
 fn follower_update_term_from_message_adopts_term() {
-    assert_follows_term_2_append(follower_in_term(1));
+    assert_becomes_follower_on_append(follower_in_term(1));
 }
 
 #[test]
 fn candidate_update_term_from_message_steps_down() {
-    assert_follows_term_2_append(candidate_in_term(1));
+    assert_becomes_follower_on_append(candidate_in_term(1));
 }
 
 #[test]
 fn leader_update_term_from_message_steps_down() {
-    assert_follows_term_2_append(leader_in_term(1));
+    assert_becomes_follower_on_append(leader_in_term(1));
 }
 
 #[test]
@@ -67,10 +68,10 @@ fn start_as_follower_in_term_zero() {
 fn leader_bcast_beat_once_per_follower() {
     let mut node = leader_in_term(1);
     node.propose("command".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     node.advance_ticks(1);
     assert_eq!(
-        drain(&mut node),
+        drain_messages(&mut node),
         [
             message(1, 2, 1, heartbeat(0)),
             message(1, 3, 1, heartbeat(0)),
@@ -84,7 +85,7 @@ fn assert_campaigns_in_term_2(mut node: RawNode) {
     // started.
     for _ in 0..19 {
         node.advance_ticks(1);
-        sent.append(&mut drain(&mut node));
+        sent.append(&mut drain_messages(&mut node));
     }
     assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
     assert_eq!(node.votes().collect::<Vec<_>>(), [(peer(1), true)]);
@@ -99,7 +100,7 @@ fn assert_campaigns_in_term_2(mut node: RawNode) {
 fn follower_start_election_requests_votes() {
     let mut node = follower_in_term(1);
     step(&mut node, 2, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_campaigns_in_term_2(node);
 }
 
@@ -110,14 +111,14 @@ fn candidate_start_new_election_requests_votes() {
 
 /// Returns the candidate's role after responses from peers 2, 3 and so on. `None` means no
 /// response.
-fn role_after(count: u64, responses: &[Option<bool>]) -> Role {
+fn role_after_votes(count: u64, responses: &[Option<bool>]) -> Role {
     let mut node = new_node(1, count, Restored::default());
     node.campaign();
     // The peer's own vote counts only once it is persisted.
-    drain(&mut node);
+    drain_messages(&mut node);
     for (voter, response) in (2..).zip(responses) {
         if let Some(granted) = *response {
-            step(&mut node, voter, 1, vote(granted));
+            step(&mut node, voter, 1, request_vote_response(granted));
         }
     }
     assert_eq!(node.term(), term(1));
@@ -127,25 +128,25 @@ fn role_after(count: u64, responses: &[Option<bool>]) -> Role {
 #[test]
 fn leader_election_in_one_round_rpc_wins_with_majority() {
     let (yes, none) = (Some(true), None);
-    assert_eq!(role_after(1, &[]), Role::Leader);
+    assert_eq!(role_after_votes(1, &[]), Role::Leader);
     for responses in [&[yes, yes], &[yes, none], &[none, yes]] {
-        assert_eq!(role_after(3, responses), Role::Leader);
+        assert_eq!(role_after_votes(3, responses), Role::Leader);
     }
     for responses in [
         &[yes, yes, yes, yes],
         &[yes, yes, yes, none],
         &[yes, yes, none, none],
     ] {
-        assert_eq!(role_after(5, responses), Role::Leader);
+        assert_eq!(role_after_votes(5, responses), Role::Leader);
     }
 }
 
 #[test]
 fn leader_election_in_one_round_rpc_without_majority() {
     let (yes, no, none) = (Some(true), Some(false), None);
-    assert_eq!(role_after(3, &[none, none]), Role::Candidate);
+    assert_eq!(role_after_votes(3, &[none, none]), Role::Candidate);
     for responses in [&[none; 4], &[yes, none, none, none], &[no, no, none, none]] {
-        assert_eq!(role_after(5, responses), Role::Candidate);
+        assert_eq!(role_after_votes(5, responses), Role::Candidate);
     }
 }
 
@@ -159,12 +160,12 @@ fn follower_vote_once_per_term() {
         (1, 2, false),
         (2, 1, false),
     ] {
-        // Peer 3 votes, because peers 1 and 2 are the candidates.
+        // Use peer 3 as the voter, because peers 1 and 2 are the candidates.
         let mut node = new_node(3, 3, restored_with(hard_state(1, voted, 0), &[]));
         step(&mut node, candidate, 1, request_vote(position(0, 0)));
         assert_eq!(
-            drain(&mut node),
-            [message(3, candidate, 1, vote(granted))],
+            drain_messages(&mut node),
+            [message(3, candidate, 1, request_vote_response(granted))],
             "voted for {voted}, candidate {candidate}"
         );
     }
@@ -181,14 +182,14 @@ fn candidate_fallback_on_append() {
 
 /// Returns the number of ticks until the peer sends vote requests.
 fn ticks_to_campaign(node: &mut RawNode) -> u32 {
-    drain(node);
+    drain_messages(node);
     let mut ticks = 0;
     loop {
         node.advance_ticks(1);
         ticks += 1;
         let is_vote_request =
             |message: &types::raft::Message| message.body.kind() == MessageKind::RequestVote;
-        if drain(node).iter().any(is_vote_request) {
+        if drain_messages(node).iter().any(is_vote_request) {
             return ticks;
         }
     }
@@ -209,13 +210,13 @@ fn make_candidate(node: &mut RawNode) {
 fn assert_all_timeouts_occur(make: impl Fn(&mut RawNode)) {
     let mut node = candidate_in_term(1);
     let mut seen = [false; 20];
-    for _ in 0..ROUNDS / 2 {
+    for _ in 0..TIMEOUT_SAMPLES / 2 {
         make(&mut node);
         let ticks = ticks_to_campaign(&mut node);
         assert!((10..=19).contains(&ticks), "{ticks}");
         seen[ticks as usize] = true;
     }
-    // The course expects 11 to 19. Here 10 is possible, too.
+    // The TinyKV test expects timeouts of 11 to 19 ticks. This implementation can also pick 10.
     assert!(seen[11..].iter().all(|&is_seen| is_seen), "{seen:?}");
 }
 
@@ -229,23 +230,22 @@ fn candidate_election_timeout_randomized_covers_range() {
     assert_all_timeouts_occur(make_candidate);
 }
 
-/// Counts the rounds in which at least two of five peers are the first to time out, in the same
-/// tick.
-fn count_conflicts(make: impl Fn(&mut RawNode)) -> u64 {
+/// Counts the trials in which two or more of five peers tie for the earliest election timeout.
+fn count_timeout_collisions(make: impl Fn(&mut RawNode)) -> u64 {
     let mut nodes: Vec<RawNode> = (1..=5)
         .map(|id| start(config(id, 5), Restored::default()))
         .collect();
     let mut conflicts = 0;
-    for _ in 0..ROUNDS {
+    for _ in 0..TIMEOUT_SAMPLES {
         for node in &mut nodes {
             make(node);
-            drain(node);
+            drain_messages(node);
         }
         let mut expired = 0;
         while expired == 0 {
             for node in &mut nodes {
                 node.advance_ticks(1);
-                expired += usize::from(!drain(node).is_empty());
+                expired += usize::from(!drain_messages(node).is_empty());
             }
         }
         conflicts += u64::from(expired > 1);
@@ -262,14 +262,20 @@ fn reset_follower(node: &mut RawNode) {
 
 #[test]
 fn followers_election_timeout_nonconflict_in_most_rounds() {
-    let conflicts = count_conflicts(reset_follower);
-    assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
+    let conflicts = count_timeout_collisions(reset_follower);
+    assert!(
+        conflicts * 10 <= TIMEOUT_SAMPLES * 3,
+        "{conflicts} of {TIMEOUT_SAMPLES}"
+    );
 }
 
 #[test]
 fn candidates_election_timeout_nonconflict_in_most_rounds() {
-    let conflicts = count_conflicts(make_candidate);
-    assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
+    let conflicts = count_timeout_collisions(make_candidate);
+    assert!(
+        conflicts * 10 <= TIMEOUT_SAMPLES * 3,
+        "{conflicts} of {TIMEOUT_SAMPLES}"
+    );
 }
 
 #[test]
@@ -310,7 +316,10 @@ fn vote_from_any_state_in_higher_term() {
         step(&mut node, 2, 2, request_vote(position(42, 2)));
         assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
         assert_eq!(node.hard_state().vote, Some(peer(2)));
-        assert_eq!(drain(&mut node), [message(1, 2, 2, vote(true))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(1, 2, 2, request_vote_response(true))]
+        );
     }
 }
 
@@ -338,7 +347,7 @@ fn network_with_stale_candidate() -> Network {
     network
 }
 
-fn assert_3_follows_1(network: &Network) {
+fn assert_candidate_follows_leader(network: &Network) {
     let (leader, candidate) = (network.node(1), network.node(3));
     assert_eq!((leader.role(), leader.term()), (Role::Leader, term(3)));
     assert_eq!(candidate.role(), Role::Follower);
@@ -350,24 +359,24 @@ fn assert_3_follows_1(network: &Network) {
 fn candidate_reset_term_msg_heartbeat_adopts_term() {
     let mut network = network_with_stale_candidate();
     network.inject(1, 3, 3, heartbeat(0));
-    assert_3_follows_1(&network);
+    assert_candidate_follows_leader(&network);
 }
 
 #[test]
 fn candidate_reset_term_msg_append_adopts_term() {
     let mut network = network_with_stale_candidate();
     network.inject(1, 3, 3, append(position(0, 0), vec![], 0));
-    assert_3_follows_1(&network);
+    assert_candidate_follows_leader(&network);
 }
 
 #[test]
 fn disruptive_follower_deposes_leader() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     // The vote requests are dropped, so the leader sees the higher term only in the response to its
     // heartbeat.
-    network.ignore(MessageKind::RequestVote);
+    network.drop_messages_of_kind(MessageKind::RequestVote);
     network.time_out(3);
     network.settle();
     assert_eq!(
@@ -392,7 +401,7 @@ fn recv_msg_beat_only_on_leader() {
         (follower_in_term(2), 0),
     ] {
         node.advance_ticks(1);
-        let messages = drain(&mut node);
+        let messages = drain_messages(&mut node);
         assert_eq!(messages.len(), sent);
         for message in messages {
             assert_eq!(message.body, heartbeat(0));
@@ -413,7 +422,7 @@ fn campaign_while_leader_is_ignored() {
 #[test]
 fn split_vote_resolves_in_next_campaign() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     network.isolate(1);
     network.campaign_together(&[2, 3]);

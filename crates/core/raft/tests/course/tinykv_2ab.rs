@@ -1,21 +1,22 @@
-//! Project 2AB: replication, one peer at a time.
+//! Project 2AB: log replication tests that drive a single peer.
 
 use raft::{RawNode, Restored};
 use types::raft::{Entry, EntryKind, LogPosition, Message, Role};
 
 use crate::harness::{
-    acknowledge, append, drain, elect, elect_and_commit, entry, hard_state, heartbeat, index,
-    log_entries, log_terms, matched, message, new_node, no_op, peer, position, rejected,
-    request_vote, restored, restored_with, step, take, term, vote,
+    acknowledge, append, append_matched, append_rejected, drain_messages, drain_readys, elect,
+    elect_and_commit, entry, hard_state, heartbeat, index, log_entries, log_terms, message,
+    new_node, no_op, peer, position, request_vote, request_vote_response, restored_log,
+    restored_with, step, term,
 };
 
-/// A follower in term `term_num` with entries of these terms.
-fn follower(term_num: u64, commit: u64, terms: &[u64]) -> RawNode {
+/// Returns a follower in term `term_num` whose log has one entry for each term in `terms`.
+fn follower_with_log(term_num: u64, commit: u64, terms: &[u64]) -> RawNode {
     new_node(1, 3, restored_with(hard_state(term_num, 0, commit), terms))
 }
 
 /// Returns the leader of a new group, with its no-op entry committed on all followers.
-fn settled_leader(count: u64) -> RawNode {
+fn idle_leader(count: u64) -> RawNode {
     let mut node = new_node(1, count, Restored::default());
     let others: Vec<u64> = (2..=count).collect();
     elect_and_commit(&mut node, &others);
@@ -23,17 +24,17 @@ fn settled_leader(count: u64) -> RawNode {
     node
 }
 
-fn summarize(entry: &Entry) -> (u64, u64, EntryKind) {
+fn summarize_entry(entry: &Entry) -> (u64, u64, EntryKind) {
     (entry.index.get(), entry.term.get(), entry.kind)
 }
 
 #[test]
 fn leader_start_replication_sends_appends() {
-    let mut node = settled_leader(3);
+    let mut node = idle_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("propose failed");
     assert_eq!(node.log().last_index(), index(li + 1));
-    let taken = take(&mut node);
+    let taken = drain_readys(&mut node);
     assert_eq!(node.commit(), index(li));
     let proposed = crate::harness::command(li + 1, 1, "some data");
     let body = append(position(li, 1), vec![proposed.clone()], li);
@@ -46,12 +47,12 @@ fn leader_start_replication_sends_appends() {
 
 #[test]
 fn leader_commit_entry_applies_and_broadcasts() {
-    let mut node = settled_leader(3);
+    let mut node = idle_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[2, 3]);
-    let taken = take(&mut node);
+    let taken = drain_readys(&mut node);
     assert_eq!(node.commit(), index(li + 1));
     let proposed = crate::harness::command(li + 1, 1, "some data");
     assert_eq!(taken.committed, [proposed]);
@@ -75,11 +76,11 @@ fn leader_acknowledge_commit_requires_majority() {
         (5, &[2, 3, 4], true),
         (5, &[2, 3, 4, 5], true),
     ] {
-        let mut node = settled_leader(count);
+        let mut node = idle_leader(count);
         let li = node.log().last_index();
         node.propose("some data".into()).expect("propose failed");
         // The leader counts itself once the entry is on its disk.
-        drain(&mut node);
+        drain_messages(&mut node);
         acknowledge(&mut node, acknowledging);
         assert_eq!(
             node.commit() > li,
@@ -92,18 +93,18 @@ fn leader_acknowledge_commit_requires_majority() {
 #[test]
 fn leader_commit_preceding_entries_with_own_entry() {
     for terms in [&[][..], &[2], &[1, 2], &[1]] {
-        let mut node = follower(2, 0, terms);
+        let mut node = follower_with_log(2, 0, terms);
         elect(&mut node, &[2]);
         assert_eq!(node.term(), term(3));
         node.propose("some data".into()).expect("propose failed");
-        drain(&mut node);
-        // In the course, followers accept all entries.
+        drain_messages(&mut node);
+        // As in the TinyKV test, the followers acknowledge all entries.
         acknowledge(&mut node, &[2, 3]);
         let li = terms.len() as u64;
         let mut expected = crate::harness::entries(terms);
         expected.push(no_op(li + 1, 3));
         expected.push(crate::harness::command(li + 2, 3, "some data"));
-        assert_eq!(take(&mut node).committed, expected);
+        assert_eq!(drain_readys(&mut node).committed, expected);
     }
 }
 
@@ -120,10 +121,10 @@ fn follower_commit_entry_up_to_leader_commit() {
         (vec![first_b, second_b], 2),
         (vec![first, entry(2, 1)], 1),
     ] {
-        let mut node = follower(1, 0, &[]);
+        let mut node = follower_with_log(1, 0, &[]);
         let body = append(position(0, 0), entries.clone(), commit);
         step(&mut node, 2, 1, body);
-        let committed = take(&mut node).committed;
+        let committed = drain_readys(&mut node).committed;
         assert_eq!(node.commit(), index(commit));
         let count = usize::try_from(commit).expect("out of range");
         assert_eq!(committed, entries[..count]);
@@ -133,19 +134,19 @@ fn follower_commit_entry_up_to_leader_commit() {
 #[test]
 fn follower_check_msg_append_requires_matching_prev() {
     let check = |prev: LogPosition| {
-        let mut node = follower(2, 1, &[1, 2]);
-        drain(&mut node);
+        let mut node = follower_with_log(2, 1, &[1, 2]);
+        drain_messages(&mut node);
         step(&mut node, 2, 2, append(prev, vec![], 0));
-        drain(&mut node)
+        drain_messages(&mut node)
     };
     for accepted in [position(0, 0), position(1, 1), position(2, 2)] {
-        let response = matched(accepted.index.get());
+        let response = append_matched(accepted.index.get());
         assert_eq!(check(accepted), [message(1, 2, 2, response)]);
     }
     // The hint is the last local entry whose term does not exceed that of the rejected `prev`.
-    let conflict = rejected(2, position(1, 1));
+    let conflict = append_rejected(2, position(1, 1));
     assert_eq!(check(position(2, 1)), [message(1, 2, 2, conflict)]);
-    let missing = rejected(3, position(2, 2));
+    let missing = append_rejected(3, position(2, 2));
     assert_eq!(check(position(3, 3)), [message(1, 2, 2, missing)]);
 }
 
@@ -162,10 +163,10 @@ fn follower_append_entries_replaces_only_conflicts() {
         (position(0, 0), vec![row(1, 1)], &[1, 2], 0),
         (position(0, 0), vec![row(1, 3)], &[3], 1),
     ] {
-        let mut node = follower(2, 0, &[1, 2]);
+        let mut node = follower_with_log(2, 0, &[1, 2]);
         step(&mut node, 2, 4, append(prev, sent.clone(), 0));
         assert_eq!(log_terms(&node), terms);
-        let written = take(&mut node).entries;
+        let written = drain_readys(&mut node).entries;
         assert_eq!(written, sent[..unstable]);
     }
 }
@@ -181,11 +182,11 @@ fn vote_request_carries_last_log_position() {
             term_num - 1,
             append(position(0, 0), entries, 0),
         );
-        drain(&mut node);
+        drain_messages(&mut node);
         let mut sent = Vec::new();
         for _ in 0..19 {
             node.advance_ticks(1);
-            sent.append(&mut drain(&mut node));
+            sent.append(&mut drain_messages(&mut node));
         }
         let last = position(terms.len() as u64, terms[terms.len() - 1]);
         assert_eq!(
@@ -214,11 +215,11 @@ fn voter_rejects_outdated_log() {
         (&[2], 1, 2, false),
         (&[2, 2], 1, 1, false),
     ] {
-        let mut node = new_node(1, 2, restored(own));
+        let mut node = new_node(1, 2, restored_log(own));
         step(&mut node, 2, 3, request_vote(position(at, term_num)));
         assert_eq!(
-            drain(&mut node),
-            [message(1, 2, 3, vote(granted))],
+            drain_messages(&mut node),
+            [message(1, 2, 3, request_vote_response(granted))],
             "own log {own:?}, candidate at {at}@{term_num}"
         );
     }
@@ -227,12 +228,12 @@ fn voter_rejects_outdated_log() {
 #[test]
 fn leader_only_commits_log_from_current_term_by_counting() {
     for (acknowledged, commit) in [(1, 0), (2, 0), (3, 3)] {
-        let mut node = new_node(1, 2, restored(&[1, 2]));
+        let mut node = new_node(1, 2, restored_log(&[1, 2]));
         elect(&mut node, &[2]);
         assert_eq!(node.term(), term(3));
         node.propose("some data".into()).expect("propose failed");
-        drain(&mut node);
-        step(&mut node, 2, 3, matched(acknowledged));
+        drain_messages(&mut node);
+        step(&mut node, 2, 3, append_matched(acknowledged));
         assert_eq!(node.commit(), index(commit), "peer 2 acked {acknowledged}");
     }
 }
@@ -242,11 +243,11 @@ fn progress_leader_matches_persisted_index() {
     let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     for i in 0..5 {
-        // The course counts the leader's whole log. Here only entries on disk count, so the match
-        // index follows after the write.
+        // In TinyKV, the leader's match index is its last index. Here only persisted entries count,
+        // so the match index advances after the write completes.
         assert_eq!(node.log().persisted(), index(i));
         assert_eq!(node.log().last_index(), index(i + 1));
-        drain(&mut node);
+        drain_messages(&mut node);
         assert_eq!(node.log().persisted(), index(i + 1));
         node.propose("some data".into()).expect("propose failed");
     }
@@ -258,10 +259,10 @@ fn handle_msg_append_rejects_mismatch() {
         (position(2, 3), position(2, 2)),
         (position(3, 3), position(2, 2)),
     ] {
-        let mut node = follower(2, 0, &[1, 2]);
+        let mut node = follower_with_log(2, 0, &[1, 2]);
         step(&mut node, 2, 3, append(prev, vec![], 3));
-        let response = rejected(prev.index.get(), hint);
-        assert_eq!(drain(&mut node), [message(1, 2, 3, response)]);
+        let response = append_rejected(prev.index.get(), hint);
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 3, response)]);
         assert_eq!(log_terms(&node), [1, 2]);
         assert_eq!(node.commit(), index(0));
     }
@@ -282,16 +283,19 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
         ),
         (position(2, 2), vec![entry(3, 2)], 4, &[1, 2, 2], 3),
         (position(1, 1), vec![entry(2, 2)], 4, &[1, 2], 2),
-        // The follower's commit index never exceeds the end of the message.
+        // The follower never commits past the last index that the append covers.
         (position(1, 1), vec![], 3, &[1, 2], 1),
         (position(1, 1), vec![entry(2, 2)], 3, &[1, 2], 2),
         (position(2, 2), vec![], 3, &[1, 2], 2),
         (position(2, 2), vec![], 4, &[1, 2], 2),
     ] {
-        let mut node = follower(2, 0, &[1, 2]);
+        let mut node = follower_with_log(2, 0, &[1, 2]);
         let end = prev.index.get() + sent.len() as u64;
         step(&mut node, 2, 2, append(prev, sent, commit));
-        assert_eq!(drain(&mut node), [message(1, 2, 2, matched(end))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(1, 2, 2, append_matched(end))]
+        );
         assert_eq!(log_terms(&node), terms);
         assert_eq!(node.commit(), index(committed));
     }
@@ -301,7 +305,7 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
 fn vote_response(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
     let term_num = node.term().get();
     step(node, 2, term_num, request_vote(last));
-    drain(node)
+    drain_messages(node)
 }
 
 #[test]
@@ -312,7 +316,7 @@ fn recv_msg_request_vote_requires_up_to_date_log() {
             let granted = term_num == 3 || term_num == 2 && at >= 2;
             assert_eq!(
                 vote_response(&mut node, position(at, term_num)),
-                [message(1, 2, 3, vote(granted))],
+                [message(1, 2, 3, request_vote_response(granted))],
                 "{at}@{term_num}"
             );
         }
@@ -324,7 +328,7 @@ fn recv_msg_request_vote_grants_only_same_candidate() {
     for (voted, granted) in [(2, true), (3, false)] {
         let mut node = new_node(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
         let response = vote_response(&mut node, position(3, 2));
-        assert_eq!(response, [message(1, 2, 3, vote(granted))]);
+        assert_eq!(response, [message(1, 2, 3, request_vote_response(granted))]);
     }
 }
 
@@ -336,9 +340,9 @@ fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
     let mut leader = start();
     elect(&mut leader, &[3]);
     for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
-        drain(&mut node);
+        drain_messages(&mut node);
         let response = vote_response(&mut node, position(3, 3));
-        assert_eq!(response, [message(1, 2, 3, vote(false))]);
+        assert_eq!(response, [message(1, 2, 3, request_vote_response(false))]);
         assert_eq!(node.role(), role);
     }
 }
@@ -356,7 +360,7 @@ fn all_server_stepdown_on_higher_term() {
             (append(position(0, 0), vec![], 0), Some(peer(2))),
         ] {
             let mut node = node.clone();
-            drain(&mut node);
+            drain_messages(&mut node);
             step(&mut node, 2, 3, body);
             assert_eq!((node.role(), node.term()), (Role::Follower, term(3)));
             assert_eq!(node.leader(), known);
@@ -367,12 +371,12 @@ fn all_server_stepdown_on_higher_term() {
 
 #[test]
 fn leader_increase_next_after_ack() {
-    let mut node = new_node(1, 2, restored(&[1, 1, 1]));
+    let mut node = new_node(1, 2, restored_log(&[1, 1, 1]));
     elect(&mut node, &[2]);
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     // The log has the three old entries, the leader's no-op and the proposal.
-    let kinds: Vec<_> = log_entries(&node).iter().map(summarize).collect();
+    let kinds: Vec<_> = log_entries(&node).iter().map(summarize_entry).collect();
     assert_eq!(
         kinds[3..],
         [(4, 2, EntryKind::NoOp), (5, 2, EntryKind::Normal)]
@@ -385,5 +389,5 @@ fn leader_increase_next_after_ack() {
     assert_eq!(next, [index(6)]);
     node.advance_ticks(1);
     let beat = message(1, 2, 2, heartbeat(5));
-    assert!(drain(&mut node).contains(&beat));
+    assert!(drain_messages(&mut node).contains(&beat));
 }

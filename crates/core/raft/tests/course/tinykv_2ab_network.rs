@@ -3,8 +3,8 @@
 use types::raft::{MessageKind, Role};
 
 use crate::harness::{
-    Network, append, command, config, entry, hard_state, index, peer, position, restored_with,
-    term, vote,
+    Network, append, command, config, entry, hard_state, index, peer, position,
+    request_vote_response, restored_with, term,
 };
 
 #[test]
@@ -24,9 +24,9 @@ fn leader_sync_follower_log_converges() {
         ];
         // There is no peer 3, so the test injects its vote. Peer 2 may reject the candidate,
         // because its own log can be newer.
-        let mut network = Network::from_starts(starts);
+        let mut network = Network::from_initial_states(starts);
         network.campaign(1);
-        network.inject(3, 1, 9, vote(true));
+        network.inject(3, 1, 9, request_vote_response(true));
         network.propose(1, "some data");
         let mut expected = leaders.to_vec();
         expected.extend([9, 9]);
@@ -41,7 +41,7 @@ fn leader_sync_follower_log_converges() {
 #[test]
 fn leader_election_overwrite_newer_logs_if_uncommitted() {
     let voted_for_3 = || restored_with(hard_state(2, 3, 0), &[]);
-    let mut network = Network::from_starts(vec![
+    let mut network = Network::from_initial_states(vec![
         (config(1, 5), restored_with(hard_state(1, 0, 0), &[1])),
         (config(2, 5), restored_with(hard_state(1, 0, 0), &[1])),
         (config(3, 5), restored_with(hard_state(2, 3, 0), &[2])),
@@ -64,9 +64,9 @@ fn log_replication_reaches_every_peer() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "some data");
-    assert_eq!(network.commits(), [2; 3]);
+    assert_eq!(network.commit_indexes(), [2; 3]);
     for id in 1..=3 {
-        assert_eq!(network.applied(id), ["some data"]);
+        assert_eq!(network.applied_commands(id), ["some data"]);
     }
 }
 
@@ -77,9 +77,9 @@ fn log_replication_continues_under_next_leader() {
     network.propose(1, "first");
     network.campaign(2);
     network.propose(2, "second");
-    assert_eq!(network.commits(), [4; 3]);
+    assert_eq!(network.commit_indexes(), [4; 3]);
     for id in 1..=3 {
-        assert_eq!(network.applied(id), ["first", "second"]);
+        assert_eq!(network.applied_commands(id), ["first", "second"]);
     }
 }
 
@@ -89,7 +89,7 @@ fn single_node_commit_needs_no_other_peer() {
     network.campaign(1);
     network.propose(1, "first");
     network.propose(1, "second");
-    assert_eq!(network.commits(), [3]);
+    assert_eq!(network.commit_indexes(), [3]);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn dueling_candidates_both_step_down() {
     for (id, terms) in [(1, &[1][..]), (2, &[1]), (3, &[])] {
         assert_eq!(network.log_terms(id), terms);
     }
-    assert_eq!(network.commits(), [1, 1, 0]);
+    assert_eq!(network.commit_indexes(), [1, 1, 0]);
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn old_messages_are_ignored() {
     for id in 1..=3 {
         assert_eq!(network.log_terms(id), [1, 2, 3, 3]);
         assert_eq!(network.node(id).commit(), index(4));
-        assert_eq!(network.applied(id), ["some data"]);
+        assert_eq!(network.applied_commands(id), ["some data"]);
     }
 }
 
@@ -223,7 +223,7 @@ fn heartbeat_update_commit_skips_conflicting_entries() {
         }
         assert_eq!(network.node(2).commit(), index(2 + successes));
         network.heal();
-        network.ignore(MessageKind::Append);
+        network.drop_messages_of_kind(MessageKind::Append);
         network.send_heartbeats(2);
         assert_eq!(network.node(1).role(), Role::Follower);
         assert_eq!(network.node(1).leader(), Some(peer(2)));

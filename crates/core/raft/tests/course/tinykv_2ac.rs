@@ -3,22 +3,23 @@
 use raft::Restored;
 
 use crate::harness::{
-    apply_only_ready, command, drain, entries, hard_state, index, new_node, no_op, restored_with,
+    apply_only_ready, command, drain_messages, entries, hard_state, index, new_node, no_op,
+    restored_with,
 };
 
 #[test]
 fn raw_node_start_persists_then_applies() {
     let mut node = new_node(1, 1, Restored::default());
     node.campaign();
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_eq!(node.log().entry(index(1)), Some(&no_op(1, 1)));
     assert!(!node.has_ready());
     node.propose("foo".into()).expect("propose failed");
     let proposed = command(2, 1, "foo");
     let first = node.ready().expect("no Ready");
     assert_eq!(first.entries, std::slice::from_ref(&proposed));
-    // In the course, one Ready has the entry in both lists. Here an entry is applied only after it
-    // is persisted locally.
+    // In TinyKV, one Ready returns the entry both for persisting and for applying. Here an entry is
+    // applied only after it is persisted locally.
     assert_eq!(first.committed, []);
     assert!(!node.has_ready());
     node.persisted(first.number);

@@ -5,9 +5,10 @@ use raft::{RawNode, Restored};
 use types::raft::{ConfState, Role};
 
 use crate::harness::{
-    Network, apply_only_ready, config, drain, elect, elect_and_commit, entry, hard_state, index,
-    matched, message, new_node, peer, peers, position, rejected, restored_snapshot, restored_with,
-    snapshot, snapshot_body, start, step, take, term, vote,
+    Network, append_matched, append_rejected, apply_only_ready, config, drain_messages,
+    drain_readys, elect, elect_and_commit, entry, hard_state, index, message, new_node, peer,
+    peers, position, request_vote_response, restored_snapshot, restored_with, snapshot,
+    snapshot_body, start, step, term,
 };
 
 #[test]
@@ -26,21 +27,21 @@ fn restore_snapshot_replaces_log_and_membership() {
     // In the course, a received snapshot is applied at once. Here the host must report it as
     // applied.
     assert_eq!(node.applied_index(), index(0));
-    let response = message(1, 2, 11, matched(11));
-    assert_eq!(drain(&mut node), [response]);
+    let response = message(1, 2, 11, append_matched(11));
+    assert_eq!(drain_messages(&mut node), [response]);
     assert_eq!(node.applied_index(), index(11));
 }
 
 #[test]
 fn restore_ignore_snapshot_below_commit_index() {
     let mut node = new_node(1, 2, restored_with(hard_state(1, 0, 3), &[1, 1, 1]));
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, snapshot_body(position(1, 1), &[1, 2]));
     assert_eq!(node.commit(), index(3));
     assert_eq!(node.log().last_index(), index(3));
     let ready = node.ready().expect("no Ready");
     assert_eq!(ready.snapshot, None);
-    assert_eq!(ready.messages, [message(1, 2, 1, matched(3))]);
+    assert_eq!(ready.messages, [message(1, 2, 1, append_matched(3))]);
 }
 
 /// Returns leader 1 of a two-peer group. Its log starts after a snapshot at index 11, and peer 2
@@ -48,8 +49,8 @@ fn restore_ignore_snapshot_below_commit_index() {
 fn leader_with_compacted_log() -> RawNode {
     let mut node = new_node(1, 2, restored_snapshot(position(11, 11), &[1, 2]));
     elect(&mut node, &[2]);
-    drain(&mut node);
-    step(&mut node, 2, 12, rejected(11, position(0, 0)));
+    drain_messages(&mut node);
+    step(&mut node, 2, 12, append_rejected(11, position(0, 0)));
     let next: Vec<_> = node.progress().map(Progress::next).collect();
     assert!(next[0] <= index(11));
     node
@@ -59,7 +60,7 @@ fn leader_with_compacted_log() -> RawNode {
 fn provide_snap_sends_one_snapshot() {
     let mut node = leader_with_compacted_log();
     node.propose("some data".into()).expect("propose failed");
-    let taken = take(&mut node);
+    let taken = drain_readys(&mut node);
     // In the course, Raft reads the snapshot from its storage. Here it asks the host for one.
     assert_eq!(taken.messages, []);
     assert_eq!(taken.snapshots_wanted, [peer(2)]);
@@ -67,9 +68,9 @@ fn provide_snap_sends_one_snapshot() {
     node.send_snapshot(peer(2), at_11.clone())
         .expect("send failed");
     let body = snapshot_body(position(11, 11), &[1, 2]);
-    assert_eq!(drain(&mut node), [message(1, 2, 12, body)]);
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 12, body)]);
     node.propose("more data".into()).expect("propose failed");
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
     let states: Vec<_> = node.progress().map(Progress::state).collect();
     let last = Some(index(11));
     assert_eq!(states, [ProgressState::Snapshot { last }]);
@@ -136,14 +137,17 @@ fn raw_node_restart_from_snapshot_returns_later_entries() {
 fn provide_snap_resumes_appends_after_ack() {
     let mut node = new_node(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
     elect_and_commit(&mut node, &[3]);
-    step(&mut node, 2, 12, rejected(11, position(0, 0)));
-    drain(&mut node);
+    step(&mut node, 2, 12, append_rejected(11, position(0, 0)));
+    drain_messages(&mut node);
     node.send_snapshot(peer(2), snapshot(position(11, 11), &[1, 2, 3]))
         .expect("send failed");
-    drain(&mut node);
-    step(&mut node, 2, 12, matched(11));
-    let sent = drain(&mut node);
+    drain_messages(&mut node);
+    step(&mut node, 2, 12, append_matched(11));
+    let sent = drain_messages(&mut node);
     let behind = crate::harness::append(position(11, 11), vec![crate::harness::no_op(12, 12)], 12);
     assert_eq!(sent, [message(1, 2, 12, behind)]);
-    assert!(node.step(message(2, 1, 12, vote(true))).is_ok());
+    assert!(
+        node.step(message(2, 1, 12, request_vote_response(true)))
+            .is_ok()
+    );
 }

@@ -5,9 +5,9 @@ use raft::{Config, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, config, drain, elect, elect_and_commit, hard_state, heartbeat, heartbeat_response,
-    message, peer, peers, position, preset_config, request_vote, restored_with, start, step, term,
-    vote,
+    Network, config, drain_messages, elect, elect_and_commit, hard_state, heartbeat,
+    heartbeat_response, message, peer, peers, position, preset_config, request_vote,
+    request_vote_response, restored_with, start, step, term,
 };
 
 const ELECTION_TICKS: u32 = 10;
@@ -19,25 +19,25 @@ fn with_check_quorum(config: Config) -> Config {
     }
 }
 
-fn node(id: u64, restored: Restored) -> RawNode {
+fn check_quorum_node(id: u64, restored: Restored) -> RawNode {
     start(with_check_quorum(config(id, 3)), restored)
 }
 
-fn network(count: u64) -> Network {
-    Network::with(count, with_check_quorum)
+fn check_quorum_network(count: u64) -> Network {
+    Network::with_config(count, with_check_quorum)
 }
 
 fn leader() -> RawNode {
-    let mut node = node(1, Restored::default());
+    let mut node = check_quorum_node(1, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
-/// Peer 2, a follower of peer 1 in term 1. It has just received a heartbeat.
+/// Returns peer 2 as a follower in term 1 that has just received a heartbeat from peer 1.
 fn follower() -> RawNode {
-    let mut node = node(2, Restored::default());
+    let mut node = check_quorum_node(2, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
@@ -47,13 +47,14 @@ fn isolated_leader_steps_down_within_two_timeouts() {
     for _ in 0..ELECTION_TICKS {
         assert_eq!(node.role(), Role::Leader);
         node.advance_ticks(1);
-        drain(&mut node);
+        drain_messages(&mut node);
     }
-    // In the first election timeout, all followers were active. In the second, none is.
+    // The first quorum check passed because all followers started as active. No follower responds
+    // before the second check, so it fails.
     for _ in 0..ELECTION_TICKS {
         assert_eq!(node.role(), Role::Leader);
         node.advance_ticks(1);
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.term(), term(1), "the term must not change");
@@ -65,7 +66,7 @@ fn leader_with_active_majority_stays_leader() {
     for _ in 0..5 * ELECTION_TICKS {
         step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         node.advance_ticks(1);
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     assert_eq!(node.role(), Role::Leader);
 }
@@ -74,8 +75,8 @@ fn leader_with_active_majority_stays_leader() {
 fn any_response_marks_follower_active() {
     let responses = [
         heartbeat_response(0, 0, 0),
-        crate::harness::matched(1),
-        crate::harness::rejected(9, position(1, 1)),
+        crate::harness::append_matched(1),
+        crate::harness::append_rejected(9, position(1, 1)),
     ];
     for response in responses {
         let mut node = leader();
@@ -93,7 +94,7 @@ fn learner_does_not_count_for_check_quorum() {
         learners: peers(&[4]),
         ..ConfState::default()
     };
-    let mut node = node(
+    let mut node = check_quorum_node(
         1,
         Restored {
             conf_state: Some(conf_state),
@@ -119,7 +120,7 @@ fn joint_config_needs_both_majorities_active() {
         (&[4, 5], Role::Follower),
         (&[2, 5], Role::Leader),
     ] {
-        let mut node = node(
+        let mut node = check_quorum_node(
             1,
             Restored {
                 conf_state: Some(conf_state.clone()),
@@ -138,7 +139,7 @@ fn joint_config_needs_both_majorities_active() {
 
 #[test]
 fn partitioned_leader_steps_down_and_rejects_proposals() {
-    let mut network = network(3);
+    let mut network = check_quorum_network(3);
     network.campaign(1);
     network.isolate(1);
     for _ in 0..2 * ELECTION_TICKS {
@@ -158,12 +159,15 @@ fn vote_request_is_ignored_while_leader_is_active() {
     );
     for waited in 0..ELECTION_TICKS {
         step(&mut node, 3, 7, request_vote(position(9, 6)));
-        assert_eq!(drain(&mut node), [], "after {waited} ticks");
+        assert_eq!(drain_messages(&mut node), [], "after {waited} ticks");
         assert_eq!((node.term(), node.leader()), (term(1), Some(peer(1))));
         node.advance_ticks(1);
     }
     step(&mut node, 3, 7, request_vote(position(9, 6)));
-    assert_eq!(drain(&mut node), [message(2, 3, 7, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(2, 3, 7, request_vote_response(true))]
+    );
 }
 
 #[test]
@@ -177,7 +181,7 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
     ] {
         let mut node = follower();
         step(&mut node, 3, 1, body);
-        let responses = drain(&mut node);
+        let responses = drain_messages(&mut node);
         let is_rejected = matches!(
             responses[..],
             [types::raft::Message {
@@ -192,23 +196,23 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
 }
 
 #[test]
-fn heartbeats_extend_vote_withholding() {
+fn follower_ignores_vote_requests_while_heartbeats_arrive() {
     let mut node = follower();
     for _ in 0..3 {
         node.advance_ticks(ELECTION_TICKS - 1);
         step(&mut node, 1, 1, heartbeat(0));
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     node.advance_ticks(ELECTION_TICKS - 1);
     step(&mut node, 3, 7, request_vote(position(9, 6)));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
 fn leader_ignores_vote_requests() {
     let mut node = leader();
     step(&mut node, 3, 7, request_vote(position(9, 6)));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
     assert_eq!((node.role(), node.term()), (Role::Leader, term(1)));
 }
 
@@ -221,28 +225,37 @@ fn transfer_vote_request_is_not_ignored() {
         commit: position(0, 0),
     };
     step(&mut node, 3, 2, body);
-    assert_eq!(drain(&mut node), [message(2, 3, 2, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(2, 3, 2, request_vote_response(true))]
+    );
 }
 
 #[test]
 fn peer_without_leader_votes_immediately() {
-    let mut node = node(2, Restored::default());
+    let mut node = check_quorum_node(2, Restored::default());
     step(&mut node, 3, 1, request_vote(position(0, 0)));
-    assert_eq!(drain(&mut node), [message(2, 3, 1, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(2, 3, 1, request_vote_response(true))]
+    );
 }
 
 #[test]
 fn vote_is_not_withheld_without_check_quorum() {
     let mut node = start(config(2, 3), Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 3, 2, request_vote(position(0, 0)));
-    assert_eq!(drain(&mut node), [message(2, 3, 2, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(2, 3, 2, request_vote_response(true))]
+    );
 }
 
 #[test]
 fn candidate_wins_after_leader_times_out() {
-    let mut network = network(3);
+    let mut network = check_quorum_network(3);
     network.campaign(1);
     network.campaign(3);
     assert_eq!(
@@ -261,7 +274,7 @@ fn candidate_wins_after_leader_times_out() {
 
 #[test]
 fn stuck_higher_term_candidate_can_rejoin() {
-    let mut network = network(3);
+    let mut network = check_quorum_network(3);
     network.campaign(1);
     network.isolate(3);
     for _ in 0..3 {
@@ -287,7 +300,7 @@ fn stuck_higher_term_candidate_can_rejoin() {
 
 #[test]
 fn single_voter_passes_quorum_check() {
-    let mut network = network(1);
+    let mut network = check_quorum_network(1);
     network.campaign(1);
     for _ in 0..5 {
         network.tick(1, ELECTION_TICKS);
@@ -297,7 +310,7 @@ fn single_voter_passes_quorum_check() {
 
 #[test]
 fn new_leader_survives_first_quorum_check() {
-    let mut node = node(1, Restored::default());
+    let mut node = check_quorum_node(1, Restored::default());
     elect(&mut node, &[2]);
     node.advance_ticks(ELECTION_TICKS);
     assert_eq!(node.role(), Role::Leader);
@@ -318,7 +331,7 @@ fn leader_deadline_includes_quorum_check() {
         let ticks = node.ticks_to_deadline();
         waits.push(ticks);
         node.advance_ticks(ticks);
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     // Heartbeats are due after 9 and 18 ticks, and quorum checks after 10 and 20.
     assert_eq!(waits, [9, 1, 8, 2]);
@@ -328,27 +341,33 @@ mod forget_leader {
     use super::*;
 
     #[test]
-    fn allows_voting_immediately() {
+    fn forget_leader_allows_voting_immediately() {
         let mut node = follower();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
         step(&mut node, 3, 2, request_vote(position(0, 0)));
-        assert_eq!(drain(&mut node), [message(2, 3, 2, vote(true))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(2, 3, 2, request_vote_response(true))]
+        );
     }
 
     #[test]
-    fn preserves_term_and_vote() {
-        let mut node = node(2, restored_with(hard_state(1, 1, 0), &[]));
+    fn forget_leader_preserves_term_and_vote() {
+        let mut node = check_quorum_node(2, restored_with(hard_state(1, 1, 0), &[]));
         step(&mut node, 1, 1, heartbeat(0));
-        drain(&mut node);
+        drain_messages(&mut node);
         node.forget_leader();
         assert_eq!(node.hard_state(), hard_state(1, 1, 0));
         step(&mut node, 3, 1, request_vote(position(0, 0)));
-        assert_eq!(drain(&mut node), [message(2, 3, 1, vote(false))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(2, 3, 1, request_vote_response(false))]
+        );
     }
 
     #[test]
-    fn heartbeat_restores_leader() {
+    fn heartbeat_restores_forgotten_leader() {
         let mut node = follower();
         node.forget_leader();
         step(&mut node, 1, 1, heartbeat(0));
@@ -356,7 +375,7 @@ mod forget_leader {
     }
 
     #[test]
-    fn has_no_effect_on_leader() {
+    fn forget_leader_has_no_effect_on_leader() {
         let mut node = leader();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Leader, Some(peer(1))));
@@ -371,9 +390,9 @@ mod forget_leader {
     }
 
     #[test]
-    fn allows_election_without_waiting_for_timeout() {
+    fn forget_leader_allows_election_before_timeout() {
         let starts = (1..=3).map(|id| (preset_config(Preset::Etcd, id, 3), Restored::default()));
-        let mut network = Network::from_starts(starts.collect());
+        let mut network = Network::from_initial_states(starts.collect());
         network.campaign(1);
         network.isolate(1);
         network.campaign(3);

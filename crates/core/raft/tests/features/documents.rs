@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 const CRATE_DIR: &str = env!("CARGO_MANIFEST_DIR");
 
-fn read_page(name: &str) -> String {
+fn read_reference_page(name: &str) -> String {
     let path = Path::new(CRATE_DIR)
         .join("../../../docs/reference")
         .join(name);
@@ -82,7 +82,7 @@ fn all_tests() -> BTreeSet<String> {
     tests
 }
 
-/// A row of a table, with the tests that it names.
+/// A row of a Markdown table, and the tests listed in it.
 #[derive(Debug)]
 struct Row {
     section: String,
@@ -90,7 +90,7 @@ struct Row {
     tests: Vec<String>,
 }
 
-/// All rows of a page's tables.
+/// Parses the rows of all tables in a Markdown page.
 fn parse_rows(page: &str) -> Vec<Row> {
     let mut section = String::new();
     let mut rows = Vec::new();
@@ -129,18 +129,18 @@ fn assert_tests_exist(rows: &[Row]) {
 }
 
 /// The headings of all sections with a table, in order.
-fn sections(rows: &[Row]) -> Vec<&str> {
+fn section_headings(rows: &[Row]) -> Vec<&str> {
     let mut sections: Vec<&str> = rows.iter().map(|row| row.section.as_str()).collect();
     sections.dedup();
     sections
 }
 
 #[test]
-fn every_feature_names_tests_that_exist() {
-    let rows = parse_rows(&read_page("raft-features.md"));
+fn tests_listed_in_feature_docs_exist() {
+    let rows = parse_rows(&read_reference_page("raft-features.md"));
     assert_tests_exist(&rows);
     assert_eq!(
-        sections(&rows),
+        section_headings(&rows),
         [
             "Elections",
             "Replication",
@@ -170,7 +170,7 @@ fn snake_case(name: &str) -> String {
 }
 
 fn course_rows() -> Vec<Row> {
-    let page = read_page("course-tests.md");
+    let page = read_reference_page("course-tests.md");
     let part = page.split("\n## ").find(|part| part.starts_with("Part A:"));
     parse_rows(part.expect("no part A"))
 }
@@ -217,5 +217,5 @@ fn parse_tests_returns_module_paths() {
     let module = ["features".to_owned()];
     let expected = ["features::one", "features::inner::two", "features::three"];
     assert_eq!(parse_tests(&module, source), expected);
-    assert!(all_tests().contains("features::documents::every_feature_names_tests_that_exist"));
+    assert!(all_tests().contains("features::documents::tests_listed_in_feature_docs_exist"));
 }

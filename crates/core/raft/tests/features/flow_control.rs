@@ -6,11 +6,11 @@ use raft::{Config, Limits, ProposeError, RawNode, Restored};
 use types::raft::{Entry, Message, MessageBody};
 
 use crate::harness::{
-    Network, acknowledge, append, config, drain, elect, elect_and_commit, heartbeat,
-    heartbeat_response, index, matched, message, peer, position, rejected, start, step,
+    Network, acknowledge, append, append_matched, append_rejected, config, drain_messages, elect,
+    elect_and_commit, heartbeat, heartbeat_response, index, message, peer, position, start, step,
 };
 
-/// Limits that tests can reach easily.
+/// Limits that are small enough to reach with a few proposals.
 const SMALL_LIMITS: Limits = Limits {
     in_flight_appends: 3,
     in_flight_bytes: 10,
@@ -37,7 +37,7 @@ fn propose(node: &mut RawNode, bytes: usize) -> Result<(), ProposeError> {
 }
 
 /// The indexes of the entries in each append.
-fn appends(messages: &[Message]) -> Vec<Vec<u64>> {
+fn append_entry_indexes(messages: &[Message]) -> Vec<Vec<u64>> {
     let indexes = |message: &Message| match &message.body {
         MessageBody::Append { entries, .. } => {
             Some(entries.iter().map(|entry| entry.index.get()).collect())
@@ -47,11 +47,11 @@ fn appends(messages: &[Message]) -> Vec<Vec<u64>> {
     messages.iter().filter_map(indexes).collect()
 }
 
-fn sent(node: &mut RawNode) -> Vec<Vec<u64>> {
-    appends(&drain(node))
+fn drain_appends(node: &mut RawNode) -> Vec<Vec<u64>> {
+    append_entry_indexes(&drain_messages(node))
 }
 
-fn follower(node: &RawNode) -> Progress {
+fn follower_progress(node: &RawNode) -> Progress {
     node.progress().next().expect("no progress").clone()
 }
 
@@ -60,7 +60,7 @@ fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u
     let mut all = Vec::new();
     for _ in 0..count {
         propose(node, bytes).expect("propose failed");
-        all.append(&mut sent(node));
+        all.append(&mut drain_appends(node));
     }
     all
 }
@@ -73,8 +73,8 @@ fn appends_are_pipelined_until_window_is_full() {
     });
     let sent = propose_one_by_one(&mut node, 5, 1);
     assert_eq!(sent, [[2], [3], [4]]);
-    assert_eq!(follower(&node).in_flight(), 3);
-    assert_eq!(follower(&node).next(), index(5));
+    assert_eq!(follower_progress(&node).in_flight(), 3);
+    assert_eq!(follower_progress(&node).next(), index(5));
 }
 
 #[test]
@@ -84,11 +84,11 @@ fn ack_frees_window_slots() {
         ..SMALL_LIMITS
     });
     propose_one_by_one(&mut node, 7, 1);
-    step(&mut node, 2, 1, matched(2));
-    assert_eq!(sent(&mut node), [[5, 6]]);
-    step(&mut node, 2, 1, matched(6));
-    assert_eq!(sent(&mut node), [[7, 8]]);
-    assert_eq!(follower(&node).in_flight(), 1);
+    step(&mut node, 2, 1, append_matched(2));
+    assert_eq!(drain_appends(&mut node), [[5, 6]]);
+    step(&mut node, 2, 1, append_matched(6));
+    assert_eq!(drain_appends(&mut node), [[7, 8]]);
+    assert_eq!(follower_progress(&node).in_flight(), 1);
 }
 
 #[test]
@@ -99,13 +99,13 @@ fn in_flight_bytes_is_a_soft_limit() {
     });
     let sent_at_first = propose_one_by_one(&mut node, 4, 6);
     assert_eq!(sent_at_first, [[2], [3]], "may exceed the limit once");
-    assert_eq!(follower(&node).in_flight_bytes(), 12);
-    step(&mut node, 2, 1, matched(2));
-    assert_eq!(sent(&mut node), [[4]]);
-    assert_eq!(follower(&node).in_flight_bytes(), 12);
-    step(&mut node, 2, 1, matched(4));
-    assert_eq!(sent(&mut node), [[5]]);
-    assert_eq!(follower(&node).in_flight_bytes(), 6);
+    assert_eq!(follower_progress(&node).in_flight_bytes(), 12);
+    step(&mut node, 2, 1, append_matched(2));
+    assert_eq!(drain_appends(&mut node), [[4]]);
+    assert_eq!(follower_progress(&node).in_flight_bytes(), 12);
+    step(&mut node, 2, 1, append_matched(4));
+    assert_eq!(drain_appends(&mut node), [[5]]);
+    assert_eq!(follower_progress(&node).in_flight_bytes(), 6);
 }
 
 #[test]
@@ -117,8 +117,9 @@ fn append_respects_entry_and_byte_limits() {
     for bytes in [1, 1, 1, 4, 4, 2] {
         propose(&mut node, bytes).expect("propose failed");
     }
-    // The first append is full with 2 entries. The others have 5 and 6 of 6 allowed bytes.
-    assert_eq!(sent(&mut node), [[2, 3], [4, 5], [6, 7]]);
+    // Each append reaches the limit of 2 entries. The second and third carry 5 and 6 bytes, within
+    // the 6-byte limit.
+    assert_eq!(drain_appends(&mut node), [[2, 3], [4, 5], [6, 7]]);
 }
 
 #[test]
@@ -130,26 +131,30 @@ fn oversized_entry_is_sent_alone() {
     for bytes in [1, 9, 1] {
         propose(&mut node, bytes).expect("propose failed");
     }
-    assert_eq!(sent(&mut node), [[2], [3], [4]]);
+    assert_eq!(drain_appends(&mut node), [[2], [3], [4]]);
 }
 
 #[test]
 fn heartbeat_response_allows_one_empty_append() {
     let mut node = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut node, 4, 3);
-    assert_eq!(follower(&node).in_flight(), 3);
+    assert_eq!(follower_progress(&node).in_flight(), 3);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     let empty = append(position(4, 1), vec![], 1);
-    assert_eq!(drain(&mut node), [message(1, 2, 1, empty)]);
-    assert_eq!(sent(&mut node), Vec::<Vec<u64>>::new());
-    assert_eq!(follower(&node).in_flight(), 3, "empty appends use no slot");
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, empty)]);
+    assert_eq!(drain_appends(&mut node), Vec::<Vec<u64>>::new());
+    assert_eq!(
+        follower_progress(&node).in_flight(),
+        3,
+        "empty appends use no slot"
+    );
 }
 
 #[test]
 fn retransmissions_back_off_exponentially() {
     let mut probing = start(config(1, 2), Restored::default());
     elect(&mut probing, &[2]);
-    drain(&mut probing);
+    drain_messages(&mut probing);
     let mut full = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut full, 4, 3);
     for (mut node, last) in [(probing, 0), (full, 1)] {
@@ -157,7 +162,7 @@ fn retransmissions_back_off_exponentially() {
         let mut repeated_at = Vec::new();
         for nth in 1..40 {
             step(&mut node, 2, 1, heartbeat_response(last, last, 0));
-            if !drain(&mut node).is_empty() {
+            if !drain_messages(&mut node).is_empty() {
                 repeated_at.push(nth);
             }
         }
@@ -172,19 +177,19 @@ fn retransmission_interval_follows_measured_delay() {
         propose_one_by_one(node, 1, 1);
         let mut is_repeated = || {
             node.advance_ticks(1);
-            drain(node);
+            drain_messages(node);
             step(node, 2, 1, heartbeat_response(last, last, 0));
-            !drain(node).is_empty()
+            !drain_messages(node).is_empty()
         };
         (1..20).find(|_| is_repeated())
     };
     assert_eq!(responses_until_repeated(&mut node, 1), Some(1));
-    step(&mut node, 2, 1, matched(2));
+    step(&mut node, 2, 1, append_matched(2));
     // That append was retransmitted, so its response is not a valid delay sample.
     assert_eq!(responses_until_repeated(&mut node, 2), Some(2));
-    step(&mut node, 2, 1, matched(3));
+    step(&mut node, 2, 1, append_matched(3));
     propose_one_by_one(&mut node, 1, 1);
-    step(&mut node, 2, 1, matched(4));
+    step(&mut node, 2, 1, append_matched(4));
     assert_eq!(responses_until_repeated(&mut node, 4), Some(1));
 }
 
@@ -193,10 +198,10 @@ fn rejected_empty_append_restarts_probing() {
     let mut node = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut node, 3, 3);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
-    assert_eq!(drain(&mut node).len(), 1);
-    step(&mut node, 2, 1, rejected(4, position(1, 1)));
-    assert_eq!(sent(&mut node), [[2, 3]]);
-    let state = follower(&node).state();
+    assert_eq!(drain_messages(&mut node).len(), 1);
+    step(&mut node, 2, 1, append_rejected(4, position(1, 1)));
+    assert_eq!(drain_appends(&mut node), [[2, 3]]);
+    let state = follower_progress(&node).state();
     assert_eq!(state, ProgressState::Probe { waiting: true });
 }
 
@@ -204,22 +209,30 @@ fn rejected_empty_append_restarts_probing() {
 fn no_retransmission_when_follower_is_up_to_date() {
     let mut node = leader_with_limits(SMALL_LIMITS);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
 fn appends_sent_after_heartbeat_are_not_retransmitted() {
     let mut node = leader_with_limits(SMALL_LIMITS);
     node.advance_ticks(1);
-    assert_eq!(drain(&mut node), [message(1, 2, 1, heartbeat(1))]);
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, heartbeat(1))]);
     assert_eq!(propose_one_by_one(&mut node, 1, 1), [[2]]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
-    assert_eq!(drain(&mut node), [], "the append may still be in flight");
+    assert_eq!(
+        drain_messages(&mut node),
+        [],
+        "the append may still be in flight"
+    );
     node.advance_ticks(1);
-    assert_eq!(drain(&mut node), [message(1, 2, 1, heartbeat(1))]);
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, heartbeat(1))]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     let empty = append(position(2, 1), vec![], 1);
-    assert_eq!(drain(&mut node), [message(1, 2, 1, empty)], "retransmitted");
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(1, 2, 1, empty)],
+        "retransmitted"
+    );
 }
 
 #[test]
@@ -230,34 +243,38 @@ fn probed_follower_gets_one_append_at_a_time() {
     };
     let mut node = start(config, Restored::default());
     elect(&mut node, &[2]);
-    assert_eq!(sent(&mut node), [[1]]);
+    assert_eq!(drain_appends(&mut node), [[1]]);
     assert_eq!(propose_one_by_one(&mut node, 3, 1), Vec::<Vec<u64>>::new());
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
     assert_eq!(
-        sent(&mut node),
+        drain_appends(&mut node),
         [[1, 2]],
         "the probe is resent with new entries"
     );
-    step(&mut node, 2, 1, matched(2));
-    assert_eq!(sent(&mut node), [[3, 4]]);
-    assert_eq!(follower(&node).state(), ProgressState::Replicate);
+    step(&mut node, 2, 1, append_matched(2));
+    assert_eq!(drain_appends(&mut node), [[3, 4]]);
+    assert_eq!(follower_progress(&node).state(), ProgressState::Replicate);
 }
 
 #[test]
 fn retransmitted_probe_omits_large_entries() {
     let mut node = start(config(1, 2), Restored::default());
     elect(&mut node, &[2]);
-    drain(&mut node);
+    drain_messages(&mut node);
     propose(&mut node, 1_000).expect("propose failed");
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
-    assert_eq!(sent(&mut node), [[1]], "the large entry may be in flight");
-    step(&mut node, 2, 1, matched(1));
-    assert_eq!(sent(&mut node), [[2]]);
+    assert_eq!(
+        drain_appends(&mut node),
+        [[1]],
+        "the large entry may be in flight"
+    );
+    step(&mut node, 2, 1, append_matched(1));
+    assert_eq!(drain_appends(&mut node), [[2]]);
 }
 
 #[test]
 fn full_window_does_not_block_other_followers() {
-    let mut network = Network::with(3, |config| Config {
+    let mut network = Network::with_config(3, |config| Config {
         limits: Limits {
             uncommitted_bytes: usize::MAX,
             ..SMALL_LIMITS
@@ -274,13 +291,13 @@ fn full_window_does_not_block_other_followers() {
     assert!(lagging.expect("no progress").in_flight_bytes() < 20);
     network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.commits(), [21; 3]);
+    assert_eq!(network.commit_indexes(), [21; 3]);
 }
 
 mod uncommitted {
     use super::*;
 
-    fn leader_at_limit() -> RawNode {
+    fn leader_at_uncommitted_limit() -> RawNode {
         let mut node = leader_with_limits(SMALL_LIMITS);
         for _ in 0..4 {
             propose(&mut node, 5).expect("propose failed");
@@ -290,7 +307,7 @@ mod uncommitted {
 
     #[test]
     fn proposal_over_limit_is_rejected() {
-        let mut node = leader_at_limit();
+        let mut node = leader_at_uncommitted_limit();
         let result = propose(&mut node, 1);
         assert_eq!(
             result,
@@ -304,34 +321,34 @@ mod uncommitted {
 
     #[test]
     fn empty_proposal_is_accepted_at_limit() {
-        let mut node = leader_at_limit();
+        let mut node = leader_at_uncommitted_limit();
         propose(&mut node, 0).expect("propose failed");
     }
 
     #[test]
-    fn commit_frees_capacity() {
-        let mut node = leader_at_limit();
-        drain(&mut node);
-        step(&mut node, 2, 1, matched(3));
+    fn commit_frees_room_for_new_proposals() {
+        let mut node = leader_at_uncommitted_limit();
+        drain_messages(&mut node);
+        step(&mut node, 2, 1, append_matched(3));
         assert_eq!(node.commit(), index(3));
         propose(&mut node, 10).expect("propose failed");
         assert!(propose(&mut node, 1).is_err());
     }
 
     #[test]
-    fn any_size_is_accepted_when_nothing_is_uncommitted() {
+    fn oversized_proposal_is_accepted_if_log_is_committed() {
         let mut node = leader_with_limits(SMALL_LIMITS);
         propose(&mut node, 1_000).expect("propose failed");
         assert!(propose(&mut node, 1).is_err());
-        drain(&mut node);
+        drain_messages(&mut node);
         acknowledge(&mut node, &[2]);
         propose(&mut node, 1_000).expect("propose failed");
     }
 
     #[test]
     fn conf_change_is_accepted_at_limit() {
-        let mut node = leader_at_limit();
-        node.propose_conf_change(&crate::harness::add(3))
+        let mut node = leader_at_uncommitted_limit();
+        node.propose_conf_change(&crate::harness::add_voter(3))
             .expect("propose failed");
     }
 }

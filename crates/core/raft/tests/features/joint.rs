@@ -8,18 +8,18 @@ use types::raft::{
 };
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, change, config, drain, elect, elect_and_commit, index,
-    matched, message, new_node, peer, peers, position, preset_config, remove, start, step, take,
-    term, vote,
+    Network, acknowledge, add_learner, add_voter, append_matched, conf_change, config,
+    drain_messages, drain_readys, elect, elect_and_commit, index, message, new_node, peer, peers,
+    position, preset_config, remove_member, request_vote_response, start, step, term,
 };
 
 mod removal;
 
 use SingleChange::{AddLearner, AddVoter, Remove};
 
-/// Replaces the voters 1, 2 and 3 by 1, 4 and 5.
-fn swap(transition: Transition) -> ConfChange {
-    change(
+/// Returns a change that replaces voters 2 and 3 with peers 4 and 5.
+fn replace_two_voters(transition: Transition) -> ConfChange {
+    conf_change(
         transition,
         &[
             AddVoter(peer(4)),
@@ -30,7 +30,7 @@ fn swap(transition: Transition) -> ConfChange {
     )
 }
 
-fn joint(voters: &[u64], outgoing: &[u64]) -> ConfState {
+fn joint_conf_state(voters: &[u64], outgoing: &[u64]) -> ConfState {
     ConfState {
         voters: peers(voters),
         outgoing: peers(outgoing),
@@ -47,7 +47,7 @@ fn restored_with_conf(conf_state: ConfState) -> Restored {
 
 /// Returns a network in which peer 1 leads {1, 2, 3}, and peers 4 and 5 are running but not yet
 /// members.
-fn five_with_three_members() -> Network {
+fn network_with_two_spare_peers() -> Network {
     let mut network = Network::new(3);
     network.add_empty_peer(4);
     network.add_empty_peer(5);
@@ -55,7 +55,7 @@ fn five_with_three_members() -> Network {
     network
 }
 
-fn propose(node: &mut RawNode, change: &ConfChange) -> Result<(), ProposeError> {
+fn propose_change(node: &mut RawNode, change: &ConfChange) -> Result<(), ProposeError> {
     node.propose_conf_change(change).map(|_| ())
 }
 
@@ -66,12 +66,12 @@ mod simple_change {
     fn change_takes_effect_when_applied() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        propose(&mut node, &add(4)).expect("propose failed");
-        drain(&mut node);
+        propose_change(&mut node, &add_voter(4)).expect("propose failed");
+        drain_messages(&mut node);
         acknowledge(&mut node, &[2, 3]);
         assert_eq!(node.commit(), index(2));
         assert_eq!(node.voters(), peers(&[1, 2, 3]));
-        let committed = take(&mut node).committed;
+        let committed = drain_readys(&mut node).committed;
         assert_eq!(committed[0].kind, EntryKind::ConfChange);
         assert_eq!(node.voters(), peers(&[1, 2, 3, 4]));
     }
@@ -80,83 +80,94 @@ mod simple_change {
     fn change_commits_under_old_membership() {
         let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
-        propose(&mut node, &add(2)).expect("propose failed");
-        drain(&mut node);
+        propose_change(&mut node, &add_voter(2)).expect("propose failed");
+        drain_messages(&mut node);
         assert_eq!(node.voters(), peers(&[1, 2]));
         node.propose("needs both".into()).expect("propose failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         assert_eq!(node.commit(), index(2));
-        step(&mut node, 2, 1, matched(3));
+        step(&mut node, 2, 1, append_matched(3));
         assert_eq!(node.commit(), index(3));
     }
 
     #[test]
     fn empty_peer_joins_and_catches_up() {
-        let mut network = five_with_three_members();
+        let mut network = network_with_two_spare_peers();
         network.propose(1, "before it joined");
-        network.change(1, &add(4));
+        network.propose_conf_change(1, &add_voter(4));
         assert_eq!(network.node(4).voters(), peers(&[1, 2, 3, 4]));
-        assert_eq!(network.applied(4), ["before it joined"]);
+        assert_eq!(network.applied_commands(4), ["before it joined"]);
         network.isolate(2);
         network.propose(1, "with its vote");
-        assert_eq!(network.applied(4), ["before it joined", "with its vote"]);
+        assert_eq!(
+            network.applied_commands(4),
+            ["before it joined", "with its vote"]
+        );
     }
 
     #[test]
     fn only_one_change_can_be_pending() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        propose(&mut node, &add(4)).expect("propose failed");
+        propose_change(&mut node, &add_voter(4)).expect("propose failed");
         let pending = Err(ProposeError::ChangePending { index: index(2) });
-        assert_eq!(propose(&mut node, &add(5)), pending);
-        drain(&mut node);
-        assert_eq!(propose(&mut node, &add(5)), pending, "not committed");
+        assert_eq!(propose_change(&mut node, &add_voter(5)), pending);
+        drain_messages(&mut node);
+        assert_eq!(
+            propose_change(&mut node, &add_voter(5)),
+            pending,
+            "not committed"
+        );
         acknowledge(&mut node, &[2, 3]);
         let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
-        assert_eq!(propose(&mut node, &add(5)), pending, "not applied");
-        node.apply_conf_change(&add(4)).expect("apply failed");
         assert_eq!(
-            propose(&mut node, &add(5)),
+            propose_change(&mut node, &add_voter(5)),
+            pending,
+            "not applied"
+        );
+        node.apply_conf_change(&add_voter(4)).expect("apply failed");
+        assert_eq!(
+            propose_change(&mut node, &add_voter(5)),
             pending,
             "not reported as applied"
         );
         node.applied(index(2));
-        propose(&mut node, &add(5)).expect("propose failed");
+        propose_change(&mut node, &add_voter(5)).expect("propose failed");
     }
 
     #[test]
     fn new_leader_assumes_a_pending_change() {
-        let mut node = new_node(1, 3, crate::harness::restored(&[1, 1]));
+        let mut node = new_node(1, 3, crate::harness::restored_log(&[1, 1]));
         elect(&mut node, &[2]);
-        drain(&mut node);
+        drain_messages(&mut node);
         // The leader does not scan its log, so entries 1 and 2 could be membership changes. Entry 3
         // is its own no-op.
         let pending = Err(ProposeError::ChangePending { index: index(2) });
-        assert_eq!(propose(&mut node, &add(4)), pending);
+        assert_eq!(propose_change(&mut node, &add_voter(4)), pending);
         acknowledge(&mut node, &[2]);
-        drain(&mut node);
-        propose(&mut node, &add(4)).expect("propose failed");
+        drain_messages(&mut node);
+        propose_change(&mut node, &add_voter(4)).expect("propose failed");
     }
 
     #[test]
-    fn change_skipped_by_host_does_not_block_next() {
+    fn skipped_conf_change_does_not_block_next_change() {
         let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
-        propose(&mut node, &add(2)).expect("propose failed");
+        propose_change(&mut node, &add_voter(2)).expect("propose failed");
         let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
         let ready = node.ready().expect("no Ready");
         assert_eq!(ready.committed.len(), 1);
         node.applied(index(2));
         assert_eq!(node.voters(), peers(&[1]));
-        propose(&mut node, &add(3)).expect("propose failed");
+        propose_change(&mut node, &add_voter(3)).expect("propose failed");
     }
 
     #[test]
     fn change_for_peer_zero_is_ignored() {
         let mut node = new_node(1, 3, Restored::default());
-        for step in [add(0), add_learner(0), remove(0)] {
+        for step in [add_voter(0), add_learner(0), remove_member(0)] {
             let after = node.apply_conf_change(&step).expect("apply failed");
             assert_eq!(after, ConfState::from_voters(peers(&[1, 2, 3])));
         }
@@ -166,8 +177,9 @@ mod simple_change {
     fn removed_follower_does_not_block_commit() {
         let mut network = Network::new(2);
         network.campaign(1);
-        // The removal itself still needs peer 2, but later entries do not.
-        network.change(1, &remove(2));
+        // Committing the removal still requires an acknowledgment from peer 2, but later entries do
+        // not.
+        network.propose_conf_change(1, &remove_member(2));
         network.isolate(2);
         network.propose(1, "alone");
         assert_eq!(network.node(1).commit(), index(3));
@@ -176,7 +188,7 @@ mod simple_change {
     #[test]
     fn non_leader_rejects_change() {
         let mut node = new_node(1, 3, Restored::default());
-        let result = propose(&mut node, &add(4));
+        let result = propose_change(&mut node, &add_voter(4));
         assert_eq!(result, Err(ProposeError::NotLeader { leader: None }));
     }
 
@@ -185,8 +197,8 @@ mod simple_change {
         let mut network = Network::new(3);
         network.campaign(1);
         network.isolate(2);
-        network.transfer(1, 2);
-        let result = propose(network.node_mut(1), &add(4));
+        network.transfer_leader(1, 2);
+        let result = propose_change(network.node_mut(1), &add_voter(4));
         assert_eq!(result, Err(ProposeError::Transferring { to: peer(2) }));
     }
 
@@ -195,10 +207,10 @@ mod simple_change {
         let mut network = Network::new(3);
         network.campaign(1);
         network.propose(1, "some data");
-        network.change(1, &remove(3));
-        network.change(1, &add(3));
+        network.propose_conf_change(1, &remove_member(3));
+        network.propose_conf_change(1, &add_voter(3));
         network.send_heartbeats(1);
-        assert_eq!(network.commits(), [4; 3]);
+        assert_eq!(network.commit_indexes(), [4; 3]);
     }
 }
 
@@ -206,18 +218,18 @@ mod joint_consensus {
     use super::*;
 
     #[test]
-    fn explicit_joint_config_persists_until_left() {
-        let mut network = five_with_three_members();
-        network.change(1, &swap(Transition::JointExplicit));
+    fn explicit_joint_config_is_not_left_automatically() {
+        let mut network = network_with_two_spare_peers();
+        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
         for id in 1..=5 {
-            let expected = joint(&[1, 4, 5], &[1, 2, 3]);
+            let expected = joint_conf_state(&[1, 4, 5], &[1, 2, 3]);
             assert_eq!(*network.node(id).conf_state(), expected, "peer {id}");
         }
         for _ in 0..5 {
             network.send_heartbeats(1);
         }
         assert!(network.node(1).conf_state().is_joint());
-        network.change(1, &ConfChange::leave_joint());
+        network.propose_conf_change(1, &ConfChange::leave_joint());
         let left = ConfState::from_voters(peers(&[1, 4, 5]));
         assert_eq!(*network.node(1).conf_state(), left);
         assert_eq!(*network.node(5).conf_state(), left);
@@ -226,45 +238,45 @@ mod joint_consensus {
     #[test]
     fn implicit_joint_config_is_left_automatically() {
         for transition in [Transition::JointImplicit, Transition::Auto] {
-            let mut network = five_with_three_members();
-            network.change(1, &swap(transition));
+            let mut network = network_with_two_spare_peers();
+            network.propose_conf_change(1, &replace_two_voters(transition));
             let left = ConfState::from_voters(peers(&[1, 4, 5]));
             for id in [1, 4, 5] {
                 assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
             }
-            // Three entries: the leader's no-op, the change, and the entry that leaves the joint
-            // configuration.
+            // Three entries are committed: the leader's no-op, the change, and the entry that
+            // leaves the joint configuration.
             assert_eq!(network.node(1).commit(), index(3));
         }
     }
 
     #[test]
     fn auto_leave_is_deferred_during_transfer() {
-        let mut network = five_with_three_members();
+        let mut network = network_with_two_spare_peers();
         network.member(1).defers_apply = true;
-        network.change(1, &swap(Transition::JointImplicit));
+        network.propose_conf_change(1, &replace_two_voters(Transition::JointImplicit));
         network.isolate(2);
-        network.transfer(1, 2);
+        network.transfer_leader(1, 2);
         network.apply(1);
         network.send_heartbeats(1);
         let node = network.node(1);
         assert!(node.conf_state().auto_leave);
         assert_eq!(node.log().last_index(), index(2), "nothing was appended");
         network.member(1).defers_apply = false;
-        network.transfer(1, 1);
+        network.transfer_leader(1, 1);
         network.send_heartbeats(1);
         assert!(!network.node(1).conf_state().is_joint());
     }
 
     #[test]
-    fn single_change_is_joint_only_on_request() {
+    fn single_change_uses_joint_config_only_if_requested() {
         for (transition, is_joint) in [
             (Transition::Auto, false),
             (Transition::JointImplicit, true),
             (Transition::JointExplicit, true),
         ] {
             let mut node = new_node(1, 3, Restored::default());
-            let change = change(transition, &[AddVoter(peer(4))]);
+            let change = conf_change(transition, &[AddVoter(peer(4))]);
             let after = node.apply_conf_change(&change).expect("apply failed");
             assert_eq!(after.is_joint(), is_joint, "{transition:?}");
             let auto_leave = transition == Transition::JointImplicit;
@@ -280,10 +292,14 @@ mod joint_consensus {
             (&[2, 4], true),
             (&[3, 5], true),
         ] {
-            let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
+            let mut node = new_node(
+                1,
+                1,
+                restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+            );
             elect_and_commit(&mut node, &[2, 3, 4, 5]);
             node.propose("some data".into()).expect("propose failed");
-            drain(&mut node);
+            drain_messages(&mut node);
             acknowledge(&mut node, acknowledging);
             assert_eq!(node.commit() == index(2), is_committed, "{acknowledging:?}");
             assert_eq!(node.entry_quorum(index(2)).is_reached(), is_committed);
@@ -297,12 +313,19 @@ mod joint_consensus {
             (&[4, 5], Role::Candidate),
             (&[2, 5], Role::Leader),
         ] {
-            let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
+            let mut node = new_node(
+                1,
+                1,
+                restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+            );
             node.campaign();
-            let recipients: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
+            let recipients: Vec<_> = drain_messages(&mut node)
+                .into_iter()
+                .map(|m| m.to)
+                .collect();
             assert_eq!(recipients, peers(&[2, 3, 4, 5]));
             for &voter in granting {
-                step(&mut node, voter, 1, vote(true));
+                step(&mut node, voter, 1, request_vote_response(true));
             }
             assert_eq!(node.role(), role, "{granting:?}");
         }
@@ -310,21 +333,29 @@ mod joint_consensus {
 
     #[test]
     fn election_is_lost_if_one_voter_set_rejects() {
-        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(
+            1,
+            1,
+            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+        );
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         for (voter, granted) in [(4, true), (5, true), (2, false), (3, false)] {
-            step(&mut node, voter, 1, vote(granted));
+            step(&mut node, voter, 1, request_vote_response(granted));
         }
         assert_eq!((node.role(), node.term()), (Role::Follower, term(1)));
     }
 
     #[test]
     fn outgoing_leader_counts_only_in_outgoing_set() {
-        let mut node = new_node(1, 1, restored_with_conf(joint(&[4, 5, 6], &[1, 2, 3])));
+        let mut node = new_node(
+            1,
+            1,
+            restored_with_conf(joint_conf_state(&[4, 5, 6], &[1, 2, 3])),
+        );
         elect_and_commit(&mut node, &[2, 3, 4, 5, 6]);
         node.propose("some data".into()).expect("propose failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         acknowledge(&mut node, &[2, 4]);
         assert_eq!(node.commit(), index(1), "no incoming majority");
         acknowledge(&mut node, &[6]);
@@ -334,11 +365,11 @@ mod joint_consensus {
     #[test]
     fn demoted_voter_becomes_learner_after_leaving_joint() {
         let mut node = new_node(1, 3, Restored::default());
-        let demote = change(Transition::JointExplicit, &[AddLearner(peer(3))]);
+        let demote = conf_change(Transition::JointExplicit, &[AddLearner(peer(3))]);
         let after = node.apply_conf_change(&demote).expect("apply failed");
         let expected = ConfState {
             learners_next: peers(&[3]),
-            ..joint(&[1, 2], &[1, 2, 3])
+            ..joint_conf_state(&[1, 2], &[1, 2, 3])
         };
         assert_eq!(after, expected);
         let left = node
@@ -357,9 +388,9 @@ mod joint_consensus {
         let mut network = Network::new(3);
         network.add_empty_peer(4);
         network.campaign(1);
-        network.change(1, &add_learner(4));
-        let swap = change(Transition::Auto, &[AddVoter(peer(4)), AddLearner(peer(3))]);
-        network.change(1, &swap);
+        network.propose_conf_change(1, &add_learner(4));
+        let swap = conf_change(Transition::Auto, &[AddVoter(peer(4)), AddLearner(peer(3))]);
+        network.propose_conf_change(1, &swap);
         let expected = ConfState {
             voters: peers(&[1, 2, 4]),
             learners: peers(&[3]),
@@ -372,12 +403,13 @@ mod joint_consensus {
 
     #[test]
     fn next_leader_completes_auto_leave() {
-        let mut network = five_with_three_members();
+        let mut network = network_with_two_spare_peers();
         network.isolate(5);
         // The followers see the change committed, but the leader fails before sending the entry
         // that leaves the joint configuration.
         let node = network.node_mut(1);
-        propose(node, &swap(Transition::JointImplicit)).expect("propose failed");
+        propose_change(node, &replace_two_voters(Transition::JointImplicit))
+            .expect("propose failed");
         network.member(1).defers_apply = true;
         network.settle();
         assert!(network.node(2).conf_state().is_joint());
@@ -398,21 +430,25 @@ mod joint_consensus {
 
     #[test]
     fn only_leave_joint_is_allowed_while_joint() {
-        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(
+            1,
+            1,
+            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+        );
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
-        let result = propose(&mut node, &add(6));
+        let result = propose_change(&mut node, &add_voter(6));
         assert_eq!(
             result,
             Err(ProposeError::BadChange(ConfChangeError::StillJoint))
         );
-        propose(&mut node, &ConfChange::leave_joint()).expect("propose failed");
+        propose_change(&mut node, &ConfChange::leave_joint()).expect("propose failed");
     }
 
     #[test]
     fn leave_joint_is_rejected_when_not_joint() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        let result = propose(&mut node, &ConfChange::leave_joint());
+        let result = propose_change(&mut node, &ConfChange::leave_joint());
         assert_eq!(
             result,
             Err(ProposeError::BadChange(ConfChangeError::NotJoint))
@@ -424,8 +460,8 @@ mod joint_consensus {
     fn change_that_removes_all_voters_is_rejected() {
         let mut node = new_node(1, 2, Restored::default());
         elect_and_commit(&mut node, &[2]);
-        let remove_all = change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
-        let result = propose(&mut node, &remove_all);
+        let remove_all = conf_change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
+        let result = propose_change(&mut node, &remove_all);
         assert_eq!(
             result,
             Err(ProposeError::BadChange(ConfChangeError::NoVoters))
@@ -434,25 +470,25 @@ mod joint_consensus {
 
     #[test]
     fn joint_config_survives_restart() {
-        let mut network = five_with_three_members();
-        network.change(1, &swap(Transition::JointExplicit));
+        let mut network = network_with_two_spare_peers();
+        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
         for id in 1..=5 {
-            network.crash(id);
-            let expected = joint(&[1, 4, 5], &[1, 2, 3]);
+            network.crash_and_restart(id);
+            let expected = joint_conf_state(&[1, 4, 5], &[1, 2, 3]);
             assert_eq!(*network.node(id).conf_state(), expected);
         }
         network.campaign(4);
         assert_eq!(network.node(4).role(), Role::Leader);
-        network.change(4, &ConfChange::leave_joint());
+        network.propose_conf_change(4, &ConfChange::leave_joint());
         assert_eq!(network.node(5).voters(), peers(&[1, 4, 5]));
     }
 
     #[test]
-    fn outgoing_only_peers_are_dropped_on_leave() {
-        let mut network = five_with_three_members();
-        network.change(1, &swap(Transition::JointExplicit));
+    fn leaving_joint_config_drops_progress_of_removed_voters() {
+        let mut network = network_with_two_spare_peers();
+        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
         assert_eq!(network.node(1).progress().len(), 4);
-        network.change(1, &ConfChange::leave_joint());
+        network.propose_conf_change(1, &ConfChange::leave_joint());
         let followers: Vec<_> = network.node(1).progress().map(Progress::id).collect();
         assert_eq!(followers, peers(&[4, 5]));
     }
@@ -461,19 +497,19 @@ mod joint_consensus {
 mod campaigning {
     use super::*;
 
-    /// Peer 2 knows that a membership change is committed, but has not applied it.
-    fn with_unapplied_change() -> Network {
+    /// Returns a network in which peer 2 has committed a membership change but has not applied it.
+    fn network_with_unapplied_change() -> Network {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(2).defers_apply = true;
-        network.change(1, &remove(3));
+        network.propose_conf_change(1, &remove_member(3));
         assert_eq!(network.node(2).commit(), index(2));
         network
     }
 
     #[test]
     fn campaign_waits_for_committed_change_to_apply() {
-        let mut network = with_unapplied_change();
+        let mut network = network_with_unapplied_change();
         for _ in 0..5 {
             network.campaign(2);
             network.tick(2, 20);
@@ -487,7 +523,7 @@ mod campaigning {
 
     #[test]
     fn transfer_waits_for_committed_change_to_apply() {
-        let mut network = with_unapplied_change();
+        let mut network = network_with_unapplied_change();
         network.inject(1, 2, 1, MessageBody::TimeoutNow);
         assert_eq!(network.node(2).role(), Role::Follower);
         assert_eq!(network.node(1).role(), Role::Leader);
@@ -497,7 +533,7 @@ mod campaigning {
     fn candidate_with_conf_change(pre_vote: bool) -> RawNode {
         let change = types::raft::Entry {
             kind: EntryKind::ConfChange,
-            data: types::codec::encode(&remove(3)).into(),
+            data: types::codec::encode(&remove_member(3)).into(),
             ..crate::harness::entry(1, 1)
         };
         let restored = Restored {
@@ -512,7 +548,7 @@ mod campaigning {
             restored,
         );
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         node
     }
 
@@ -526,7 +562,7 @@ mod campaigning {
         };
         step(&mut node, 2, 1, no);
         assert_eq!((node.role(), node.term()), (Role::Follower, term(1)));
-        take(&mut node);
+        drain_readys(&mut node);
         assert_eq!(node.voters(), peers(&[1, 2]));
         node.campaign();
         assert_eq!(node.role(), Role::PreCandidate);
@@ -540,7 +576,7 @@ mod campaigning {
         let yes = MessageBody::PreVoteResponse { granted, commit };
         step(&mut node, 2, 2, yes);
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
-        drain(&mut node);
+        drain_messages(&mut node);
         let yes = MessageBody::RequestVoteResponse { granted, commit };
         step(&mut node, 2, 2, yes);
         assert_eq!(node.role(), Role::Leader);
@@ -554,13 +590,13 @@ mod campaigning {
             commit: position(1, 1),
         };
         step(&mut node, 3, 2, rejection);
-        step(&mut node, 2, 2, vote(true));
+        step(&mut node, 2, 2, request_vote_response(true));
         assert_ne!(node.role(), Role::Leader, "the change is not applied");
-        take(&mut node);
+        drain_readys(&mut node);
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         let term_num = node.term().get();
-        step(&mut node, 2, term_num, vote(true));
+        step(&mut node, 2, term_num, request_vote_response(true));
         assert_eq!(node.role(), Role::Leader);
     }
 
@@ -569,8 +605,8 @@ mod campaigning {
         let mut network = Network::new(3);
         network.campaign(1);
         network.isolate(3);
-        network.ignore(types::raft::MessageKind::AppendResponse);
-        network.change(1, &remove(3));
+        network.drop_messages_of_kind(types::raft::MessageKind::AppendResponse);
+        network.propose_conf_change(1, &remove_member(3));
         assert_eq!(network.node(2).log().last_index(), index(2));
         network.heal();
         network.campaign(2);
@@ -589,8 +625,8 @@ mod entry_quorum {
         let before = node.entry_quorum(index(2));
         assert_eq!(before.incoming.have, []);
         assert_eq!(before.incoming.lack, peers(&[1, 2, 3]));
-        drain(&mut node);
-        step(&mut node, 3, 1, matched(2));
+        drain_messages(&mut node);
+        step(&mut node, 3, 1, append_matched(2));
         let after = node.entry_quorum(index(2));
         assert_eq!(after.incoming.have, peers(&[1, 3]));
         assert_eq!(after.incoming.lack, peers(&[2]));
@@ -600,10 +636,14 @@ mod entry_quorum {
 
     #[test]
     fn entry_quorum_reports_both_voter_sets() {
-        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(
+            1,
+            1,
+            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+        );
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
         node.propose("some data".into()).expect("propose failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         acknowledge(&mut node, &[2]);
         let quorum = node.entry_quorum(index(2));
         assert_eq!(quorum.incoming.have, peers(&[1]));

@@ -4,11 +4,12 @@ use raft::{RawNode, Restored, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, drain, elect, elect_and_commit, index, matched,
-    message, new_node, peer, peers, position, remove, request_vote, step, take, term, vote,
+    Network, acknowledge, add_learner, add_voter, append_matched, drain_messages, drain_readys,
+    elect, elect_and_commit, index, message, new_node, peer, peers, position, remove_member,
+    request_vote, request_vote_response, step, term,
 };
 
-fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
+fn restored_with_learners(voters: &[u64], learners: &[u64]) -> Restored {
     Restored {
         conf_state: Some(ConfState {
             voters: peers(voters),
@@ -20,35 +21,35 @@ fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
 }
 
 /// Returns leader 1 of a group with voters 1 and 2 and learners 3 and 4.
-fn leader() -> RawNode {
-    let mut node = new_node(1, 1, with_learners(&[1, 2], &[3, 4]));
+fn leader_with_learners() -> RawNode {
+    let mut node = new_node(1, 1, restored_with_learners(&[1, 2], &[3, 4]));
     elect_and_commit(&mut node, &[2]);
     node
 }
 
 /// Returns a network with voters 1 and 2, and peer 3 added as a learner.
-fn network() -> Network {
+fn network_with_learner() -> Network {
     let mut network = Network::new(2);
     network.add_empty_peer(3);
     network.campaign(1);
-    network.change(1, &add_learner(3));
+    network.propose_conf_change(1, &add_learner(3));
     network
 }
 
 #[test]
 fn learner_receives_and_applies_log() {
-    let mut network = network();
+    let mut network = network_with_learner();
     network.propose(1, "some data");
-    assert_eq!(network.applied(3), ["some data"]);
+    assert_eq!(network.applied_commands(3), ["some data"]);
     assert_eq!(network.node(3).conf_state().learners, peers(&[3]));
     assert_eq!(network.node(3).voters(), peers(&[1, 2]));
 }
 
 #[test]
 fn learner_ack_does_not_count_toward_commit() {
-    let mut node = leader();
+    let mut node = leader_with_learners();
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[3, 4]);
     assert_eq!(node.commit(), index(1));
     acknowledge(&mut node, &[2]);
@@ -57,51 +58,58 @@ fn learner_ack_does_not_count_toward_commit() {
 
 #[test]
 fn single_voter_commits_without_learners() {
-    let mut node = new_node(1, 1, with_learners(&[1], &[2, 3, 4]));
+    let mut node = new_node(1, 1, restored_with_learners(&[1], &[2, 3, 4]));
     elect_and_commit(&mut node, &[]);
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_eq!(node.commit(), index(2));
 }
 
 #[test]
 fn learner_never_campaigns() {
-    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, restored_with_learners(&[1, 2], &[3]));
     for _ in 0..10 {
         node.advance_ticks(20);
         node.campaign();
         step(&mut node, 1, 1, MessageBody::TimeoutNow);
         assert_eq!((node.role(), node.term()), (Role::Follower, term(1)));
-        assert_eq!(drain(&mut node), []);
+        assert_eq!(drain_messages(&mut node), []);
     }
 }
 
 #[test]
 fn candidate_ignores_learners() {
-    let mut node = new_node(1, 1, with_learners(&[1, 2, 3], &[4, 5]));
+    let mut node = new_node(1, 1, restored_with_learners(&[1, 2, 3], &[4, 5]));
     node.campaign();
-    let recipients: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
+    let recipients: Vec<_> = drain_messages(&mut node)
+        .into_iter()
+        .map(|m| m.to)
+        .collect();
     assert_eq!(recipients, peers(&[2, 3]));
     for learner in [4, 5] {
-        step(&mut node, learner, 1, vote(true));
+        step(&mut node, learner, 1, request_vote_response(true));
         assert_eq!(node.role(), Role::Candidate);
     }
-    step(&mut node, 3, 1, vote(true));
+    step(&mut node, 3, 1, request_vote_response(true));
     assert_eq!(node.role(), Role::Leader);
 }
 
-/// The learner may already have been promoted, so its vote may be needed before it sees the change.
+/// A learner must grant votes: the group may have promoted it already, and may need its vote before
+/// it has applied the promotion.
 #[test]
 fn learner_grants_requested_vote() {
-    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, restored_with_learners(&[1, 2], &[3]));
     step(&mut node, 2, 2, request_vote(position(0, 0)));
-    assert_eq!(drain(&mut node), [message(3, 2, 2, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut node),
+        [message(3, 2, 2, request_vote_response(true))]
+    );
 }
 
 #[test]
-fn promoted_learner_counts_and_campaigns() {
-    let mut network = network();
-    network.change(1, &add(3));
+fn promoted_learner_joins_quorum_and_can_campaign() {
+    let mut network = network_with_learner();
+    network.propose_conf_change(1, &add_voter(3));
     for id in 1..=3 {
         assert_eq!(network.node(id).voters(), peers(&[1, 2, 3]));
         assert_eq!(network.node(id).conf_state().learners, []);
@@ -115,13 +123,13 @@ fn promoted_learner_counts_and_campaigns() {
 }
 
 #[test]
-fn promotion_counts_earlier_acks() {
-    let mut node = leader();
+fn acks_sent_before_promotion_count_toward_commit() {
+    let mut node = leader_with_learners();
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[3]);
     assert_eq!(node.commit(), index(1));
-    node.apply_conf_change(&add(3)).expect("apply failed");
+    node.apply_conf_change(&add_voter(3)).expect("apply failed");
     assert_eq!(node.commit(), index(2), "1 and 3 are a quorum");
 }
 
@@ -129,7 +137,7 @@ fn promotion_counts_earlier_acks() {
 fn demoted_voter_keeps_replicating_as_learner() {
     let mut network = Network::new(3);
     network.campaign(1);
-    network.change(1, &add_learner(3));
+    network.propose_conf_change(1, &add_learner(3));
     network.isolate(2);
     let proposed = network.node_mut(1).propose("with 3 alone".into());
     assert!(proposed.is_ok());
@@ -138,29 +146,29 @@ fn demoted_voter_keeps_replicating_as_learner() {
     assert_eq!(network.node(3).log().last_index(), index(3));
     network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.applied(3), ["with 3 alone"]);
+    assert_eq!(network.applied_commands(3), ["with 3 alone"]);
 }
 
 #[test]
 fn removed_learner_receives_no_messages() {
-    let mut network = network();
-    network.change(1, &remove(3));
+    let mut network = network_with_learner();
+    network.propose_conf_change(1, &remove_member(3));
     let before = network.sent.len();
     network.propose(1, "some data");
     network.send_heartbeats(1);
     let sent = &network.sent[before..];
     assert!(sent.iter().all(|message| message.to != peer(3)));
     assert_eq!(network.node(1).progress().len(), 1);
-    assert_eq!(network.applied(2), ["some data"]);
-    assert_eq!(network.applied(3), Vec::<&str>::new());
+    assert_eq!(network.applied_commands(2), ["some data"]);
+    assert_eq!(network.applied_commands(3), Vec::<&str>::new());
 }
 
 #[test]
 fn transfer_to_learner_is_rejected() {
-    let mut node = leader();
+    let mut node = leader_with_learners();
     let result = node.transfer_leader(peer(3));
     assert_eq!(result, Err(TransferError::NotAVoter { to: peer(3) }));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
@@ -172,7 +180,7 @@ fn learner_catches_up_by_snapshot() {
     }
     network.add_empty_peer(3);
     network.isolate(3);
-    network.change(1, &add_learner(3));
+    network.propose_conf_change(1, &add_learner(3));
     network.compact(1);
     network.heal();
     network.send_heartbeats(1);
@@ -184,19 +192,19 @@ fn learner_catches_up_by_snapshot() {
 
 #[test]
 fn learner_stays_learner_after_restart() {
-    let mut network = network();
-    network.crash(3);
+    let mut network = network_with_learner();
+    network.crash_and_restart(3);
     assert_eq!(network.node(3).conf_state().learners, peers(&[3]));
     network.assert_no_campaign(3);
 }
 
 #[test]
 fn learner_acknowledges_appends() {
-    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, restored_with_learners(&[1, 2], &[3]));
     let body = crate::harness::append(position(0, 0), crate::harness::entries(&[1, 1]), 2);
     step(&mut node, 1, 1, body);
-    let taken = take(&mut node);
-    assert_eq!(taken.messages, [message(3, 1, 1, matched(2))]);
+    let taken = drain_readys(&mut node);
+    assert_eq!(taken.messages, [message(3, 1, 1, append_matched(2))]);
     assert_eq!(taken.committed, crate::harness::entries(&[1, 1]));
 }
 
@@ -223,7 +231,7 @@ impl Network {
 
 #[test]
 fn learner_progress_is_marked_non_voting() {
-    let mut node = new_node(1, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(1, 1, restored_with_learners(&[1, 2], &[3]));
     elect(&mut node, &[2]);
     let voters: Vec<_> = node
         .progress()

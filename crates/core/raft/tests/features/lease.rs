@@ -5,9 +5,9 @@ use raft::{Config, ConfigError, Lease, RawNode, Restored};
 use types::raft::{MessageBody, ReadId, Role};
 
 use crate::harness::{
-    Network, add_learner, append, config, drain, elect, elect_and_commit, heartbeat_response,
-    heartbeat_with_round, matched, message, peer, position, read, request_vote, snapshot_body,
-    start, step, take, vote,
+    Network, add_learner, append, append_matched, config, drain_messages, drain_readys, elect,
+    elect_and_commit, heartbeat_response, heartbeat_with_round, message, peer, position,
+    read_state, request_vote, request_vote_response, snapshot_body, start, step,
 };
 
 /// Peers withhold their votes for one second. The lease is 5% shorter to allow for clock drift.
@@ -23,8 +23,8 @@ fn with_lease(config: Config) -> Config {
     }
 }
 
-/// Returns a peer whose startup vote-withholding period has passed.
-fn node(id: u64) -> RawNode {
+/// Returns a peer with leases enabled that has been running long enough to grant votes.
+fn node_with_lease(id: u64) -> RawNode {
     let mut node = start(with_lease(config(id, 3)), Restored::default());
     node.set_clock(LEASE.refusal_us);
     node
@@ -32,31 +32,32 @@ fn node(id: u64) -> RawNode {
 
 /// Returns the leader of term 1, with an unacknowledged first heartbeat round sent at `sent_us`.
 fn leader_with_round_at(sent_us: u64) -> RawNode {
-    let mut node = node(1);
+    let mut node = node_with_lease(1);
     elect_and_commit(&mut node, &[2, 3]);
     node.set_clock(sent_us);
     node.advance_ticks(1);
     let beat = heartbeat_with_round(1, 1);
     assert_eq!(
-        drain(&mut node),
+        drain_messages(&mut node),
         [message(1, 2, 1, beat.clone()), message(1, 3, 1, beat)]
     );
     assert_eq!(node.lease_until_us(), None);
     node
 }
 
-fn serves_read_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
+fn try_lease_read_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
     node.set_clock(now_us);
     node.read_index(ReadId(id)).expect("read failed");
-    let reads = take(node).reads;
-    assert!(reads.is_empty() || reads == [read(id, 1)]);
+    let reads = drain_readys(node).reads;
+    assert!(reads.is_empty() || reads == [read_state(id, 1)]);
     !reads.is_empty()
 }
 
-/// Whether the peer responds to a higher-term vote request. It does not while protecting a lease.
+/// Whether the peer responds to a higher-term vote request. A peer ignores such requests while the
+/// leader's lease may be valid.
 fn responds_to_vote_request(node: &mut RawNode, term_num: u64) -> bool {
     step(node, 3, term_num, request_vote(position(9, term_num - 1)));
-    !drain(node).is_empty()
+    !drain_messages(node).is_empty()
 }
 
 #[test]
@@ -73,8 +74,8 @@ fn read_within_lease_sends_no_messages() {
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.set_clock(5_949_999);
     node.read_index(ReadId(7)).expect("read failed");
-    let taken = take(&mut node);
-    assert_eq!(taken.reads, [read(7, 1)]);
+    let taken = drain_readys(&mut node);
+    assert_eq!(taken.reads, [read_state(7, 1)]);
     assert_eq!(taken.messages, []);
 }
 
@@ -82,10 +83,10 @@ fn read_within_lease_sends_no_messages() {
 fn read_after_lease_expiry_waits_for_round() {
     let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(serves_read_at(&mut node, 5_949_999, 1));
-    assert!(!serves_read_at(&mut node, 5_950_000, 2));
+    assert!(try_lease_read_at(&mut node, 5_949_999, 1));
+    assert!(!try_lease_read_at(&mut node, 5_950_000, 2));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 2));
-    assert_eq!(take(&mut node).reads, [read(2, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(2, 1)]);
     assert_eq!(node.lease_until_us(), Some(5_950_000 + LEASE.duration_us));
 }
 
@@ -97,7 +98,7 @@ fn lease_uses_latest_round_acked_by_quorum() {
     for (round, sent_us) in [(1, 5_000_000), (2, 5_100_000)] {
         node.set_clock(sent_us);
         node.advance_ticks(1);
-        assert_eq!(drain(&mut node).len(), 4);
+        assert_eq!(drain_messages(&mut node).len(), 4);
         step(&mut node, 2, 1, heartbeat_response(1, 1, round));
     }
     assert_eq!(node.lease_until_us(), None, "two of five is no quorum");
@@ -112,7 +113,7 @@ fn late_response_does_not_shorten_lease() {
     let mut node = leader_with_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 2));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.lease_until_us(), Some(5_100_000 + LEASE.duration_us));
@@ -120,29 +121,29 @@ fn late_response_does_not_shorten_lease() {
 
 #[test]
 fn lease_read_waits_for_first_commit_in_term() {
-    let mut node = node(1);
+    let mut node = node_with_lease(1);
     elect(&mut node, &[2]);
     node.advance_ticks(1);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(0, 0, 1));
     assert!(node.lease_until_us().is_some());
     node.read_index(ReadId(7)).expect("read failed");
-    assert_eq!(take(&mut node).reads, []);
-    step(&mut node, 2, 1, crate::harness::matched(1));
-    assert_eq!(take(&mut node).reads, [read(7, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, []);
+    step(&mut node, 2, 1, crate::harness::append_matched(1));
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
 }
 
 #[test]
-fn follower_withholds_vote_for_full_period() {
+fn follower_withholds_vote_until_refusal_period_ends() {
     for body in [
         heartbeat_with_round(0, 1),
         append(position(0, 0), vec![], 0),
         snapshot_body(position(5, 1), &[1, 2, 3]),
     ] {
-        let mut node = node(2);
+        let mut node = node_with_lease(2);
         node.set_clock(5_000_000);
         step(&mut node, 1, 1, body);
-        drain(&mut node);
+        drain_messages(&mut node);
         node.set_clock(5_999_999);
         assert!(!responds_to_vote_request(&mut node, 2));
         node.set_clock(6_000_000);
@@ -151,31 +152,31 @@ fn follower_withholds_vote_for_full_period() {
 }
 
 #[test]
-fn pre_vote_is_withheld_for_same_period() {
-    let mut node = node(2);
+fn follower_ignores_pre_vote_during_lease() {
+    let mut node = node_with_lease(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_with_round(0, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     let request = || MessageBody::PreVote {
         last: position(9, 1),
         commit: position(0, 0),
     };
     node.set_clock(5_999_999);
     step(&mut node, 3, 2, request());
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
     node.set_clock(6_000_000);
     step(&mut node, 3, 2, request());
-    assert_eq!(drain(&mut node).len(), 1);
+    assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
 #[test]
-fn stale_heartbeat_does_not_extend_withholding() {
-    let mut node = node(2);
+fn stale_heartbeat_does_not_extend_follower_lease() {
+    let mut node = node_with_lease(2);
     step(&mut node, 1, 4, heartbeat_with_round(0, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.set_clock(1_900_000);
     step(&mut node, 3, 2, heartbeat_with_round(0, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.set_clock(2_000_000);
     assert!(responds_to_vote_request(&mut node, 5));
 }
@@ -197,10 +198,10 @@ fn peer_withholds_vote_after_startup() {
 
 #[test]
 fn peer_does_not_campaign_while_withholding_vote() {
-    let mut node = node(2);
+    let mut node = node_with_lease(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_with_round(0, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.set_clock(5_999_999);
     for _ in 0..10 {
         node.advance_ticks(20);
@@ -217,10 +218,10 @@ fn peer_does_not_campaign_while_withholding_vote() {
 
 #[test]
 fn forget_leader_does_not_violate_lease() {
-    let mut node = node(2);
+    let mut node = node_with_lease(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_with_round(0, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.forget_leader();
     assert!(!responds_to_vote_request(&mut node, 2));
 }
@@ -229,9 +230,9 @@ fn forget_leader_does_not_violate_lease() {
 fn clock_never_moves_backward() {
     let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(!serves_read_at(&mut node, 6_000_000, 1));
+    assert!(!try_lease_read_at(&mut node, 6_000_000, 1));
     assert!(
-        !serves_read_at(&mut node, 5_500_000, 2),
+        !try_lease_read_at(&mut node, 5_500_000, 2),
         "the lease stays expired"
     );
 }
@@ -240,24 +241,24 @@ fn clock_never_moves_backward() {
 fn transfer_disables_lease_for_rest_of_term() {
     let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(serves_read_at(&mut node, 5_100_000, 1));
+    assert!(try_lease_read_at(&mut node, 5_100_000, 1));
     node.transfer_leader(peer(2)).expect("transfer failed");
     let body = MessageBody::TimeoutNow;
-    assert!(drain(&mut node).contains(&message(1, 2, 1, body)));
+    assert!(drain_messages(&mut node).contains(&message(1, 2, 1, body)));
     assert_eq!(node.lease_until_us(), None);
-    assert!(!serves_read_at(&mut node, 5_200_000, 2));
+    assert!(!try_lease_read_at(&mut node, 5_200_000, 2));
     // The transfer is canceled, but peer 2 may already have received `TimeoutNow`.
     node.transfer_leader(peer(1)).expect("transfer failed");
     node.advance_ticks(1);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 3, 1, heartbeat_response(1, 1, 3));
     assert_eq!(
-        take(&mut node).reads,
-        [read(2, 1)],
+        drain_readys(&mut node).reads,
+        [read_state(2, 1)],
         "confirmed by a heartbeat round"
     );
     assert_eq!(node.lease_until_us(), None);
-    assert!(!serves_read_at(&mut node, 5_300_000, 3));
+    assert!(!try_lease_read_at(&mut node, 5_300_000, 3));
 }
 
 #[test]
@@ -266,26 +267,29 @@ fn lease_is_kept_while_transferee_catches_up() {
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.propose("3 does not have this".into())
         .expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     node.transfer_leader(peer(3)).expect("transfer failed");
-    assert!(serves_read_at(&mut node, 5_100_000, 1));
+    assert!(try_lease_read_at(&mut node, 5_100_000, 1));
 }
 
 #[test]
 fn transfer_election_bypasses_lease() {
-    let mut target = node(2);
+    let mut target = node_with_lease(2);
     target.set_clock(5_000_000);
     step(&mut target, 1, 1, heartbeat_with_round(0, 1));
-    drain(&mut target);
+    drain_messages(&mut target);
     step(&mut target, 1, 1, MessageBody::TimeoutNow);
     assert_eq!(target.role(), Role::Candidate);
-    let request = drain(&mut target)[1].clone();
-    let mut voter = node(3);
+    let request = drain_messages(&mut target)[1].clone();
+    let mut voter = node_with_lease(3);
     voter.set_clock(5_000_000);
     step(&mut voter, 1, 1, heartbeat_with_round(0, 1));
-    drain(&mut voter);
+    drain_messages(&mut voter);
     voter.step(request).expect("step failed");
-    assert_eq!(drain(&mut voter), [message(3, 2, 2, vote(true))]);
+    assert_eq!(
+        drain_messages(&mut voter),
+        [message(3, 2, 2, request_vote_response(true))]
+    );
 }
 
 #[test]
@@ -293,7 +297,7 @@ fn membership_change_suspends_lease_until_next_round() {
     let mut node = leader_with_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
     node.apply_conf_change(&add_learner(4))
@@ -304,7 +308,7 @@ fn membership_change_suspends_lease_until_next_round() {
     assert_eq!(node.lease_until_us(), None);
     node.set_clock(5_200_000);
     node.advance_ticks(1);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 3));
     assert_eq!(node.lease_until_us(), Some(5_200_000 + LEASE.duration_us));
 }
@@ -316,10 +320,10 @@ fn lease_does_not_carry_over_to_next_term() {
     assert!(node.lease_until_us().is_some());
     step(&mut node, 3, 2, request_vote(position(9, 1)));
     assert_eq!(node.lease_until_us(), None);
-    drain(&mut node);
+    drain_messages(&mut node);
     elect(&mut node, &[2]);
     assert_eq!(node.lease_until_us(), None);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 3, heartbeat_response(1, 1, 1));
     assert_eq!(
         node.lease_until_us(),
@@ -347,8 +351,8 @@ fn oldest_unacked_rounds_are_dropped() {
         node.set_clock(5_000_000 + round);
         node.advance_ticks(1);
         // Keep a quorum active so that the leader does not step down.
-        step(&mut node, 3, 1, matched(1));
-        drain(&mut node);
+        step(&mut node, 3, 1, append_matched(1));
+        drain_messages(&mut node);
     }
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.lease_until_us(), None);
@@ -369,7 +373,7 @@ fn lease_enables_quorum_check_in_every_preset() {
             // leader's heartbeats would keep peer 2 from voting forever.
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
             node.advance_ticks(1);
-            drain(&mut node);
+            drain_messages(&mut node);
         }
         assert_eq!(node.role(), types::raft::Role::Follower, "{preset:?}");
     }
@@ -395,7 +399,7 @@ fn lease_longer_than_refusal_period_is_rejected() {
 /// campaign.
 #[test]
 fn no_leader_is_elected_during_lease() {
-    let mut network = Network::with(3, with_lease);
+    let mut network = Network::with_config(3, with_lease);
     let set_all = |network: &mut Network, now_us| {
         for member in network.members.values_mut() {
             member.node.set_clock(now_us);
@@ -416,13 +420,13 @@ fn no_leader_is_elected_during_lease() {
     }
     assert!(now_us > until_us, "{now_us} {until_us}");
     network.propose(2, "the old leader does not know this");
-    network.read(1, 9);
+    network.read_index(1, 9);
     assert_eq!(network.member(1).reads, []);
 }
 
 #[test]
 fn lease_works_with_heartbeat_as_append() {
-    let mut network = Network::with(3, |config| Config {
+    let mut network = Network::with_config(3, |config| Config {
         heartbeat_as_append: true,
         ..with_lease(config)
     });
@@ -432,13 +436,13 @@ fn lease_works_with_heartbeat_as_append() {
     network.campaign(1);
     network.send_heartbeats(1);
     assert!(network.node(1).lease_until_us().is_some());
-    network.read(1, 7);
-    assert_eq!(network.member(1).reads, [read(7, 1)]);
+    network.read_index(1, 7);
+    assert_eq!(network.member(1).reads, [read_state(7, 1)]);
 }
 
 #[test]
 fn timeouts_cannot_change_with_leases_enabled() {
-    let mut node = node(1);
+    let mut node = node_with_lease(1);
     assert_eq!(node.set_timing(10, 1), Ok(()));
     assert_eq!(node.set_timing(20, 1), Err(ConfigError::LeaseHeld));
     assert_eq!(node.set_timing(10, 2), Err(ConfigError::LeaseHeld));

@@ -5,8 +5,8 @@ use raft::{Config, Limits, ProposeError, RawNode, Ready, Restored};
 use types::raft::{Entry, MessageKind, ReadId, Role};
 
 use crate::harness::{
-    Network, append, config, drain, elect_and_commit, hard_state, index, new_node, position, read,
-    remove, restored_with, start, step, take,
+    Network, append, config, drain_messages, drain_readys, elect_and_commit, hard_state, index,
+    new_node, position, read_state, remove_member, restored_with, start, step,
 };
 
 fn paged_config(committed_bytes: usize) -> Config {
@@ -30,7 +30,7 @@ fn entries_with_sizes(sizes: &[usize]) -> Vec<Entry> {
 }
 
 /// Returns a peer with committed but unapplied entries of the given sizes.
-fn with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
+fn node_with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
     let count = sizes.len() as u64;
     let restored = Restored {
         entries: entries_with_sizes(sizes),
@@ -39,36 +39,39 @@ fn with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
     start(paged_config(committed_bytes), restored)
 }
 
-fn pages(node: &mut RawNode) -> Vec<Vec<u64>> {
+fn drain_committed_pages(node: &mut RawNode) -> Vec<Vec<u64>> {
     let mut pages = Vec::new();
     while let Some(ready) = node.ready() {
-        pages.push(indexes(&ready));
+        pages.push(committed_indexes(&ready));
     }
     pages
 }
 
-fn indexes(ready: &Ready) -> Vec<u64> {
+fn committed_indexes(ready: &Ready) -> Vec<u64> {
     let committed = ready.committed.iter();
     committed.map(|entry| entry.index.get()).collect()
 }
 
 #[test]
 fn committed_entries_are_paged_in_order() {
-    let mut node = with_committed(&[4, 4, 4, 1, 1], 9);
-    assert_eq!(pages(&mut node), [vec![1, 2], vec![3, 4, 5]]);
+    let mut node = node_with_committed(&[4, 4, 4, 1, 1], 9);
+    assert_eq!(
+        drain_committed_pages(&mut node),
+        [vec![1, 2], vec![3, 4, 5]]
+    );
     assert!(!node.has_ready());
 }
 
 #[test]
 fn oversized_entry_gets_its_own_page() {
-    let mut node = with_committed(&[1, 100, 1], 9);
-    assert_eq!(pages(&mut node), [[1], [2], [3]]);
+    let mut node = node_with_committed(&[1, 100, 1], 9);
+    assert_eq!(drain_committed_pages(&mut node), [[1], [2], [3]]);
 }
 
 #[test]
 fn next_page_does_not_wait_for_apply() {
-    let mut node = with_committed(&[9, 9, 9], 9);
-    assert_eq!(pages(&mut node).len(), 3);
+    let mut node = node_with_committed(&[9, 9, 9], 9);
+    assert_eq!(drain_committed_pages(&mut node).len(), 3);
     assert_eq!(node.applied_index(), index(0));
     node.applied(index(2));
     node.applied(index(3));
@@ -81,12 +84,12 @@ fn restart_resumes_after_applied_index() {
     let mut restored = restored_with(hard_state(1, 0, 4), &[1, 1, 1, 1]);
     restored.applied = index(2);
     let mut node = new_node(1, 1, restored);
-    assert_eq!(pages(&mut node), [[3, 4]]);
+    assert_eq!(drain_committed_pages(&mut node), [[3, 4]]);
 }
 
 #[test]
 fn slow_follower_applies_every_entry() {
-    let mut network = Network::with(3, |config| Config {
+    let mut network = Network::with_config(3, |config| Config {
         limits: Limits {
             committed_bytes: 10,
             append_entries: 3,
@@ -101,7 +104,7 @@ fn slow_follower_applies_every_entry() {
     }
     network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.applied(3), vec!["nine byte"; 50]);
+    assert_eq!(network.applied_commands(3), vec!["nine byte"; 50]);
 }
 
 mod async_apply {
@@ -117,11 +120,11 @@ mod async_apply {
         for _ in 0..5 {
             network.propose(1, "some data");
         }
-        assert_eq!(network.commits(), [6; 3]);
+        assert_eq!(network.commit_indexes(), [6; 3]);
         assert_eq!(network.node(1).applied_index(), index(1));
         network.apply(1);
         assert_eq!(network.node(1).applied_index(), index(6));
-        assert_eq!(network.applied(1).len(), 5);
+        assert_eq!(network.applied_commands(1).len(), 5);
     }
 
     #[test]
@@ -153,7 +156,7 @@ mod async_apply {
     }
 
     #[test]
-    fn persisted_entries_apply_while_later_writes_pend() {
+    fn persisted_entries_apply_despite_pending_writes() {
         let mut node = new_node(2, 3, Restored::default());
         let entries = crate::harness::entries(&[1, 1]);
         let (first, second) = (entries[..1].to_vec(), entries[1..].to_vec());
@@ -171,13 +174,13 @@ mod async_apply {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(1).defers_apply = true;
-        network.change(1, &remove(3));
-        let result = network.node_mut(1).propose_conf_change(&remove(2));
+        network.propose_conf_change(1, &remove_member(3));
+        let result = network.node_mut(1).propose_conf_change(&remove_member(2));
         let index = index(2);
         assert_eq!(result, Err(ProposeError::ChangePending { index }));
         network.apply(1);
         let node = network.node_mut(1);
-        assert!(node.propose_conf_change(&remove(2)).is_ok());
+        assert!(node.propose_conf_change(&remove_member(2)).is_ok());
     }
 
     #[test]
@@ -197,8 +200,8 @@ mod async_apply {
         network.campaign(1);
         network.member(1).defers_apply = true;
         network.propose(1, "some data");
-        network.read(1, 7);
-        assert_eq!(network.member(1).reads, [read(7, 2)]);
+        network.read_index(1, 7);
+        assert_eq!(network.member(1).reads, [read_state(7, 2)]);
         assert_eq!(network.node(1).applied_index(), index(1));
     }
 
@@ -215,25 +218,25 @@ mod async_apply {
             .read_index(ReadId(1))
             .expect("read failed");
         network.settle();
-        assert_eq!(network.member(2).reads, [read(1, 3)]);
+        assert_eq!(network.member(2).reads, [read_state(1, 3)]);
         network.apply(2);
-        assert_eq!(network.applied(2), ["some data"]);
+        assert_eq!(network.applied_commands(2), ["some data"]);
         assert_eq!(network.count_sent(MessageKind::Snapshot), 0);
     }
 
     #[test]
     #[should_panic(expected = "cannot be applied")]
-    fn applied_panics_on_unreturned_index() {
+    fn applied_panics_if_index_was_not_in_a_ready() {
         let mut node = new_node(1, 1, Restored::default());
         node.applied(index(1));
     }
 
     #[test]
-    fn apply_only_ready_needs_no_persist() {
-        let mut node = with_committed(&[1], 9);
+    fn apply_only_ready_needs_no_disk_write() {
+        let mut node = node_with_committed(&[1], 9);
         let ready = node.ready().expect("no Ready");
         assert!(!ready.must_persist());
-        assert_eq!(take(&mut node).committed, []);
-        assert_eq!(drain(&mut node), []);
+        assert_eq!(drain_readys(&mut node).committed, []);
+        assert_eq!(drain_messages(&mut node), []);
     }
 }

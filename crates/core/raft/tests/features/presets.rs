@@ -5,21 +5,21 @@ use raft::{Config, ConfigError, Limits, RawNode, Restored};
 use types::raft::{Message, MessageBody, MessageKind, Preset, Role};
 
 use crate::harness::{
-    Network, append, config, drain, elect, elect_and_commit, entry, heartbeat, index, log_terms,
-    matched, message, no_op, position, pre_vote, preset_config, rejected, restored, start, step,
-    take, term,
+    Network, append, append_matched, append_rejected, config, drain_messages, drain_readys, elect,
+    elect_and_commit, entry, heartbeat, index, log_terms, message, no_op, position,
+    pre_vote_response, preset_config, restored_log, start, step, term,
 };
 
 fn new_node(preset: Preset, restored: Restored) -> RawNode {
     start(preset_config(preset, 1, 3), restored)
 }
 
-fn network(preset: Preset) -> Network {
+fn network_with_preset(preset: Preset) -> Network {
     let starts = (1..=3).map(|id| (preset_config(preset, id, 3), Restored::default()));
-    Network::from_starts(starts.collect())
+    Network::from_initial_states(starts.collect())
 }
 
-fn sent_to_2(messages: Vec<Message>) -> Vec<MessageBody> {
+fn bodies_sent_to_peer_2(messages: Vec<Message>) -> Vec<MessageBody> {
     let to_2 = messages.into_iter().filter(|m| m.to.get() == 2);
     to_2.map(|m| m.body).collect()
 }
@@ -45,7 +45,7 @@ fn presets_set_expected_options() {
 #[test]
 fn every_preset_survives_leader_change() {
     for preset in Preset::ALL {
-        let mut network = network(preset);
+        let mut network = network_with_preset(preset);
         network.campaign(1);
         network.propose(1, "first");
         network.isolate(1);
@@ -57,7 +57,11 @@ fn every_preset_survives_leader_change() {
         network.heal();
         network.send_heartbeats(2);
         for id in 1..=3 {
-            assert_eq!(network.applied(id), ["first", "second"], "{preset:?}");
+            assert_eq!(
+                network.applied_commands(id),
+                ["first", "second"],
+                "{preset:?}"
+            );
         }
     }
 }
@@ -67,7 +71,7 @@ mod tinykv {
 
     #[test]
     fn new_leader_appends_no_op() {
-        let mut node = new_node(Preset::TinyKv, restored(&[1]));
+        let mut node = new_node(Preset::TinyKv, restored_log(&[1]));
         elect(&mut node, &[2]);
         assert_eq!(node.log().entry(index(2)), Some(&no_op(2, 2)));
     }
@@ -77,7 +81,10 @@ mod tinykv {
         let mut node = new_node(Preset::TinyKv, Restored::default());
         elect_and_commit(&mut node, &[2]);
         node.advance_ticks(1);
-        assert_eq!(sent_to_2(drain(&mut node)), [heartbeat(1)]);
+        assert_eq!(
+            bodies_sent_to_peer_2(drain_messages(&mut node)),
+            [heartbeat(1)]
+        );
     }
 
     #[test]
@@ -86,12 +93,15 @@ mod tinykv {
         elect_and_commit(&mut node, &[3]);
         assert_eq!(node.commit(), index(1));
         node.advance_ticks(1);
-        assert_eq!(sent_to_2(drain(&mut node)), [heartbeat(0)]);
+        assert_eq!(
+            bodies_sent_to_peer_2(drain_messages(&mut node)),
+            [heartbeat(0)]
+        );
     }
 
     #[test]
     fn isolated_leader_stays_leader() {
-        let mut network = network(Preset::TinyKv);
+        let mut network = network_with_preset(Preset::TinyKv);
         network.campaign(1);
         network.isolate(1);
         for _ in 0..100 {
@@ -106,52 +116,52 @@ mod mit6824 {
 
     #[test]
     fn first_command_has_index_1() {
-        let mut network = network(Preset::Mit6824);
+        let mut network = network_with_preset(Preset::Mit6824);
         network.campaign(1);
         assert_eq!(network.node(1).role(), Role::Leader);
         assert_eq!(network.node(1).log().last_index(), index(0));
         network.propose(1, "first");
         network.campaign(2);
         network.propose(2, "second");
-        assert_eq!(network.commits(), [2; 3]);
+        assert_eq!(network.commit_indexes(), [2; 3]);
         assert_eq!(network.log_terms(3), [1, 2]);
     }
 
     #[test]
     fn new_leader_sends_append_immediately() {
-        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored_log(&[1, 1]));
         elect(&mut node, &[2]);
-        let sent = sent_to_2(drain(&mut node));
+        let sent = bodies_sent_to_peer_2(drain_messages(&mut node));
         assert_eq!(sent, [append(position(2, 1), vec![], 0)]);
     }
 
     #[test]
     fn heartbeat_is_empty_append() {
-        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored_log(&[1, 1]));
         elect(&mut node, &[2]);
-        drain(&mut node);
-        step(&mut node, 2, 2, matched(2));
-        drain(&mut node);
+        drain_messages(&mut node);
+        step(&mut node, 2, 2, append_matched(2));
+        drain_messages(&mut node);
         node.advance_ticks(1);
-        let sent = sent_to_2(drain(&mut node));
+        let sent = bodies_sent_to_peer_2(drain_messages(&mut node));
         assert_eq!(sent, [append(position(2, 1), vec![], 0)]);
     }
 
     #[test]
     fn heartbeat_detects_and_repairs_log_mismatch() {
-        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored_log(&[1, 1]));
         elect(&mut node, &[3]);
-        drain(&mut node);
+        drain_messages(&mut node);
         node.advance_ticks(1);
-        drain(&mut node);
-        step(&mut node, 2, 2, rejected(2, position(1, 1)));
-        let sent = sent_to_2(drain(&mut node));
+        drain_messages(&mut node);
+        step(&mut node, 2, 2, append_rejected(2, position(1, 1)));
+        let sent = bodies_sent_to_peer_2(drain_messages(&mut node));
         assert_eq!(sent, [append(position(1, 1), vec![entry(2, 1)], 0)]);
     }
 
     #[test]
     fn heartbeats_catch_up_partitioned_follower() {
-        let mut network = network(Preset::Mit6824);
+        let mut network = network_with_preset(Preset::Mit6824);
         network.campaign(1);
         network.isolate(3);
         for _ in 0..5 {
@@ -160,14 +170,14 @@ mod mit6824 {
         network.heal();
         network.send_heartbeats(1);
         network.send_heartbeats(1);
-        assert_eq!(network.commits(), [5; 3]);
+        assert_eq!(network.commit_indexes(), [5; 3]);
         assert_eq!(network.count_sent(MessageKind::Heartbeat), 0);
     }
 
-    /// The limits are those of `TestCount2B` and `TestRPCBytes2B`.
+    /// The limits come from the MIT 6.824 tests `TestCount2B` and `TestRPCBytes2B`.
     #[test]
     fn rpc_count_stays_within_course_limits() {
-        let mut network = network(Preset::Mit6824);
+        let mut network = network_with_preset(Preset::Mit6824);
         let calls = |network: &Network| {
             let sent = network.sent.iter();
             sent.filter(|sent| !sent.body.kind().is_response()).count()
@@ -175,7 +185,7 @@ mod mit6824 {
         network.campaign(1);
         let election = calls(&network);
         assert!((1..=30).contains(&election), "{election} calls");
-        // The course gives all commands to the leader at once.
+        // The MIT 6.824 test submits all commands to the leader at once.
         for _ in 0..12 {
             let command = Bytes::from_static(b"a command");
             network
@@ -194,7 +204,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn heartbeats_recover_lost_append_window() {
+    fn heartbeats_resume_replication_after_appends_are_lost() {
         let starts = (1..=3).map(|id| {
             let limits = Limits {
                 in_flight_appends: 2,
@@ -203,7 +213,7 @@ mod mit6824 {
             let config = preset_config(Preset::Mit6824, id, 3);
             (Config { limits, ..config }, Restored::default())
         });
-        let mut network = Network::from_starts(starts.collect());
+        let mut network = Network::from_initial_states(starts.collect());
         network.campaign(1);
         network.isolate(3);
         for _ in 0..10 {
@@ -212,26 +222,26 @@ mod mit6824 {
         network.heal();
         network.send_heartbeats(1);
         network.send_heartbeats(1);
-        assert_eq!(network.commits(), [10; 3]);
+        assert_eq!(network.commit_indexes(), [10; 3]);
     }
 
     #[test]
     fn old_term_entries_commit_with_next_command() {
-        let mut network = network(Preset::Mit6824);
+        let mut network = network_with_preset(Preset::Mit6824);
         network.campaign(1);
-        network.ignore(MessageKind::AppendResponse);
+        network.drop_messages_of_kind(MessageKind::AppendResponse);
         network.propose(1, "first");
         network.heal();
         network.campaign(2);
         network.send_heartbeats(2);
-        assert_eq!(network.commits(), [0; 3]);
+        assert_eq!(network.commit_indexes(), [0; 3]);
         network.propose(2, "second");
-        assert_eq!(network.commits(), [2; 3]);
+        assert_eq!(network.commit_indexes(), [2; 3]);
     }
 
     #[test]
     fn heartbeat_repeats_pending_snapshot_request() {
-        let mut network = network(Preset::Mit6824);
+        let mut network = network_with_preset(Preset::Mit6824);
         network.campaign(1);
         network.isolate(3);
         for _ in 0..5 {
@@ -246,28 +256,28 @@ mod mit6824 {
         network.member(1).auto_snapshot = true;
         network.send_heartbeats(1);
         network.send_heartbeats(1);
-        assert_eq!(network.commits(), [5; 3]);
+        assert_eq!(network.commit_indexes(), [5; 3]);
     }
 
     #[test]
-    fn compaction_during_snapshot_requests_no_other() {
-        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
+    fn compaction_does_not_request_snapshot_if_one_is_in_flight() {
+        let mut node = new_node(Preset::Mit6824, restored_log(&[1, 1]));
         elect(&mut node, &[2, 3]);
         node.propose("some data".into()).expect("propose failed");
-        drain(&mut node);
-        step(&mut node, 3, 2, matched(3));
-        drain(&mut node);
+        drain_messages(&mut node);
+        step(&mut node, 3, 2, append_matched(3));
+        drain_messages(&mut node);
         node.compact(index(2)).expect("compact failed");
-        step(&mut node, 2, 2, rejected(2, position(0, 0)));
-        assert_eq!(take(&mut node).snapshots_wanted.len(), 1);
+        step(&mut node, 2, 2, append_rejected(2, position(0, 0)));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted.len(), 1);
         let last = position(2, 1);
         let snapshot = crate::harness::snapshot(last, &[1, 2, 3]);
         node.send_snapshot(types::id::PeerId::new(2), snapshot)
             .expect("send failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         node.compact(index(3)).expect("compact failed");
         node.advance_ticks(1);
-        assert_eq!(take(&mut node).snapshots_wanted, []);
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, []);
     }
 }
 
@@ -279,14 +289,14 @@ mod etcd {
         let mut node = new_node(Preset::Etcd, Restored::default());
         node.campaign();
         assert_eq!(node.role(), Role::PreCandidate);
-        drain(&mut node);
-        step(&mut node, 2, 1, pre_vote(true));
+        drain_messages(&mut node);
+        step(&mut node, 2, 1, pre_vote_response(true));
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(1)));
     }
 
     #[test]
     fn isolated_leader_steps_down() {
-        let mut network = network(Preset::Etcd);
+        let mut network = network_with_preset(Preset::Etcd);
         network.campaign(1);
         network.isolate(1);
         for _ in 0..20 {
@@ -297,9 +307,9 @@ mod etcd {
 
     #[test]
     fn new_leader_commits_no_op() {
-        let mut network = network(Preset::Etcd);
+        let mut network = network_with_preset(Preset::Etcd);
         network.campaign(1);
-        assert_eq!(network.commits(), [1; 3]);
+        assert_eq!(network.commit_indexes(), [1; 3]);
         assert_eq!(network.node(3).log().entry(index(1)), Some(&no_op(1, 1)));
     }
 }
@@ -329,7 +339,7 @@ fn zero_append_limits_are_rejected() {
 
 #[test]
 fn zero_byte_limits_allow_one_entry_at_a_time() {
-    let mut network = Network::with(3, |config| Config {
+    let mut network = Network::with_config(3, |config| Config {
         limits: Limits {
             in_flight_bytes: 0,
             append_bytes: 0,
@@ -346,7 +356,7 @@ fn zero_byte_limits_allow_one_entry_at_a_time() {
     for _ in 0..5 {
         network.send_heartbeats(1);
     }
-    assert_eq!(network.commits(), [6; 3]);
+    assert_eq!(network.commit_indexes(), [6; 3]);
     assert_eq!(log_terms(network.node(3)), [1; 6]);
     let to_self = message(1, 1, 1, heartbeat(0));
     assert!(network.node_mut(1).step(to_self).is_err());

@@ -1,5 +1,6 @@
-//! All features together, under random faults: lost, duplicated and reordered messages, slow disks
-//! and state machines, crashes, partitions, membership changes, leadership transfers and snapshots.
+//! Tests all features together under random faults: lost, duplicated and reordered messages, slow
+//! disks and state machines, crashes, partitions, membership changes, leadership transfers and
+//! snapshots.
 //!
 //! The test checks that each term has at most one leader, that all peers apply the same entries,
 //! and that no peer rejects another's message as invalid. A read must see everything committed
@@ -15,14 +16,14 @@ use rand_xoshiro::Xoshiro256StarStar;
 use types::id::PeerId;
 use types::raft::{ConfChange, Preset, ReadId, Role, SingleChange, Transition};
 
-use crate::harness::{Network, change, peer, preset_config};
+use crate::harness::{Network, conf_change, peer, preset_config};
 
-const PEERS: u64 = 5;
-const STEPS: u32 = 3_000;
+const PEER_COUNT: u64 = 5;
+const STEPS_PER_RUN: u32 = 3_000;
 const TICK_US: u64 = 100_000;
 
-/// The fastest clock runs 1/25 faster than the slowest.
-const DRIFT_DIVISOR: u64 = 25;
+/// Sets the clock drift: the fastest clock runs 1/25 (4%) faster than the slowest.
+const CLOCK_DRIFT_DIVISOR: u64 = 25;
 
 struct RandomFaults<O: Instrumentation> {
     network: Network<O>,
@@ -51,7 +52,8 @@ impl<O: Instrumentation> RandomFaults<O> {
             };
             let config = Config {
                 limits,
-                // Otherwise the host would have to destroy a removed leader.
+                // A removed leader must step down by itself, because this test never destroys
+                // peers.
                 step_down_on_removal: true,
                 seed: seed.wrapping_mul(31) + id,
                 ..preset_config(preset, id, 3)
@@ -59,7 +61,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             (configure(config), Restored::default())
         };
         Self {
-            network: Network::instrumented((1..=PEERS).map(start).collect(), instrumentation),
+            network: Network::instrumented((1..=PEER_COUNT).map(start).collect(), instrumentation),
             rng: Xoshiro256StarStar::seed_from_u64(seed),
             min_read_index: BTreeMap::new(),
             confirmed_reads: 0,
@@ -72,57 +74,57 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.rng.next_u64() % bound
     }
 
-    fn any_peer(&mut self) -> u64 {
-        1 + self.random_below(PEERS)
+    fn random_peer(&mut self) -> u64 {
+        1 + self.random_below(PEER_COUNT)
     }
 
-    /// A leader, or any peer if there is none.
-    fn leader(&mut self) -> u64 {
-        let any = self.any_peer();
+    /// Returns the ID of a leader, or of a random peer if there is no leader.
+    fn pick_leader(&mut self) -> u64 {
+        let any = self.random_peer();
         let is_leader = |id: &u64| self.network.node(*id).role() == Role::Leader;
-        let after = (any..=PEERS).chain(1..any).find(is_leader);
+        let after = (any..=PEER_COUNT).chain(1..any).find(is_leader);
         after.unwrap_or(any)
     }
 
     /// Performs one random event.
     fn step(&mut self) {
-        let (id, leader) = (self.any_peer(), self.leader());
+        let (id, leader) = (self.random_peer(), self.pick_leader());
         match self.random_below(1_000) {
-            0..=549 => self.deliver(),
+            0..=549 => self.deliver_random_message(),
             550..=669 => self.tick(id, 1),
             670..=739 => self.propose(leader),
-            740..=759 => self.read(id),
-            760..=789 => self.read(leader),
-            790..=819 => self.change(leader),
-            820..=889 => self.finish_or_apply(id),
+            740..=759 => self.start_read(id),
+            760..=789 => self.start_read(leader),
+            790..=819 => self.propose_random_change(leader),
+            820..=889 => self.finish_write_and_apply(id),
             890..=899 => self.network.member(id).is_slow ^= true,
             900..=909 => self.network.member(id).defers_apply ^= true,
-            910..=919 => self.transfer(leader),
-            920..=924 => self.transfer(id),
-            925..=934 => self.compact(leader),
-            935..=944 => self.crash(id),
-            945..=954 => self.cut(id),
+            910..=919 => self.transfer_to_random_peer(leader),
+            920..=924 => self.transfer_to_random_peer(id),
+            925..=934 => self.compact_log(leader),
+            935..=944 => self.crash_peer(id),
+            945..=954 => self.inject_partition(id),
             955..=958 => self.network.heal(),
             959..=969 => self.fail_snapshots(leader),
             970..=974 => self.network.node_mut(id).forget_leader(),
             975..=984 => self.network.node_mut(id).campaign(),
-            _ => self.suspend(id),
+            _ => self.suspend_peer(id),
         }
         self.check_reads();
     }
 
     /// Simulates a process that was suspended for up to 24 ticks.
-    fn suspend(&mut self, id: u64) {
+    fn suspend_peer(&mut self, id: u64) {
         let ticks = u32::try_from(self.random_below(25)).expect("out of range");
         self.tick(id, ticks);
     }
 
-    fn deliver(&mut self) {
+    fn deliver_random_message(&mut self) {
         let waiting = self.network.in_transit.len() as u64;
         if waiting == 0 {
             return;
         }
-        // Usually the oldest message, sometimes another one.
+        // Deliver the oldest message 75% of the time, and a random one otherwise.
         let at = if self.random_below(4) == 0 {
             self.random_below(waiting)
         } else {
@@ -142,17 +144,17 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     /// Advances all clocks, each at its own speed, and the timers of one peer.
     fn tick(&mut self, id: u64, ticks: u32) {
-        self.now_us += u64::from(ticks) * TICK_US / PEERS;
-        for other in 1..=PEERS {
-            let now_us = self.clock(other);
+        self.now_us += u64::from(ticks) * TICK_US / PEER_COUNT;
+        for other in 1..=PEER_COUNT {
+            let now_us = self.local_clock_us(other);
             self.network.node_mut(other).set_clock(now_us);
         }
         self.network.node_mut(id).advance_ticks(ticks);
         self.network.process_readys(id);
     }
 
-    fn clock(&self, id: u64) -> u64 {
-        self.now_us + self.now_us * (id - 1) / (DRIFT_DIVISOR * (PEERS - 1))
+    fn local_clock_us(&self, id: u64) -> u64 {
+        self.now_us + self.now_us * (id - 1) / (CLOCK_DRIFT_DIVISOR * (PEER_COUNT - 1))
     }
 
     fn propose(&mut self, id: u64) {
@@ -161,9 +163,9 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.network.process_readys(id);
     }
 
-    fn read(&mut self, id: u64) {
+    fn start_read(&mut self, id: u64) {
         let read = self.min_read_index.len() as u64 + 1;
-        let commits = self.network.commits();
+        let commits = self.network.commit_indexes();
         let floor = commits.into_iter().max().unwrap_or(0);
         self.min_read_index.insert(read, floor);
         let _ = self.network.node_mut(id).read_index(ReadId(read));
@@ -182,9 +184,9 @@ impl<O: Instrumentation> RandomFaults<O> {
         }
     }
 
-    fn change(&mut self, id: u64) {
+    fn propose_random_change(&mut self, id: u64) {
         let single = |run: &mut Self| {
-            let target = PeerId::new(run.any_peer());
+            let target = PeerId::new(run.random_peer());
             match run.random_below(5) {
                 0..=2 => SingleChange::AddVoter(target),
                 3 => SingleChange::AddLearner(target),
@@ -196,10 +198,10 @@ impl<O: Instrumentation> RandomFaults<O> {
         let proposed = match self.random_below(6) {
             0 | 1 => ConfChange::single(first),
             2 => ConfChange::leave_joint(),
-            3 => change(Transition::JointExplicit, &[first, second]),
-            _ => change(Transition::Auto, &[first, second]),
+            3 => conf_change(Transition::JointExplicit, &[first, second]),
+            _ => conf_change(Transition::Auto, &[first, second]),
         };
-        if self.leaves_a_voter(id, &proposed) {
+        if self.has_voters_after(id, &proposed) {
             let _ = self.network.node_mut(id).propose_conf_change(&proposed);
         }
         self.network.process_readys(id);
@@ -207,24 +209,24 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     /// Whether the change leaves at least one voter. A single step could remove the last one, which
     /// would delete the group.
-    fn leaves_a_voter(&self, id: u64, change: &ConfChange) -> bool {
+    fn has_voters_after(&self, id: u64, change: &ConfChange) -> bool {
         let voters = self.network.node(id).conf_state().voters.len();
         voters > change.changes.len()
     }
 
-    fn finish_or_apply(&mut self, id: u64) {
+    fn finish_write_and_apply(&mut self, id: u64) {
         self.network.finish_write(id);
         self.network.apply(id);
         self.network.process_readys(id);
     }
 
-    fn transfer(&mut self, id: u64) {
-        let to = peer(self.any_peer());
+    fn transfer_to_random_peer(&mut self, id: u64) {
+        let to = peer(self.random_peer());
         let _ = self.network.node_mut(id).transfer_leader(to);
         self.network.process_readys(id);
     }
 
-    fn compact(&mut self, id: u64) {
+    fn compact_log(&mut self, id: u64) {
         let node = self.network.node(id);
         // While a snapshot is being written, the entries that it covers are no longer in the log.
         if node.applied_index() <= node.log().persisted() {
@@ -232,36 +234,36 @@ impl<O: Instrumentation> RandomFaults<O> {
         }
     }
 
-    fn crash(&mut self, id: u64) {
-        let clock_us = self.clock(id);
+    fn crash_peer(&mut self, id: u64) {
+        let clock_us = self.local_clock_us(id);
         self.network.member(id).config.clock_us = clock_us;
-        self.network.crash(id);
+        self.network.crash_and_restart(id);
         self.seen.insert(id, 0);
         self.network.process_readys(id);
     }
 
-    fn cut(&mut self, id: u64) {
-        let (other, leader) = (self.any_peer(), self.leader());
+    fn inject_partition(&mut self, id: u64) {
+        let (other, leader) = (self.random_peer(), self.pick_leader());
         match self.random_below(4) {
             0 => self.network.isolate(id),
             1 => self.network.isolate(leader),
-            2 => self.split(),
+            2 => self.partition_randomly(),
             _ => self.network.cut_one_way(id, other),
         }
     }
 
     /// Partitions the peers into two random groups.
-    fn split(&mut self) {
-        let sides = self.random_below(1 << PEERS);
+    fn partition_randomly(&mut self) {
+        let sides = self.random_below(1 << PEER_COUNT);
         let side = |id: u64| sides >> (id - 1) & 1;
-        for a in 1..=PEERS {
-            for b in (a + 1..=PEERS).filter(|&b| side(a) != side(b)) {
+        for a in 1..=PEER_COUNT {
+            for b in (a + 1..=PEER_COUNT).filter(|&b| side(a) != side(b)) {
                 self.network.cut(a, b);
             }
         }
     }
 
-    /// Reports all of the peer's in-flight snapshots as lost, whether or not they were.
+    /// Reports all of the peer's in-flight snapshots as lost, even if they will still be delivered.
     fn fail_snapshots(&mut self, id: u64) {
         let node = self.network.node_mut(id);
         let sent: Vec<PeerId> = node
@@ -281,7 +283,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     /// command.
     fn end_faults(&mut self) {
         self.network.heal();
-        for id in 1..=PEERS {
+        for id in 1..=PEER_COUNT {
             self.network.member(id).is_slow = false;
             self.network.member(id).defers_apply = false;
             while !self.network.member(id).writing.is_empty() {
@@ -291,24 +293,24 @@ impl<O: Instrumentation> RandomFaults<O> {
         }
         self.network.settle();
         for round in 0..2_000 {
-            for id in 1..=PEERS {
+            for id in 1..=PEER_COUNT {
                 self.tick(id, 1);
             }
             if round % 30 == 0 {
-                (1..=PEERS).for_each(|id| self.fail_snapshots(id));
+                (1..=PEER_COUNT).for_each(|id| self.fail_snapshots(id));
             }
             self.network.settle();
             if round % 10 == 9 && self.has_converged() {
                 return;
             }
         }
-        let states: Vec<_> = self.network.members.values().map(describe).collect();
+        let states: Vec<_> = self.network.members.values().map(describe_member).collect();
         panic!("no agreement: {states:#?}");
     }
 
     fn has_converged(&mut self) -> bool {
         let is_leader = |id: &u64| self.network.node(*id).role() == Role::Leader;
-        let leaders: Vec<u64> = (1..=PEERS).filter(is_leader).collect();
+        let leaders: Vec<u64> = (1..=PEER_COUNT).filter(is_leader).collect();
         let [leader] = leaders[..] else {
             return false;
         };
@@ -324,11 +326,11 @@ impl<O: Instrumentation> RandomFaults<O> {
         let last = node.log().last_index();
         let members = node.conf_state();
         let has_all = |id: u64| self.network.node(id).applied_index() == last;
-        !members.is_joint() && (1..=PEERS).all(|id| !members.contains(peer(id)) || has_all(id))
+        !members.is_joint() && (1..=PEER_COUNT).all(|id| !members.contains(peer(id)) || has_all(id))
     }
 }
 
-fn describe<O: Instrumentation>(member: &crate::harness::Member<O>) -> String {
+fn describe_member<O: Instrumentation>(member: &crate::harness::Member<O>) -> String {
     let node = &member.node;
     format!(
         "{:?} {:?} {:?} leader {:?} last {} applied {} {:?} {:?}",
@@ -345,7 +347,7 @@ fn describe<O: Instrumentation>(member: &crate::harness::Member<O>) -> String {
     )
 }
 
-/// Totals across several runs, used to check that the runs were not trivial.
+/// Totals across several runs, used to check that the runs made progress.
 #[derive(Debug, Default)]
 struct Totals {
     commits: u64,
@@ -367,11 +369,11 @@ fn run_seeds_instrumented(
     let mut totals = Totals::default();
     for seed in seeds {
         let mut run = RandomFaults::new(seed, preset, instrumentation, &configure);
-        for _ in 0..STEPS {
+        for _ in 0..STEPS_PER_RUN {
             run.step();
         }
         run.end_faults();
-        totals.commits += run.network.commits().into_iter().max().unwrap_or(0);
+        totals.commits += run.network.commit_indexes().into_iter().max().unwrap_or(0);
         totals.terms += run.network.terms().into_iter().max().unwrap_or(0);
         totals.reads += run.confirmed_reads;
         let kind = types::raft::MessageKind::Snapshot;
@@ -380,29 +382,29 @@ fn run_seeds_instrumented(
     totals
 }
 
-const SEEDS: u64 = 100;
+const SEED_COUNT: u64 = 100;
 
-/// Checks that the runs were not trivial.
-fn check_totals(totals: &Totals) {
-    let runs = usize::try_from(SEEDS).expect("out of range");
-    assert!(totals.commits > SEEDS * 10, "{totals:?}");
+/// Checks that the runs exercised commits, reads, snapshots and elections.
+fn assert_runs_made_progress(totals: &Totals) {
+    let runs = usize::try_from(SEED_COUNT).expect("out of range");
+    assert!(totals.commits > SEED_COUNT * 10, "{totals:?}");
     assert!(totals.reads > runs && totals.snapshots > runs, "{totals:?}");
-    assert!(totals.terms > SEEDS * 3, "{totals:?}");
+    assert!(totals.terms > SEED_COUNT * 3, "{totals:?}");
 }
 
 #[test]
 fn tinykv_preset_is_safe_and_converges() {
-    check_totals(&run_seeds(0..SEEDS, Preset::TinyKv, |config| config));
+    assert_runs_made_progress(&run_seeds(0..SEED_COUNT, Preset::TinyKv, |config| config));
 }
 
 #[test]
 fn etcd_preset_is_safe_and_converges() {
-    check_totals(&run_seeds(0..SEEDS, Preset::Etcd, |config| config));
+    assert_runs_made_progress(&run_seeds(0..SEED_COUNT, Preset::Etcd, |config| config));
 }
 
 #[test]
 fn mit6824_preset_is_safe_and_converges() {
-    check_totals(&run_seeds(0..SEEDS, Preset::Mit6824, |config| config));
+    assert_runs_made_progress(&run_seeds(0..SEED_COUNT, Preset::Mit6824, |config| config));
 }
 
 #[test]
@@ -414,20 +416,24 @@ fn lease_reads_are_never_stale() {
         }),
         ..config
     };
-    check_totals(&run_seeds(0..SEEDS, Preset::TinyKv, with_lease));
-    check_totals(&run_seeds(SEEDS..2 * SEEDS, Preset::Etcd, with_lease));
+    assert_runs_made_progress(&run_seeds(0..SEED_COUNT, Preset::TinyKv, with_lease));
+    assert_runs_made_progress(&run_seeds(
+        SEED_COUNT..2 * SEED_COUNT,
+        Preset::Etcd,
+        with_lease,
+    ));
 }
 
 /// Checks that the same runs fail when a bug is injected, so that passing is meaningful.
-mod detects {
+mod injected_bugs {
     use raft::rules::{PersistCheck, Release};
     use raft::{CORRECT, Instrumented, Rules};
 
     use super::*;
 
-    /// Runs seeds starting at `first`, which is known to expose the bug. Later seeds are a
-    /// fallback.
-    fn run_seeds_with(
+    /// Runs seeds starting at `first`, which is known to expose the bug. If that seed stops
+    /// exposing it, the following seeds are tried.
+    fn run_seeds_with_rules(
         first: u64,
         rules: &'static Rules,
         preset: Preset,
@@ -438,7 +444,7 @@ mod detects {
             trace: false,
         };
         run_seeds_instrumented(
-            first..first + 100 * SEEDS,
+            first..first + 100 * SEED_COUNT,
             preset,
             instrumentation,
             configure,
@@ -447,22 +453,22 @@ mod detects {
 
     #[test]
     #[should_panic(expected = "is below")]
-    fn read_confirmed_by_old_round() {
+    fn detects_read_confirmed_by_old_round() {
         static RULES: Rules = Rules {
             required_read_round: |round| round,
             ..CORRECT
         };
-        run_seeds_with(31, &RULES, Preset::TinyKv, |config| config);
+        run_seeds_with_rules(31, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "is below")]
-    fn lease_without_expiry() {
+    fn detects_lease_that_never_expires() {
         static RULES: Rules = Rules {
             holds_lease: |check| check.until_us.is_some(),
             ..CORRECT
         };
-        run_seeds_with(73, &RULES, Preset::TinyKv, |config| Config {
+        run_seeds_with_rules(73, &RULES, Preset::TinyKv, |config| Config {
             lease: Some(Lease {
                 duration_us: 900_000,
                 refusal_us: 1_000_000,
@@ -473,41 +479,41 @@ mod detects {
 
     #[test]
     #[should_panic]
-    fn messages_sent_before_persisting() {
+    fn detects_messages_sent_before_persisting() {
         static RULES: Rules = Rules {
             release: |_: &PersistCheck| Release::Immediate,
             ..CORRECT
         };
-        run_seeds_with(0, &RULES, Preset::TinyKv, |config| config);
+        run_seeds_with_rules(0, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
-    fn learner_counted_in_quorum() {
+    fn detects_learner_counted_in_quorum() {
         static RULES: Rules = Rules {
             counts_toward_quorum: |_| true,
             ..CORRECT
         };
-        run_seeds_with(105, &RULES, Preset::TinyKv, |config| config);
+        run_seeds_with_rules(105, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
-    fn joint_quorum_ignoring_outgoing_voters() {
+    fn detects_joint_quorum_ignoring_outgoing_voters() {
         static RULES: Rules = Rules {
             joint_quorum_index: |incoming, _| incoming,
             ..CORRECT
         };
-        run_seeds_with(3_462, &RULES, Preset::Etcd, |config| config);
+        run_seeds_with_rules(3_462, &RULES, Preset::Etcd, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "no agreement")]
-    fn transfer_without_timeout() {
+    fn detects_transfer_that_never_times_out() {
         static RULES: Rules = Rules {
             should_abort_transfer: |_| false,
             ..CORRECT
         };
-        run_seeds_with(2_275, &RULES, Preset::TinyKv, |config| config);
+        run_seeds_with_rules(2_275, &RULES, Preset::TinyKv, |config| config);
     }
 }

@@ -5,9 +5,10 @@ use raft::{Config, Limits, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, acknowledge, config, drain, elect, elect_and_commit, heartbeat, heartbeat_response,
-    heartbeat_with_round, index, message, new_node, peer, peers, position, preset_config, read,
-    remove, request_vote, restored_with, start, step, take, vote,
+    Network, acknowledge, config, drain_messages, drain_readys, elect, elect_and_commit, heartbeat,
+    heartbeat_response, heartbeat_with_round, index, message, new_node, peer, peers, position,
+    preset_config, read_state, remove_member, request_vote, request_vote_response, restored_with,
+    start, step,
 };
 
 fn leader() -> RawNode {
@@ -31,7 +32,7 @@ fn network() -> Network {
 fn read_waits_for_heartbeat_round() {
     let mut node = leader();
     request_read(&mut node, 7);
-    let taken = take(&mut node);
+    let taken = drain_readys(&mut node);
     assert_eq!(taken.reads, []);
     assert_eq!(
         taken.messages,
@@ -41,22 +42,22 @@ fn read_waits_for_heartbeat_round() {
         ],
     );
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, [read(7, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
     // A second response to the same round confirms nothing new.
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, []);
+    assert_eq!(drain_readys(&mut node).reads, []);
 }
 
 #[test]
 fn heartbeats_have_no_round_without_pending_reads() {
     let mut node = leader();
     request_read(&mut node, 7);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    drain(&mut node);
+    drain_messages(&mut node);
     node.advance_ticks(1);
     assert_eq!(
-        drain(&mut node),
+        drain_messages(&mut node),
         [
             message(1, 2, 1, heartbeat(1)),
             message(1, 3, 1, heartbeat(1)),
@@ -72,22 +73,22 @@ fn read_waits_for_first_commit_in_term() {
         restored_with(crate::harness::hard_state(1, 0, 1), &[1, 1]),
     );
     elect(&mut node, &[2]);
-    drain(&mut node);
+    drain_messages(&mut node);
     request_read(&mut node, 7);
-    let taken = take(&mut node);
+    let taken = drain_readys(&mut node);
     assert_eq!((taken.messages.len(), taken.reads.len()), (0, 0));
     node.advance_ticks(1);
     assert_eq!(
-        drain(&mut node)[0].body,
+        drain_messages(&mut node)[0].body,
         heartbeat(0),
         "no round is started"
     );
     // The new leader does not know yet whether entry 2 of the last term is committed.
     acknowledge(&mut node, &[2]);
     assert_eq!(node.commit(), index(3));
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 2, heartbeat_response(3, 3, 1));
-    assert_eq!(take(&mut node).reads, [read(7, 3)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 3)]);
 }
 
 #[test]
@@ -96,25 +97,25 @@ fn one_round_confirms_all_earlier_reads() {
     for id in 1..=5 {
         request_read(&mut node, id);
     }
-    let beats = drain(&mut node);
+    let beats = drain_messages(&mut node);
     assert_eq!(beats.len(), 2, "one heartbeat per follower");
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
-    let expected: Vec<_> = (1..=5).map(|id| read(id, 1)).collect();
-    assert_eq!(take(&mut node).reads, expected);
+    let expected: Vec<_> = (1..=5).map(|id| read_state(id, 1)).collect();
+    assert_eq!(drain_readys(&mut node).reads, expected);
 }
 
 #[test]
 fn earlier_round_does_not_confirm_read() {
     let mut node = leader();
     request_read(&mut node, 1);
-    drain(&mut node);
+    drain_messages(&mut node);
     request_read(&mut node, 2);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, [read(1, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(1, 1)]);
     step(&mut node, 3, 1, heartbeat_response(1, 1, 2));
-    assert_eq!(take(&mut node).reads, [read(2, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(2, 1)]);
 }
 
 #[test]
@@ -122,39 +123,42 @@ fn later_round_confirms_earlier_reads() {
     let mut node = leader();
     for id in 1..=3 {
         request_read(&mut node, id);
-        drain(&mut node);
+        drain_messages(&mut node);
     }
     step(&mut node, 2, 1, heartbeat_response(1, 1, 3));
-    assert_eq!(take(&mut node).reads, [read(1, 1), read(2, 1), read(3, 1)]);
+    assert_eq!(
+        drain_readys(&mut node).reads,
+        [read_state(1, 1), read_state(2, 1), read_state(3, 1)]
+    );
 }
 
 #[test]
 fn read_index_is_commit_index_at_request_time() {
     let mut node = leader();
     request_read(&mut node, 1);
-    drain(&mut node);
+    drain_messages(&mut node);
     node.propose("later".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[2]);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(2, 2, 1));
     assert_eq!(node.commit(), index(2));
-    assert_eq!(take(&mut node).reads, [read(1, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(1, 1)]);
 }
 
 #[test]
 fn single_voter_confirms_own_reads() {
     let mut network = Network::new(1);
     network.campaign(1);
-    network.read(1, 7);
-    assert_eq!(network.member(1).reads, [read(7, 1)]);
+    network.read_index(1, 7);
+    assert_eq!(network.member(1).reads, [read_state(7, 1)]);
 }
 
 #[test]
 fn follower_forwards_read_to_leader() {
     let mut network = network();
-    network.read(2, 7);
-    assert_eq!(network.member(2).reads, [read(7, 2)]);
+    network.read_index(2, 7);
+    assert_eq!(network.member(2).reads, [read_state(7, 2)]);
     assert_eq!(network.member(1).reads, []);
 }
 
@@ -163,27 +167,27 @@ fn follower_read_requires_known_leader() {
     let mut node = new_node(2, 3, Restored::default());
     assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
     step(&mut node, 1, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     request_read(&mut node, 1);
     let body = MessageBody::ReadIndex { id: ReadId(1) };
-    assert_eq!(drain(&mut node), [message(2, 1, 1, body)]);
+    assert_eq!(drain_messages(&mut node), [message(2, 1, 1, body)]);
 }
 
 #[test]
 fn non_leader_ignores_forwarded_read() {
     let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     let body = MessageBody::ReadIndex { id: ReadId(1) };
     step(&mut node, 3, 1, body);
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
 fn deposed_leader_never_confirms_read() {
     let mut network = network();
     network.isolate(1);
-    network.read(1, 7);
+    network.read_index(1, 7);
     network.campaign(2);
     network.propose(2, "the leader does not know this");
     network.heal();
@@ -198,41 +202,41 @@ fn deposed_leader_never_confirms_read() {
 fn re_elected_leader_drops_reads_from_earlier_term() {
     let mut node = leader();
     request_read(&mut node, 7);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 2, request_vote(position(9, 2)));
     elect(&mut node, &[2]);
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[2, 3]);
-    drain(&mut node);
-    // First a response to a round from the earlier term, then one from this term with the same
-    // round number.
+    drain_messages(&mut node);
+    // Deliver a response to a round from the earlier term, then a response from this term with the
+    // same round number. Neither may confirm the old read.
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 3, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, []);
+    assert_eq!(drain_readys(&mut node).reads, []);
     assert_eq!(node.role(), Role::Leader);
 }
 
 #[test]
 fn lost_round_is_recovered_by_next_heartbeat() {
     let mut network = network();
-    network.ignore(MessageKind::Heartbeat);
-    network.read(1, 7);
+    network.drop_messages_of_kind(MessageKind::Heartbeat);
+    network.read_index(1, 7);
     assert_eq!(network.member(1).reads, []);
     network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.member(1).reads, [read(7, 2)]);
+    assert_eq!(network.member(1).reads, [read_state(7, 2)]);
 }
 
 #[test]
 fn retry_recovers_lost_read_response() {
     let mut network = network();
-    network.ignore(MessageKind::ReadIndexResponse);
-    network.read(2, 7);
+    network.drop_messages_of_kind(MessageKind::ReadIndexResponse);
+    network.read_index(2, 7);
     assert_eq!(network.member(2).reads, []);
     network.heal();
     network.propose(1, "between");
-    network.read(2, 7);
-    assert_eq!(network.member(2).reads, [read(7, 3)]);
+    network.read_index(2, 7);
+    assert_eq!(network.member(2).reads, [read_state(7, 3)]);
 }
 
 #[test]
@@ -242,7 +246,10 @@ fn duplicate_read_gets_two_valid_responses() {
     network.inject(2, 1, 1, body.clone());
     network.propose(1, "between");
     network.inject(2, 1, 1, body);
-    assert_eq!(network.member(2).reads, [read(7, 2), read(7, 3)]);
+    assert_eq!(
+        network.member(2).reads,
+        [read_state(7, 2), read_state(7, 3)]
+    );
 }
 
 #[test]
@@ -265,9 +272,12 @@ fn pending_reads_are_limited() {
     // A forwarded read is dropped at the limit. The follower must retry.
     let body = MessageBody::ReadIndex { id: ReadId(4) };
     step(&mut node, 2, 1, body);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, [read(1, 1), read(2, 1)]);
+    assert_eq!(
+        drain_readys(&mut node).reads,
+        [read_state(1, 1), read_state(2, 1)]
+    );
     request_read(&mut node, 3);
 }
 
@@ -293,12 +303,12 @@ fn learner_response_does_not_confirm_read() {
     };
     let mut node = leader_with_conf(conf_state, &[2, 3]);
     request_read(&mut node, 7);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 4, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 5, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, []);
+    assert_eq!(drain_readys(&mut node).reads, []);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, [read(7, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
 }
 
 #[test]
@@ -310,12 +320,12 @@ fn joint_config_read_needs_both_majorities() {
     };
     let mut node = leader_with_conf(conf_state, &[2, 3, 4, 5]);
     request_read(&mut node, 7);
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, []);
+    assert_eq!(drain_readys(&mut node).reads, []);
     step(&mut node, 5, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(take(&mut node).reads, [read(7, 1)]);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
 }
 
 #[test]
@@ -324,68 +334,69 @@ fn shrinking_quorum_confirms_pending_read() {
     network.campaign(1);
     network.isolate(2);
     network.isolate(3);
-    network.read(1, 7);
+    network.read_index(1, 7);
     assert_eq!(network.member(1).reads, []);
     for id in [2, 3] {
         let node = network.node_mut(1);
-        node.apply_conf_change(&remove(id)).expect("apply failed");
+        node.apply_conf_change(&remove_member(id))
+            .expect("apply failed");
     }
     network.settle();
-    assert_eq!(network.member(1).reads, [read(7, 1)]);
+    assert_eq!(network.member(1).reads, [read_state(7, 1)]);
 }
 
 #[test]
-fn read_sends_round_with_heartbeat_as_append() {
+fn read_index_works_when_heartbeats_are_appends() {
     let starts = (1..=3).map(|id| (preset_config(Preset::Mit6824, id, 3), Restored::default()));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
-    network.read(1, 6);
+    network.read_index(1, 6);
     assert_eq!(
         network.member(1).reads,
         [],
         "no commit in the current term yet"
     );
     network.propose(1, "the first of its term");
-    assert_eq!(network.member(1).reads, [read(6, 1)]);
-    network.read(3, 7);
-    assert_eq!(network.member(3).reads, [read(7, 1)]);
+    assert_eq!(network.member(1).reads, [read_state(6, 1)]);
+    network.read_index(3, 7);
+    assert_eq!(network.member(3).reads, [read_state(7, 1)]);
     network.send_heartbeats(1);
     assert_eq!(network.count_sent(MessageKind::Heartbeat), 4);
 }
 
 #[test]
-fn lost_round_is_resent_with_heartbeat_as_append() {
+fn lost_round_is_resent_when_heartbeats_are_appends() {
     let starts = (1..=3).map(|id| (preset_config(Preset::Mit6824, id, 3), Restored::default()));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     network.propose(1, "the first of its term");
-    network.ignore(MessageKind::Heartbeat);
-    network.read(1, 7);
+    network.drop_messages_of_kind(MessageKind::Heartbeat);
+    network.read_index(1, 7);
     network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.member(1).reads, [read(7, 1)]);
+    assert_eq!(network.member(1).reads, [read_state(7, 1)]);
 }
 
 #[test]
 fn vote_does_not_confirm_read() {
     let mut node = leader();
     request_read(&mut node, 7);
-    drain(&mut node);
-    step(&mut node, 2, 1, vote(true));
+    drain_messages(&mut node);
+    step(&mut node, 2, 1, request_vote_response(true));
     acknowledge(&mut node, &[2, 3]);
-    assert_eq!(take(&mut node).reads, []);
+    assert_eq!(drain_readys(&mut node).reads, []);
 }
 
 #[test]
 fn stale_heartbeat_response_has_round_zero() {
     let mut follower = new_node(2, 3, Restored::default());
     step(&mut follower, 1, 3, heartbeat(0));
-    drain(&mut follower);
+    drain_messages(&mut follower);
     // If peer 1 is re-elected, its rounds restart at 1, so the response to this stale heartbeat
     // must not carry round 5.
     step(&mut follower, 1, 1, heartbeat_with_round(0, 5));
     assert_eq!(
-        drain(&mut follower),
+        drain_messages(&mut follower),
         [message(2, 1, 3, heartbeat_response(0, 0, 0))]
     );
 }

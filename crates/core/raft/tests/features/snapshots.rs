@@ -5,35 +5,36 @@ use raft::{CompactError, RawNode, Ready, Restored, SnapshotError, StepError};
 use types::raft::{ConfState, MessageKind, Role, Snapshot};
 
 use crate::harness::{
-    Network, acknowledge, append, apply, config, drain, elect, elect_and_commit, entry, hard_state,
-    heartbeat_response, index, log_terms, matched, message, new_node, no_op, peer, peers, position,
-    rejected, restored_snapshot, restored_with, snapshot, snapshot_body, start, step, take, term,
+    Network, acknowledge, append, append_matched, append_rejected, apply, config, drain_messages,
+    drain_readys, elect, elect_and_commit, entry, hard_state, heartbeat_response, index, log_terms,
+    message, new_node, no_op, peer, peers, position, restored_snapshot, restored_with, snapshot,
+    snapshot_body, start, step, term,
 };
 
 const VOTERS: &[u64] = &[1, 2, 3];
 
 /// Returns leader 1 of term 2. Its log is compacted up to index 10 and holds only its no-op at 11,
 /// which peer 3 also has. Peer 2 has no entries and needs a snapshot.
-fn leader() -> RawNode {
+fn compacted_leader() -> RawNode {
     let mut node = new_node(1, 3, restored_snapshot(position(10, 1), VOTERS));
     elect_and_commit(&mut node, &[3]);
-    step(&mut node, 2, 2, rejected(10, position(0, 0)));
+    step(&mut node, 2, 2, append_rejected(10, position(0, 0)));
     node
 }
 
-/// Like [`leader`], after it sent a snapshot to peer 2.
-fn leader_after_send() -> RawNode {
-    let mut node = leader();
-    drain(&mut node);
+/// Like [`compacted_leader`], but the leader has already sent a snapshot to peer 2.
+fn leader_with_snapshot_in_flight() -> RawNode {
+    let mut node = compacted_leader();
+    drain_messages(&mut node);
     node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
         .expect("send failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
 /// Returns a three-peer network in which `follower` missed `entries` entries that leader 1 has
 /// since compacted.
-fn with_outdated_follower(follower: u64, entries: usize) -> Network {
+fn network_with_lagging_follower(follower: u64, entries: usize) -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
     network.isolate(follower);
@@ -45,18 +46,19 @@ fn with_outdated_follower(follower: u64, entries: usize) -> Network {
     network
 }
 
-/// Peer 2 as a follower with entries of these terms. The first `commit` entries are committed.
-fn follower(terms: &[u64], commit: u64) -> RawNode {
+/// Returns peer 2 as a follower whose log has one entry for each term in `terms`. The first
+/// `commit` entries are committed.
+fn follower_with_log(terms: &[u64], commit: u64) -> RawNode {
     let mut node = new_node(2, 3, restored_with(hard_state(2, 0, commit), terms));
-    drain(&mut node);
+    drain_messages(&mut node);
     node
 }
 
-fn ready(node: &mut RawNode) -> Ready {
+fn take_ready(node: &mut RawNode) -> Ready {
     node.ready().expect("no Ready")
 }
 
-fn state(node: &RawNode) -> ProgressState {
+fn follower_state(node: &RawNode) -> ProgressState {
     let progress = node.progress().find(|follower| follower.id() == peer(2));
     progress.map(Progress::state).expect("no progress")
 }
@@ -66,32 +68,35 @@ mod leader_side {
 
     #[test]
     fn snapshot_is_requested_from_host_once() {
-        let mut node = leader();
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
-        assert_eq!(state(&node), ProgressState::Snapshot { last: None });
+        let mut node = compacted_leader();
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
+        assert_eq!(
+            follower_state(&node),
+            ProgressState::Snapshot { last: None }
+        );
         node.propose("some data".into()).expect("propose failed");
-        let taken = take(&mut node);
+        let taken = drain_readys(&mut node);
         assert_eq!(taken.snapshots_wanted, []);
         assert!(taken.messages.iter().all(|m| m.to != peer(2)));
     }
 
     #[test]
     fn snapshot_request_repeats_on_heartbeat_response() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         node.advance_ticks(1);
-        assert_eq!(take(&mut node).snapshots_wanted, []);
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, []);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
     }
 
     #[test]
     fn only_heartbeats_are_sent_during_snapshot() {
-        let mut node = leader_after_send();
+        let mut node = leader_with_snapshot_in_flight();
         node.propose("some data".into()).expect("propose failed");
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         let kinds = |node: &mut RawNode| {
-            let sent = drain(node).into_iter().filter(|m| m.to == peer(2));
+            let sent = drain_messages(node).into_iter().filter(|m| m.to == peer(2));
             sent.map(|m| m.body.kind()).collect::<Vec<_>>()
         };
         assert_eq!(kinds(&mut node), []);
@@ -101,73 +106,76 @@ mod leader_side {
 
     #[test]
     fn appends_resume_after_snapshot_ack() {
-        let mut node = leader_after_send();
-        step(&mut node, 2, 2, matched(10));
+        let mut node = leader_with_snapshot_in_flight();
+        step(&mut node, 2, 2, append_matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
-        assert_eq!(drain(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(state(&node), ProgressState::Replicate);
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
+        assert_eq!(follower_state(&node), ProgressState::Replicate);
     }
 
     #[test]
     fn ack_of_older_snapshot_resumes_appends() {
-        let mut node = leader_after_send();
+        let mut node = leader_with_snapshot_in_flight();
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
-        drain(&mut node);
+        drain_messages(&mut node);
         node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
             .expect("send failed");
-        drain(&mut node);
-        step(&mut node, 2, 2, matched(10));
+        drain_messages(&mut node);
+        step(&mut node, 2, 2, append_matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
-        assert_eq!(drain(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(state(&node), ProgressState::Replicate);
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
+        assert_eq!(follower_state(&node), ProgressState::Replicate);
     }
 
     #[test]
-    fn ack_below_snapshot_keeps_snapshot_state() {
-        let mut node = leader_after_send();
-        step(&mut node, 2, 2, matched(4));
+    fn ack_below_snapshot_index_does_not_resume_appends() {
+        let mut node = leader_with_snapshot_in_flight();
+        step(&mut node, 2, 2, append_matched(4));
         let last = Some(index(10));
-        assert_eq!(state(&node), ProgressState::Snapshot { last });
+        assert_eq!(follower_state(&node), ProgressState::Snapshot { last });
     }
 
     #[test]
     fn failed_snapshot_is_retried_after_heartbeat() {
-        let mut node = leader_after_send();
+        let mut node = leader_with_snapshot_in_flight();
         node.report_snapshot(peer(2), false);
-        let taken = take(&mut node);
+        let taken = drain_readys(&mut node);
         assert_eq!(taken.messages, []);
         assert_eq!(taken.snapshots_wanted, []);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
         node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
             .expect("send failed");
     }
 
     #[test]
     fn delivered_snapshot_is_followed_by_probe() {
-        let mut node = leader_after_send();
+        let mut node = leader_with_snapshot_in_flight();
         node.report_snapshot(peer(2), true);
-        assert_eq!(drain(&mut node), []);
+        assert_eq!(drain_messages(&mut node), []);
         step(&mut node, 2, 2, heartbeat_response(10, 10, 0));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
-        assert_eq!(drain(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(state(&node), ProgressState::Probe { waiting: true });
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
+        assert_eq!(
+            follower_state(&node),
+            ProgressState::Probe { waiting: true }
+        );
     }
 
     #[test]
     fn snapshot_is_requested_again_after_host_failure() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
     }
 
     #[test]
-    fn report_without_pending_snapshot_is_ignored() {
-        let mut node = leader();
-        drain(&mut node);
+    fn snapshot_report_is_ignored_if_none_is_pending() {
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         let before: Vec<_> = node.progress().cloned().collect();
         node.report_snapshot(peer(3), false);
         node.report_snapshot(peer(9), true);
@@ -178,8 +186,8 @@ mod leader_side {
 
     #[test]
     fn unrequested_snapshot_is_rejected() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         let at_10 = || snapshot(position(10, 1), VOTERS);
         for other in [1, 3, 9] {
             let to = peer(other);
@@ -193,8 +201,8 @@ mod leader_side {
 
     #[test]
     fn snapshot_older_than_log_is_rejected() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         let last = position(9, 1);
         let truncated = position(10, 1);
         let result = node.send_snapshot(peer(2), snapshot(last, VOTERS));
@@ -203,8 +211,8 @@ mod leader_side {
 
     #[test]
     fn mismatched_or_unapplied_snapshot_is_rejected() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         node.propose("not committed".into())
             .expect("propose failed");
         for last in [position(10, 2), position(12, 2), position(13, 2)] {
@@ -218,8 +226,8 @@ mod leader_side {
 
     #[test]
     fn deposed_leader_sends_no_snapshot() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         step(&mut node, 3, 3, crate::harness::heartbeat(0));
         let result = node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS));
         assert_eq!(result, Err(SnapshotError::NotWanted { to: peer(2) }));
@@ -232,13 +240,13 @@ mod leader_side {
         for _ in 0..3 {
             node.propose("some data".into()).expect("propose failed");
         }
-        drain(&mut node);
+        drain_messages(&mut node);
         let to = index(1);
         let result = node.compact(to);
         let applied = index(0);
         assert_eq!(result, Err(CompactError::NotApplied { to, applied }));
-        step(&mut node, 2, 1, matched(3));
-        drain(&mut node);
+        step(&mut node, 2, 1, append_matched(3));
+        drain_messages(&mut node);
         assert!(node.compact(index(4)).is_err());
         node.compact(index(3)).expect("compact failed");
         assert_eq!(node.log().truncated(), position(3, 1));
@@ -249,8 +257,8 @@ mod leader_side {
 
     #[test]
     fn compacting_to_earlier_index_is_a_no_op() {
-        let mut node = leader();
-        drain(&mut node);
+        let mut node = compacted_leader();
+        drain_messages(&mut node);
         node.compact(index(11)).expect("compact failed");
         node.compact(index(4)).expect("compact failed");
         assert_eq!(node.log().truncated(), position(11, 2));
@@ -258,29 +266,29 @@ mod leader_side {
 
     #[test]
     fn lagging_follower_gets_snapshot_after_compaction() {
-        let mut network = with_outdated_follower(2, 10);
+        let mut network = network_with_lagging_follower(2, 10);
         network.send_heartbeats(1);
         network.propose(1, "behind it");
         assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
-        assert_eq!(network.commits(), [12; 3]);
+        assert_eq!(network.commit_indexes(), [12; 3]);
         assert_eq!(network.node(2).log().truncated(), position(11, 1));
-        assert_eq!(network.applied(2), ["behind it"]);
+        assert_eq!(network.applied_commands(2), ["behind it"]);
     }
 
     #[test]
-    fn compaction_past_sent_snapshot_requires_another() {
-        let mut node = leader_after_send();
+    fn compacting_past_sent_snapshot_triggers_new_snapshot() {
+        let mut node = leader_with_snapshot_in_flight();
         node.compact(index(11)).expect("compact failed");
-        step(&mut node, 2, 2, matched(10));
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
+        step(&mut node, 2, 2, append_matched(10));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
         let conf_state = node.conf_state().clone();
         let newer = Snapshot {
             conf_state,
             ..snapshot(position(11, 2), VOTERS)
         };
         node.send_snapshot(peer(2), newer).expect("send failed");
-        step(&mut node, 2, 2, matched(11));
-        assert_eq!(state(&node), ProgressState::Replicate);
+        step(&mut node, 2, 2, append_matched(11));
+        assert_eq!(follower_state(&node), ProgressState::Replicate);
     }
 }
 
@@ -307,7 +315,7 @@ mod forced {
         assert_eq!(network.node(2).log().truncated(), position(3, 1));
         assert_eq!(network.node(3).log().truncated(), position(0, 0));
         network.propose(1, "behind it");
-        assert_eq!(network.commits(), [4; 3]);
+        assert_eq!(network.commit_indexes(), [4; 3]);
     }
 
     #[test]
@@ -315,14 +323,17 @@ mod forced {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         node.propose("on its way".into()).expect("propose failed");
-        drain(&mut node);
+        drain_messages(&mut node);
         node.force_snapshot(peer(2));
-        step(&mut node, 2, 1, matched(2));
-        assert_eq!(state(&node), ProgressState::Snapshot { last: None });
-        step(&mut node, 3, 1, matched(3));
-        drain(&mut node);
+        step(&mut node, 2, 1, append_matched(2));
+        assert_eq!(
+            follower_state(&node),
+            ProgressState::Snapshot { last: None }
+        );
+        step(&mut node, 3, 1, append_matched(3));
+        drain_messages(&mut node);
         step(&mut node, 2, 1, heartbeat_response(2, 2, 0));
-        assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
+        assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
     }
 
     #[test]
@@ -330,23 +341,26 @@ mod forced {
         let mut network = synced_network(2);
         network.node_mut(1).force_snapshot(peer(2));
         network.propose(1, "more data");
-        assert_eq!(network.commits(), [2; 2]);
+        assert_eq!(network.commit_indexes(), [2; 2]);
         for _ in 0..40 {
             network.send_heartbeats(1);
         }
         assert_eq!(network.count_sent(MessageKind::Snapshot), 0);
-        assert_eq!(network.commits(), [4; 2]);
+        assert_eq!(network.commit_indexes(), [4; 2]);
     }
 
     #[test]
-    fn read_rounds_do_not_expire_forced_snapshot() {
+    fn heartbeat_responses_do_not_expire_forced_snapshot() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         node.force_snapshot(peer(2));
         for _ in 0..100 {
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         }
-        assert_eq!(state(&node), ProgressState::Snapshot { last: None });
+        assert_eq!(
+            follower_state(&node),
+            ProgressState::Snapshot { last: None }
+        );
     }
 }
 
@@ -355,7 +369,7 @@ mod follower_side {
 
     #[test]
     fn snapshot_replaces_log_and_membership() {
-        let mut node = follower(&[1, 1, 1], 1);
+        let mut node = follower_with_log(&[1, 1, 1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), &[1, 2, 4]));
         assert_eq!(node.log().truncated(), position(10, 1));
         assert_eq!(node.log().last_index(), index(10));
@@ -365,66 +379,69 @@ mod follower_side {
 
     #[test]
     fn snapshot_ack_waits_for_persistence() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let ready = ready(&mut node);
+        let ready = take_ready(&mut node);
         assert_eq!(
             ready.snapshot,
             Some(Box::new(snapshot(position(10, 1), VOTERS)))
         );
         assert!(ready.must_persist());
         assert_eq!((ready.messages, ready.committed.to_vec()), (vec![], vec![]));
-        let response = message(2, 1, 2, matched(10));
+        let response = message(2, 1, 2, append_matched(10));
         assert_eq!(ready.messages_after_persist, [response]);
         assert_eq!(ready.hard_state, Some(hard_state(2, 0, 10)));
     }
 
     #[test]
     fn later_entries_wait_for_snapshot_persistence() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let first = ready(&mut node);
+        let first = take_ready(&mut node);
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
         step(&mut node, 1, 2, body);
-        let second = ready(&mut node);
+        let second = take_ready(&mut node);
         assert_eq!(second.entries, [entry(11, 2)]);
         assert_eq!(
             (second.messages, second.committed.to_vec()),
             (vec![], vec![])
         );
-        let response = message(2, 1, 2, matched(11));
+        let response = message(2, 1, 2, append_matched(11));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
         assert!(!node.has_ready(), "entry 11 is not persisted yet");
         node.persisted(second.number);
         node.applied(index(10));
-        assert_eq!(ready(&mut node).committed, [entry(11, 2)]);
+        assert_eq!(take_ready(&mut node).committed, [entry(11, 2)]);
     }
 
     #[test]
     fn one_ready_can_hold_snapshot_and_entries() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
         step(&mut node, 1, 2, body);
-        let ready = ready(&mut node);
+        let ready = take_ready(&mut node);
         assert_eq!(
             ready.snapshot,
             Some(Box::new(snapshot(position(10, 1), VOTERS)))
         );
         assert_eq!(ready.entries, [entry(11, 2)]);
-        let responses = [message(2, 1, 2, matched(10)), message(2, 1, 2, matched(11))];
+        let responses = [
+            message(2, 1, 2, append_matched(10)),
+            message(2, 1, 2, append_matched(11)),
+        ];
         assert_eq!(ready.messages_after_persist, responses);
     }
 
     #[test]
     fn snapshot_at_or_below_commit_is_ignored() {
         for last in [position(1, 1), position(3, 1)] {
-            let mut node = follower(&[1, 1, 1], 3);
+            let mut node = follower_with_log(&[1, 1, 1], 3);
             step(&mut node, 1, 2, snapshot_body(last, &[1, 2]));
-            let ready = ready(&mut node);
+            let ready = take_ready(&mut node);
             assert_eq!((ready.must_persist(), ready.snapshot), (false, None));
-            assert_eq!(ready.messages, [message(2, 1, 2, matched(3))]);
+            assert_eq!(ready.messages, [message(2, 1, 2, append_matched(3))]);
             assert_eq!(node.voters(), peers(VOTERS));
             assert_eq!(log_terms(&node), [1, 1, 1]);
         }
@@ -432,53 +449,53 @@ mod follower_side {
 
     #[test]
     fn snapshot_matching_log_only_advances_commit() {
-        let mut node = follower(&[1, 1, 1, 1], 1);
+        let mut node = follower_with_log(&[1, 1, 1, 1], 1);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
-        let ready = ready(&mut node);
+        let ready = take_ready(&mut node);
         assert_eq!(ready.snapshot, None);
-        assert_eq!(ready.messages, [message(2, 1, 2, matched(3))]);
+        assert_eq!(ready.messages, [message(2, 1, 2, append_matched(3))]);
         assert_eq!(ready.committed.len(), 2);
         assert_eq!(log_terms(&node), [1, 1, 1, 1], "later entries are kept");
     }
 
     #[test]
     fn fast_forward_ack_waits_for_persistence() {
-        let mut node = follower(&[], 0);
+        let mut node = follower_with_log(&[], 0);
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
-        let first = ready(&mut node);
+        let first = take_ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
-        let second = ready(&mut node);
+        let second = take_ready(&mut node);
         assert_eq!(
             (second.messages, second.committed.to_vec()),
             (vec![], vec![])
         );
-        let response = message(2, 1, 2, matched(3));
+        let response = message(2, 1, 2, append_matched(3));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
-        assert_eq!(take(&mut node).committed.len(), 3);
+        assert_eq!(drain_readys(&mut node).committed.len(), 3);
     }
 
     #[test]
     fn snapshot_discards_conflicting_entries() {
-        let mut node = follower(&[1, 1, 1, 2, 2], 2);
+        let mut node = follower_with_log(&[1, 1, 1, 2, 2], 2);
         step(&mut node, 1, 3, snapshot_body(position(4, 3), VOTERS));
         assert!(log_terms(&node).is_empty());
         assert_eq!(node.log().last(), position(4, 3));
     }
 
     #[test]
-    fn stale_term_snapshot_gets_current_term() {
+    fn stale_snapshot_is_rejected_with_current_term() {
         let mut node = new_node(2, 3, restored_with(hard_state(5, 0, 0), &[]));
         step(&mut node, 1, 4, snapshot_body(position(10, 4), VOTERS));
         assert_eq!(node.log().last_index(), index(0));
-        let taken = take(&mut node);
+        let taken = drain_readys(&mut node);
         assert_eq!(taken.messages[0].term, term(5));
     }
 
     #[test]
     fn snapshot_without_local_peer_is_rejected() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         let before = node.hard_state();
         let last = position(10, 7);
         let result = node.step(message(1, 2, 7, snapshot_body(last, &[1, 3])));
@@ -490,7 +507,7 @@ mod follower_side {
 
     #[test]
     fn snapshot_with_invalid_membership_is_rejected() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         let mut body = snapshot(position(10, 1), &[1, 2, 3]);
         body.conf_state.learners = peers(&[2]);
         let body = types::raft::MessageBody::Snapshot {
@@ -510,7 +527,7 @@ mod follower_side {
             learners_next: peers(&[3]),
             auto_leave: true,
         };
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         let body = types::raft::MessageBody::Snapshot {
             snapshot: Box::new(Snapshot {
                 conf_state: joint.clone(),
@@ -523,17 +540,17 @@ mod follower_side {
 
     #[test]
     fn change_older_than_snapshot_is_ignored() {
-        let mut node = follower(&[1], 1);
-        let change = crate::harness::remove(3);
+        let mut node = follower_with_log(&[1], 1);
+        let change = crate::harness::remove_member(3);
         let entry = types::raft::Entry {
             kind: types::raft::EntryKind::ConfChange,
             data: types::codec::encode(&change).into(),
             ..entry(2, 1)
         };
         step(&mut node, 1, 2, append(position(1, 1), vec![entry], 2));
-        let written = ready(&mut node);
+        let written = take_ready(&mut node);
         node.persisted(written.number);
-        assert_eq!(ready(&mut node).committed.len(), 1);
+        assert_eq!(take_ready(&mut node).committed.len(), 1);
         // Before the host has applied this removal of peer 3, a snapshot arrives. Its membership
         // includes peer 3 again.
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
@@ -544,9 +561,9 @@ mod follower_side {
 
     #[test]
     fn campaign_waits_for_snapshot_to_apply() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let ready = ready(&mut node);
+        let ready = take_ready(&mut node);
         node.campaign();
         assert_eq!(node.role(), Role::Follower);
         node.persisted(ready.number);
@@ -559,17 +576,17 @@ mod follower_side {
 
     #[test]
     fn newer_snapshot_supersedes_unwritten_one() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let first = ready(&mut node);
+        let first = take_ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(20, 2), VOTERS));
-        let second = ready(&mut node);
+        let second = take_ready(&mut node);
         assert_eq!(
             second.snapshot,
             Some(Box::new(snapshot(position(20, 2), VOTERS)))
         );
         node.persisted(first.number);
-        // This write only has the older snapshot. The log needs the newer one.
+        // The first write contained only the older snapshot, so index 20 is not durable yet.
         assert!(node.log().persisted() < index(20));
         node.persisted(second.number);
         assert_eq!(node.log().persisted(), index(20));
@@ -579,11 +596,11 @@ mod follower_side {
 
     #[test]
     fn duplicate_snapshot_is_written_once() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let first = ready(&mut node);
+        let first = take_ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        let second = ready(&mut node);
+        let second = take_ready(&mut node);
         assert_eq!(second.snapshot, None);
         // The acknowledgment still waits for the first write.
         assert_eq!(second.messages, []);
@@ -594,41 +611,50 @@ mod follower_side {
 
     #[test]
     fn append_older_than_snapshot_acks_commit_index() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
-        drain(&mut node);
+        drain_messages(&mut node);
         let body = append(position(1, 1), vec![entry(2, 1), entry(3, 1)], 3);
         step(&mut node, 1, 2, body);
-        assert_eq!(drain(&mut node), [message(2, 1, 2, matched(10))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(2, 1, 2, append_matched(10))]
+        );
         assert_eq!(node.log().last_index(), index(10));
     }
 
     #[test]
-    fn append_spanning_snapshot_acks_only_snapshot() {
-        let mut node = follower(&[1], 1);
+    fn append_overlapping_snapshot_is_acked_at_snapshot_index() {
+        let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
-        drain(&mut node);
+        drain_messages(&mut node);
         let sent = vec![entry(3, 1), entry(4, 2)];
         step(&mut node, 1, 2, append(position(2, 1), sent, 4));
         // Entries up to the snapshot's last index are compacted, so the follower acknowledges only
         // those, and the leader resends entry 4.
-        assert_eq!(drain(&mut node), [message(2, 1, 2, matched(3))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(2, 1, 2, append_matched(3))]
+        );
         step(
             &mut node,
             1,
             2,
             append(position(3, 1), vec![entry(4, 2)], 4),
         );
-        assert_eq!(drain(&mut node), [message(2, 1, 2, matched(4))]);
+        assert_eq!(
+            drain_messages(&mut node),
+            [message(2, 1, 2, append_matched(4))]
+        );
         assert_eq!(node.commit(), index(4));
     }
 
     #[test]
     fn entries_are_rewritten_after_snapshot() {
-        let mut node = follower(&[1], 1);
+        let mut node = follower_with_log(&[1], 1);
         let conflicting = vec![entry(2, 2), entry(3, 2)];
         step(&mut node, 1, 2, append(position(1, 1), conflicting, 0));
-        let old = ready(&mut node);
+        let old = take_ready(&mut node);
         assert_eq!(old.entries.len(), 2);
         step(&mut node, 3, 3, snapshot_body(position(2, 3), VOTERS));
         step(
@@ -637,7 +663,7 @@ mod follower_side {
             3,
             append(position(2, 3), vec![entry(3, 3)], 0),
         );
-        let new = ready(&mut node);
+        let new = take_ready(&mut node);
         assert_eq!(new.entries, [entry(3, 3)]);
         node.persisted(old.number);
         assert!(node.log().persisted() <= index(1));
@@ -649,9 +675,9 @@ mod follower_side {
 mod restart {
     use super::*;
 
-    /// A group in which peer 3 got a snapshot.
-    fn restored_by_snapshot() -> Network {
-        let mut network = with_outdated_follower(3, 5);
+    /// Returns a network in which peer 3 has caught up by installing a snapshot.
+    fn network_after_snapshot() -> Network {
+        let mut network = network_with_lagging_follower(3, 5);
         network.send_heartbeats(1);
         assert_eq!(network.node(3).log().truncated(), position(6, 1));
         network
@@ -659,14 +685,14 @@ mod restart {
 
     #[test]
     fn peer_restarts_from_snapshot() {
-        let mut network = restored_by_snapshot();
-        network.crash(3);
+        let mut network = network_after_snapshot();
+        network.crash_and_restart(3);
         let node = network.node(3);
         assert_eq!(node.log().truncated(), position(6, 1));
         assert_eq!((node.commit(), node.applied_index()), (index(6), index(6)));
         assert_eq!(node.voters(), peers(VOTERS));
         network.propose(1, "behind it");
-        assert_eq!(network.applied(3), ["behind it"]);
+        assert_eq!(network.applied_commands(3), ["behind it"]);
         network.campaign(3);
         assert_eq!(network.node(3).role(), Role::Leader);
     }
@@ -680,11 +706,11 @@ mod restart {
 
     #[test]
     fn snapshot_lost_in_crash_is_resent() {
-        let mut network = with_outdated_follower(3, 5);
+        let mut network = network_with_lagging_follower(3, 5);
         network.member(3).is_slow = true;
         network.send_heartbeats(1);
         assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
-        network.crash(3);
+        network.crash_and_restart(3);
         assert_eq!(network.node(3).log().last_index(), index(1));
         network.member(3).is_slow = false;
         network.node_mut(1).report_snapshot(peer(3), false);
@@ -695,27 +721,27 @@ mod restart {
 
     #[test]
     fn leader_restarts_with_compacted_log() {
-        let mut network = restored_by_snapshot();
-        network.crash(1);
+        let mut network = network_after_snapshot();
+        network.crash_and_restart(1);
         assert_eq!(network.node(1).log().truncated(), position(6, 1));
         network.campaign(1);
         network.propose(1, "after the restart");
-        assert_eq!(network.commits(), [8; 3]);
+        assert_eq!(network.commit_indexes(), [8; 3]);
     }
 }
 
 /// Shows the order in which a host must apply a snapshot and the entries that follow it.
 #[test]
 fn snapshot_is_applied_before_later_entries() {
-    let mut node = follower(&[1, 1], 2);
+    let mut node = follower_with_log(&[1, 1], 2);
     step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
     let body = append(position(10, 1), vec![entry(11, 2)], 11);
     step(&mut node, 1, 2, body);
-    let first = ready(&mut node);
+    let first = take_ready(&mut node);
     node.persisted(first.number);
     assert_eq!(node.applied_index(), index(2));
     node.applied(index(10));
-    let second = ready(&mut node);
+    let second = take_ready(&mut node);
     apply(&mut node, &second.committed);
     assert_eq!(node.applied_index(), index(11));
     acknowledge(&mut node, &[1]);

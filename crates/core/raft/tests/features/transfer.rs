@@ -4,19 +4,19 @@ use raft::{Config, Instrumentation, Instrumented, ProposeError, RawNode, Restore
 use types::raft::{MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
-    Network, acknowledge, append, config, drain, elect, elect_and_commit, heartbeat, index,
-    matched, message, new_node, peer, position, preset_config, remove, step, term,
+    Network, acknowledge, append, append_matched, config, drain_messages, elect, elect_and_commit,
+    heartbeat, index, message, new_node, peer, position, preset_config, remove_member, step, term,
 };
 
 const ELECTION_TICKS: u32 = 10;
 
-fn leader() -> RawNode {
+fn elected_leader() -> RawNode {
     let mut node = new_node(1, 3, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
-fn network() -> Network {
+fn network_with_leader() -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
     network
@@ -32,48 +32,50 @@ fn timeout_now(target: u64) -> types::raft::Message {
 
 #[test]
 fn up_to_date_target_gets_timeout_now_immediately() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
-    assert!(drain(&mut node).contains(&timeout_now(2)));
+    assert!(drain_messages(&mut node).contains(&timeout_now(2)));
     assert_eq!(node.transferee(), Some(peer(2)));
     assert_eq!(node.role(), Role::Leader, "still leader in this term");
 }
 
 #[test]
 fn lagging_target_catches_up_first() {
-    let mut node = leader();
+    let mut node = elected_leader();
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     start_transfer(&mut node, 2);
-    assert!(!drain(&mut node).contains(&timeout_now(2)));
-    step(&mut node, 2, 1, matched(2));
-    assert!(drain(&mut node).contains(&timeout_now(2)));
+    assert!(!drain_messages(&mut node).contains(&timeout_now(2)));
+    step(&mut node, 2, 1, append_matched(2));
+    assert!(drain_messages(&mut node).contains(&timeout_now(2)));
     // `TimeoutNow` is sent only once, even if more acknowledgments arrive.
-    step(&mut node, 2, 1, matched(2));
-    step(&mut node, 3, 1, matched(2));
-    assert!(!drain(&mut node).contains(&timeout_now(2)));
+    step(&mut node, 2, 1, append_matched(2));
+    step(&mut node, 3, 1, append_matched(2));
+    assert!(!drain_messages(&mut node).contains(&timeout_now(2)));
 }
 
 #[test]
 fn commit_index_is_sent_before_timeout_now() {
-    let mut node = leader();
+    let mut node = elected_leader();
     node.propose("some data".into()).expect("propose failed");
-    drain(&mut node);
+    drain_messages(&mut node);
     start_transfer(&mut node, 2);
-    drain(&mut node);
-    step(&mut node, 2, 1, matched(2));
+    drain_messages(&mut node);
+    step(&mut node, 2, 1, append_matched(2));
     assert_eq!(node.commit(), index(2));
-    let to_2 = drain(&mut node).into_iter().filter(|m| m.to == peer(2));
+    let to_2 = drain_messages(&mut node)
+        .into_iter()
+        .filter(|m| m.to == peer(2));
     let commit = message(1, 2, 1, append(position(2, 1), vec![], 2));
     assert_eq!(to_2.collect::<Vec<_>>(), [commit, timeout_now(2)]);
 }
 
 #[test]
 fn target_campaigns_after_applying_conf_change() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.member(2).defers_apply = true;
-    network.change(1, &remove(3));
-    network.transfer(1, 2);
+    network.propose_conf_change(1, &remove_member(3));
+    network.transfer_leader(1, 2);
     assert_eq!(network.node(2).role(), Role::Follower);
     network.apply(2);
     network.settle();
@@ -83,10 +85,10 @@ fn target_campaigns_after_applying_conf_change() {
 
 #[test]
 fn higher_term_cancels_deferred_campaign() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.member(2).defers_apply = true;
-    network.change(1, &remove(3));
-    network.transfer(1, 2);
+    network.propose_conf_change(1, &remove_member(3));
+    network.transfer_leader(1, 2);
     network.inject(1, 2, 2, heartbeat(0));
     network.apply(2);
     network.settle();
@@ -95,7 +97,7 @@ fn higher_term_cancels_deferred_campaign() {
 
 #[test]
 fn proposals_are_rejected_during_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
     let result = node.propose("some data".into());
     assert_eq!(result, Err(ProposeError::Transferring { to: peer(2) }));
@@ -104,9 +106,9 @@ fn proposals_are_rejected_during_transfer() {
 
 #[test]
 fn transfer_aborts_after_election_timeout() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.isolate(2);
-    network.transfer(1, 2);
+    network.transfer_leader(1, 2);
     for _ in 0..ELECTION_TICKS - 1 {
         network.tick(1, 1);
     }
@@ -119,13 +121,13 @@ fn transfer_aborts_after_election_timeout() {
 
 #[test]
 fn aborted_transfer_does_not_affect_check_quorum() {
-    let mut network = Network::with(3, |config| Config {
+    let mut network = Network::with_config(3, |config| Config {
         check_quorum: true,
         ..config
     });
     network.campaign(1);
     network.isolate(2);
-    network.transfer(1, 2);
+    network.transfer_leader(1, 2);
     for _ in 0..3 * ELECTION_TICKS {
         network.tick(1, 1);
     }
@@ -135,7 +137,7 @@ fn aborted_transfer_does_not_affect_check_quorum() {
 
 #[test]
 fn repeated_request_does_not_extend_deadline() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
     node.advance_ticks(ELECTION_TICKS - 1);
     start_transfer(&mut node, 2);
@@ -145,12 +147,12 @@ fn repeated_request_does_not_extend_deadline() {
 
 #[test]
 fn new_target_replaces_transfer_and_resets_deadline() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
     node.advance_ticks(ELECTION_TICKS - 1);
     start_transfer(&mut node, 3);
     assert_eq!(node.transferee(), Some(peer(3)));
-    assert!(drain(&mut node).contains(&timeout_now(3)));
+    assert!(drain_messages(&mut node).contains(&timeout_now(3)));
     node.advance_ticks(1);
     assert_eq!(node.transferee(), Some(peer(3)));
     node.advance_ticks(ELECTION_TICKS - 1);
@@ -159,7 +161,7 @@ fn new_target_replaces_transfer_and_resets_deadline() {
 
 #[test]
 fn transfer_to_self_cancels_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
     start_transfer(&mut node, 1);
     assert_eq!(node.transferee(), None);
@@ -168,11 +170,12 @@ fn transfer_to_self_cancels_transfer() {
 
 #[test]
 fn removing_target_aborts_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     node.propose("2 does not have this".into())
         .expect("propose failed");
     start_transfer(&mut node, 2);
-    node.apply_conf_change(&remove(2)).expect("apply failed");
+    node.apply_conf_change(&remove_member(2))
+        .expect("apply failed");
     assert_eq!(node.transferee(), None);
     node.propose("some data".into()).expect("propose failed");
 }
@@ -189,7 +192,8 @@ fn transfer_end_is_reported_with_reason() {
         (|node| start_transfer(node, 1), TransferEnd::Canceled),
         (
             |node| {
-                node.apply_conf_change(&remove(2)).expect("apply failed");
+                node.apply_conf_change(&remove_member(2))
+                    .expect("apply failed");
             },
             TransferEnd::Removed,
         ),
@@ -202,7 +206,7 @@ fn transfer_end_is_reported_with_reason() {
         elect_and_commit(&mut node, &[2, 3]);
         start_transfer(&mut node, 2);
         trigger(&mut node);
-        let facts = crate::harness::take(&mut node).facts;
+        let facts = crate::harness::drain_readys(&mut node).facts;
         let expected = TransferEnded { to: peer(2), end };
         assert!(facts.contains(&expected), "{end:?} in {facts:?}");
         assert_eq!(node.transferee(), None);
@@ -215,38 +219,38 @@ fn follower_forwards_transfer_to_leader() {
     let result = node.transfer_leader(peer(2));
     assert_eq!(result, Err(TransferError::NoLeader));
     step(&mut node, 1, 1, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     start_transfer(&mut node, 2);
     let body = MessageBody::TransferLeader {
         transferee: peer(2),
     };
-    assert_eq!(drain(&mut node), [message(3, 1, 1, body)]);
-    let mut network = network();
-    network.transfer(3, 2);
+    assert_eq!(drain_messages(&mut node), [message(3, 1, 1, body)]);
+    let mut network = network_with_leader();
+    network.transfer_leader(3, 2);
     assert_eq!(network.node(2).role(), Role::Leader);
 }
 
 #[test]
 fn slow_follower_takes_over_after_snapshot() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.isolate(3);
     for _ in 0..20 {
         network.propose(1, "some data");
     }
     network.compact(1);
     network.heal();
-    network.transfer(1, 3);
+    network.transfer_leader(1, 3);
     network.send_heartbeats(1);
     assert_eq!(network.node(3).role(), Role::Leader);
     assert_eq!(network.node(3).log().truncated(), position(21, 1));
-    assert_eq!(network.commits(), [22; 3]);
+    assert_eq!(network.commit_indexes(), [22; 3]);
 }
 
 #[test]
 fn lost_timeout_now_is_not_resent() {
-    let mut network = network();
-    network.ignore(MessageKind::TimeoutNow);
-    network.transfer(1, 2);
+    let mut network = network_with_leader();
+    network.drop_messages_of_kind(MessageKind::TimeoutNow);
+    network.transfer_leader(1, 2);
     network.heal();
     for _ in 0..ELECTION_TICKS {
         network.tick(1, 1);
@@ -254,25 +258,25 @@ fn lost_timeout_now_is_not_resent() {
     assert_eq!(network.node(1).role(), Role::Leader);
     assert_eq!(network.count_sent(MessageKind::TimeoutNow), 1);
     network.propose(1, "some data");
-    assert_eq!(network.commits(), [2; 3]);
+    assert_eq!(network.commit_indexes(), [2; 3]);
 }
 
 #[test]
 fn stale_timeout_now_is_ignored() {
     let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 5, heartbeat(0));
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 3, 4, MessageBody::TimeoutNow);
     assert_eq!((node.role(), node.term()), (Role::Follower, term(5)));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
 fn transfer_bypasses_leader_lease() {
     let starts = (1..=5).map(|id| (preset_config(Preset::Etcd, id, 5), Restored::default()));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
-    network.transfer(1, 4);
+    network.transfer_leader(1, 4);
     assert_eq!(network.node(4).role(), Role::Leader);
     assert_eq!(network.terms(), [2; 5]);
     let pre_votes = network
@@ -286,7 +290,7 @@ fn transfer_bypasses_leader_lease() {
 fn target_sets_transfer_flag_in_vote_requests() {
     let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 1, append(position(0, 0), vec![], 0));
-    drain(&mut node);
+    drain_messages(&mut node);
     step(&mut node, 1, 1, MessageBody::TimeoutNow);
     let body = MessageBody::RequestVote {
         last: position(0, 0),
@@ -294,52 +298,52 @@ fn target_sets_transfer_flag_in_vote_requests() {
         commit: position(0, 0),
     };
     assert_eq!(
-        drain(&mut node),
+        drain_messages(&mut node),
         [message(2, 1, 2, body.clone()), message(2, 3, 2, body)]
     );
     // A later election is no longer marked as a transfer.
     node.campaign();
-    for message in drain(&mut node) {
+    for message in drain_messages(&mut node) {
         assert_eq!(message.body, crate::harness::request_vote(position(0, 0)));
     }
 }
 
 #[test]
 fn transfer_waits_for_earlier_proposals() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.isolate(2);
     network.propose(1, "first");
     network.propose(1, "second");
     network.heal();
-    network.transfer(1, 2);
+    network.transfer_leader(1, 2);
     assert_eq!(network.node(2).role(), Role::Leader);
-    assert_eq!(network.applied(2), ["first", "second"]);
+    assert_eq!(network.applied_commands(2), ["first", "second"]);
     assert_eq!(network.log_terms(3), [1, 1, 1, 2]);
 }
 
 #[test]
 fn in_flight_proposals_commit_during_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     node.propose("some data".into()).expect("propose failed");
     start_transfer(&mut node, 2);
-    drain(&mut node);
+    drain_messages(&mut node);
     acknowledge(&mut node, &[3]);
     assert_eq!(node.commit(), index(2));
 }
 
 #[test]
 fn self_or_non_member_target_starts_no_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 1);
     assert_eq!(node.transferee(), None);
     let result = node.transfer_leader(peer(9));
     assert_eq!(result, Err(TransferError::NotAVoter { to: peer(9) }));
-    assert_eq!(drain(&mut node), []);
+    assert_eq!(drain_messages(&mut node), []);
 }
 
 #[test]
 fn re_elected_leader_has_no_pending_transfer() {
-    let mut node = leader();
+    let mut node = elected_leader();
     start_transfer(&mut node, 2);
     step(&mut node, 3, 2, heartbeat(0));
     elect(&mut node, &[2]);

@@ -33,7 +33,7 @@ pub(crate) fn position(at: u64, term_num: u64) -> LogPosition {
     }
 }
 
-/// A hard state. Vote 0 means no vote.
+/// Builds a `HardState`. A `vote` of 0 means that the peer has not voted.
 pub(crate) fn hard_state(term_num: u64, vote: u64, commit: u64) -> HardState {
     HardState {
         term: term(term_num),
@@ -73,8 +73,8 @@ pub(crate) fn entries(terms: &[u64]) -> Vec<Entry> {
         .collect()
 }
 
-/// Persisted state with entries of the given terms. The last one is also the current term.
-pub(crate) fn restored(terms: &[u64]) -> Restored {
+/// Persisted state with entries of the given terms. The current term is that of the last entry.
+pub(crate) fn restored_log(terms: &[u64]) -> Restored {
     let last = terms.last().copied().unwrap_or(0);
     restored_with(hard_state(last, 0, 0), terms)
 }
@@ -111,7 +111,7 @@ pub(crate) fn config(id: u64, count: u64) -> Config {
 pub(crate) fn preset_config(preset: Preset, id: u64, count: u64) -> Config {
     Config {
         seed: id,
-        ..Config::preset(preset, peer(id), (1..=count).map(peer).collect())
+        ..Config::from_preset(preset, peer(id), (1..=count).map(peer).collect())
     }
 }
 
@@ -141,13 +141,13 @@ pub(crate) fn append(prev: LogPosition, entries: Vec<Entry>, commit: u64) -> Mes
     }
 }
 
-pub(crate) fn matched(at: u64) -> MessageBody {
+pub(crate) fn append_matched(at: u64) -> MessageBody {
     MessageBody::AppendResponse {
         result: AppendResult::Matched { index: index(at) },
     }
 }
 
-pub(crate) fn rejected(refused: u64, hint: LogPosition) -> MessageBody {
+pub(crate) fn append_rejected(refused: u64, hint: LogPosition) -> MessageBody {
     MessageBody::AppendResponse {
         result: AppendResult::Rejected {
             refused: index(refused),
@@ -164,21 +164,22 @@ pub(crate) fn request_vote(last: LogPosition) -> MessageBody {
     }
 }
 
-pub(crate) fn vote(granted: bool) -> MessageBody {
+pub(crate) fn request_vote_response(granted: bool) -> MessageBody {
     MessageBody::RequestVoteResponse {
         granted,
         commit: position(0, 0),
     }
 }
 
-pub(crate) fn pre_vote(granted: bool) -> MessageBody {
+pub(crate) fn pre_vote_response(granted: bool) -> MessageBody {
     MessageBody::PreVoteResponse {
         granted,
         commit: position(0, 0),
     }
 }
 
-/// A heartbeat without a round number. Leaders send these while no read or lease needs the number.
+/// A heartbeat without a round number. A leader omits the round number unless a read or a lease
+/// needs it.
 pub(crate) fn heartbeat(commit: u64) -> MessageBody {
     heartbeat_with_round(commit, 0)
 }
@@ -212,14 +213,14 @@ pub(crate) fn snapshot_body(last: LogPosition, voters: &[u64]) -> MessageBody {
     }
 }
 
-pub(crate) fn read(id: u64, at: u64) -> ReadState {
+pub(crate) fn read_state(id: u64, at: u64) -> ReadState {
     ReadState {
         id: ReadId(id),
         index: index(at),
     }
 }
 
-pub(crate) fn add(id: u64) -> ConfChange {
+pub(crate) fn add_voter(id: u64) -> ConfChange {
     ConfChange::single(SingleChange::AddVoter(peer(id)))
 }
 
@@ -227,11 +228,11 @@ pub(crate) fn add_learner(id: u64) -> ConfChange {
     ConfChange::single(SingleChange::AddLearner(peer(id)))
 }
 
-pub(crate) fn remove(id: u64) -> ConfChange {
+pub(crate) fn remove_member(id: u64) -> ConfChange {
     ConfChange::single(SingleChange::Remove(peer(id)))
 }
 
-pub(crate) fn change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
+pub(crate) fn conf_change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
     ConfChange {
         transition,
         changes: changes.to_vec(),
@@ -239,7 +240,7 @@ pub(crate) fn change(transition: Transition, changes: &[SingleChange]) -> ConfCh
     }
 }
 
-/// The contents of several Readys.
+/// The combined contents of all Readys processed by [`drain_readys`].
 #[derive(Debug, Default)]
 pub(crate) struct Drained {
     pub(crate) messages: Vec<Message>,
@@ -251,7 +252,7 @@ pub(crate) struct Drained {
 }
 
 /// Processes all Readys of one peer, persisting and applying them immediately.
-pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Drained {
+pub(crate) fn drain_readys<O: Instrumentation>(node: &mut RawNode<O>) -> Drained {
     let mut taken = Drained::default();
     while let Some(ready) = node.ready() {
         node.persisted(ready.number);
@@ -270,12 +271,12 @@ pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Drained {
     taken
 }
 
-/// Like [`take`], but returns only the messages.
-pub(crate) fn drain<O: Instrumentation>(node: &mut RawNode<O>) -> Vec<Message> {
-    take(node).messages
+/// Like [`drain_readys`], but returns only the messages.
+pub(crate) fn drain_messages<O: Instrumentation>(node: &mut RawNode<O>) -> Vec<Message> {
+    drain_readys(node).messages
 }
 
-/// Delivers a message that the peer must accept.
+/// Delivers a message to the peer. Panics if the peer rejects it.
 pub(crate) fn step<O: Instrumentation>(
     node: &mut RawNode<O>,
     from: u64,
@@ -291,10 +292,10 @@ pub(crate) fn step<O: Instrumentation>(
 /// messages as leader are left in its next Ready.
 pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     node.campaign();
-    drain(node);
+    drain_messages(node);
     let term_num = node.term().get();
     for &voter in voters {
-        step(node, voter, term_num, vote(true));
+        step(node, voter, term_num, request_vote_response(true));
     }
     assert_eq!(node.role(), Role::Leader);
 }
@@ -302,16 +303,16 @@ pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
 /// Like [`elect`], but `voters` also acknowledge the leader's log, which commits it.
 pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     elect(node, voters);
-    drain(node);
+    drain_messages(node);
     acknowledge(node, voters);
-    drain(node);
+    drain_messages(node);
 }
 
-/// Each of `followers` acknowledges the leader's whole log.
+/// Delivers an acknowledgment of the leader's whole log from each of `followers`.
 pub(crate) fn acknowledge<O: Instrumentation>(node: &mut RawNode<O>, followers: &[u64]) {
     let (term_num, last) = (node.term().get(), node.log().last_index().get());
     for &follower in followers {
-        step(node, follower, term_num, matched(last));
+        step(node, follower, term_num, append_matched(last));
     }
 }
 

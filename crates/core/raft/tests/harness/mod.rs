@@ -38,14 +38,14 @@ pub(crate) fn apply<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]
 pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
     pub(crate) config: Config,
     pub(crate) node: RawNode<O>,
-    /// The disk, which survives a crash.
+    /// The persisted state, which survives a crash.
     pub(crate) disk: Restored,
     pub(crate) applied: Vec<Entry>,
     pub(crate) reads: Vec<ReadState>,
     pub(crate) facts: Vec<RaftFact>,
     /// Followers for which the peer asked for a snapshot, while `auto_snapshot` was false.
     pub(crate) snapshot_requests: Vec<u64>,
-    /// Readys that are not written yet.
+    /// Readys that have not been persisted yet.
     pub(crate) writing: VecDeque<Ready>,
     pub(crate) is_slow: bool,
     pub(crate) to_apply: Vec<Entry>,
@@ -92,8 +92,8 @@ impl<O: Instrumentation> Member<O> {
     fn apply_all(&mut self) {
         let entries = std::mem::take(&mut self.to_apply);
         if entries.is_empty() {
-            // Nothing to record. The peer may already have the membership of a snapshot that is not
-            // written yet.
+            // Leave the disk unchanged: the peer's membership may come from a snapshot that has not
+            // been persisted yet.
             return;
         }
         apply(&mut self.node, &entries);
@@ -102,7 +102,7 @@ impl<O: Instrumentation> Member<O> {
         self.applied.extend(entries);
     }
 
-    fn make_snapshots(&mut self, ready: &Ready) {
+    fn handle_snapshot_requests(&mut self, ready: &Ready) {
         for &to in &ready.snapshots_wanted {
             if self.auto_snapshot {
                 let snapshot = self.snapshot();
@@ -117,7 +117,7 @@ impl<O: Instrumentation> Member<O> {
 pub(crate) struct Network<O: Instrumentation = Uninstrumented> {
     pub(crate) members: BTreeMap<u64, Member<O>>,
     pub(crate) in_transit: VecDeque<Message>,
-    /// Every message so far, including lost ones.
+    /// Every message sent so far, including lost ones.
     pub(crate) sent: Vec<Message>,
     cuts: BTreeSet<(u64, u64)>,
     ignored: BTreeSet<MessageKind>,
@@ -127,27 +127,27 @@ pub(crate) struct Network<O: Instrumentation = Uninstrumented> {
 
 impl Network {
     pub(crate) fn new(count: u64) -> Self {
-        Self::with(count, |config| config)
+        Self::with_config(count, |config| config)
     }
 
-    /// A group with the TinyKV preset, changed by `configure`.
-    pub(crate) fn with(count: u64, configure: impl Fn(Config) -> Config) -> Self {
+    /// Creates a group of `count` peers. `configure` adjusts each peer's TinyKV preset.
+    pub(crate) fn with_config(count: u64, configure: impl Fn(Config) -> Config) -> Self {
         let starts = (1..=count).map(|id| (configure(config(id, count)), Restored::default()));
-        Self::from_starts(starts.collect())
+        Self::from_initial_states(starts.collect())
     }
 
     /// A group in which each peer starts with a log of the given terms.
     pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
         let count = logs.len() as u64;
-        Self::from_starts(
+        Self::from_initial_states(
             starts
-                .map(|(id, terms)| (config(id, count), restored(terms)))
+                .map(|(id, terms)| (config(id, count), restored_log(terms)))
                 .collect(),
         )
     }
 
-    pub(crate) fn from_starts(starts: Vec<(Config, Restored)>) -> Self {
+    pub(crate) fn from_initial_states(starts: Vec<(Config, Restored)>) -> Self {
         Self::instrumented(starts, Uninstrumented)
     }
 }
@@ -196,7 +196,7 @@ impl<O: Instrumentation> Network<O> {
         self.members.get_mut(&id).expect("unknown peer")
     }
 
-    // Faults.
+    // Fault injection.
 
     /// Permanently removes a peer from the network.
     pub(crate) fn remove_peer(&mut self, id: u64) {
@@ -219,7 +219,7 @@ impl<O: Instrumentation> Network<O> {
         }
     }
 
-    pub(crate) fn ignore(&mut self, kind: MessageKind) {
+    pub(crate) fn drop_messages_of_kind(&mut self, kind: MessageKind) {
         self.ignored.insert(kind);
     }
 
@@ -229,7 +229,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// Crashes a peer, so that its unfinished writes are lost, and starts it again from its disk.
-    pub(crate) fn crash(&mut self, id: u64) {
+    pub(crate) fn crash_and_restart(&mut self, id: u64) {
         let mut member = self.members.remove(&id).expect("unknown peer");
         // A host writes the applied index and the commit index together.
         let hard_state = &mut member.disk.hard_state;
@@ -246,14 +246,14 @@ impl<O: Instrumentation> Network<O> {
 
     // Ready processing and message delivery.
 
-    /// Handles all Readys of one peer: sends its messages, writes and applies.
+    /// Handles all Readys of one peer: sends messages, persists state and applies entries.
     pub(crate) fn process_readys(&mut self, id: u64) {
         while let Some(mut ready) = self.member(id).node.ready() {
             self.send(std::mem::take(&mut ready.messages));
             let member = self.member(id);
             member.facts.append(&mut ready.facts);
             member.reads.append(&mut ready.reads);
-            member.make_snapshots(&ready);
+            member.handle_snapshot_requests(&ready);
             if ready.snapshot.is_some() {
                 // The snapshot already contains the entries that were not applied yet.
                 member.to_apply.clear();
@@ -265,7 +265,7 @@ impl<O: Instrumentation> Network<O> {
             }
             member.writing.push_back(ready);
             if !member.is_slow {
-                self.write_oldest(id);
+                self.persist_oldest_ready(id);
             }
         }
         let node = &self.members[&id].node;
@@ -279,7 +279,7 @@ impl<O: Instrumentation> Network<O> {
         self.in_transit.extend(messages);
     }
 
-    fn write_oldest(&mut self, id: u64) {
+    fn persist_oldest_ready(&mut self, id: u64) {
         let member = self.member(id);
         if let Some(ready) = member.writing.pop_front() {
             member.disk.write(&ready);
@@ -294,7 +294,7 @@ impl<O: Instrumentation> Network<O> {
     /// Completes the oldest pending write of a slow disk, and sends the messages that waited for
     /// it.
     pub(crate) fn finish_write(&mut self, id: u64) {
-        self.write_oldest(id);
+        self.persist_oldest_ready(id);
         self.process_readys(id);
     }
 
@@ -370,21 +370,21 @@ impl<O: Instrumentation> Network<O> {
         self.settle();
     }
 
-    pub(crate) fn change(&mut self, id: u64, change: &ConfChange) {
+    pub(crate) fn propose_conf_change(&mut self, id: u64, change: &ConfChange) {
         self.node_mut(id)
             .propose_conf_change(change)
             .expect("propose failed");
         self.settle();
     }
 
-    pub(crate) fn transfer(&mut self, id: u64, to: u64) {
+    pub(crate) fn transfer_leader(&mut self, id: u64, to: u64) {
         self.node_mut(id)
             .transfer_leader(peer(to))
             .expect("transfer failed");
         self.settle();
     }
 
-    pub(crate) fn read(&mut self, id: u64, read: u64) {
+    pub(crate) fn read_index(&mut self, id: u64, read: u64) {
         self.node_mut(id)
             .read_index(ReadId(read))
             .expect("read failed");
@@ -428,7 +428,7 @@ impl<O: Instrumentation> Network<O> {
         self.members.values().map(|m| m.node.term().get()).collect()
     }
 
-    pub(crate) fn commits(&self) -> Vec<u64> {
+    pub(crate) fn commit_indexes(&self) -> Vec<u64> {
         let commit = |m: &Member<O>| m.node.commit().get();
         self.members.values().map(commit).collect()
     }
@@ -438,7 +438,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// The commands that a peer applied, excluding no-ops and membership changes.
-    pub(crate) fn applied(&self, id: u64) -> Vec<Bytes> {
+    pub(crate) fn applied_commands(&self, id: u64) -> Vec<Bytes> {
         let applied = self.members[&id].applied.iter();
         applied
             .filter(|entry| entry.kind == EntryKind::Normal)
@@ -451,8 +451,8 @@ impl<O: Instrumentation> Network<O> {
         self.sent.iter().filter(is_kind).count()
     }
 
-    /// Election Safety and State Machine Safety (paper, figure 3): no two peers led in the same
-    /// term, or applied different entries at the same index.
+    /// Asserts Election Safety and State Machine Safety (Raft paper, figure 3): no two peers were
+    /// leader in the same term or applied different entries at the same index.
     fn check_agreement(&self) {
         for (term, leaders) in &self.leaders {
             assert_eq!(leaders.len(), 1, "{leaders:?} led in {term}");

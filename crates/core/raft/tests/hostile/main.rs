@@ -98,7 +98,7 @@ fn valid_messages() -> Vec<Vec<u8>> {
 }
 
 /// Returns random bytes, or a valid message with bytes changed, truncated or inserted.
-fn any_bytes(rng: &mut SeededRng, valid_messages: &[Vec<u8>]) -> Vec<u8> {
+fn random_input(rng: &mut SeededRng, valid_messages: &[Vec<u8>]) -> Vec<u8> {
     let random_index = |rng: &mut SeededRng, len: usize| {
         usize::try_from(rng.below(len.max(1) as u64)).expect("out of range")
     };
@@ -124,7 +124,7 @@ fn decoding_random_bytes_never_panics() {
     let (mut rng, valid_messages) = (SeededRng::new(42), valid_messages());
     let (mut values, mut errors) = (0_u32, 0_u32);
     for _ in 0..200_000 {
-        let bytes = any_bytes(&mut rng, &valid_messages);
+        let bytes = random_input(&mut rng, &valid_messages);
         match codec::decode::<Message>(&bytes) {
             // A decoded value must round-trip.
             Ok(message) => {

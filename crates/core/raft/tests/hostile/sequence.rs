@@ -23,7 +23,7 @@ pub(crate) trait RandomSource {
     }
 }
 
-/// Limits that are small enough to be reached.
+/// Flow control limits that are low enough for a short random sequence to reach them.
 pub(crate) const LIMITS: Limits = Limits {
     in_flight_appends: 3,
     in_flight_bytes: 120,
@@ -61,7 +61,7 @@ struct Driver<O: Instrumentation> {
     node: RawNode<O>,
     /// The numbers of Readys that are being written.
     pending_writes: Vec<u64>,
-    /// The index to apply after these writes.
+    /// The index to report as applied once `pending_writes` complete.
     to_apply: LogIndex,
     clock_us: u64,
     counts: Counts,
@@ -79,7 +79,7 @@ impl<O: Instrumentation> Driver<O> {
             limits: LIMITS,
             lease: rng.one_in(3).then_some(lease),
             seed: rng.below(1_000),
-            ..Config::preset(preset, PeerId::new(1), voters)
+            ..Config::from_preset(preset, PeerId::new(1), voters)
         };
         let restored = Restored {
             hard_state: HardState {
@@ -102,8 +102,8 @@ impl<O: Instrumentation> Driver<O> {
 
     fn run_messages(mut self, rng: &mut dyn RandomSource, messages: usize) -> Counts {
         for _ in 0..messages {
-            self.random_host_action(rng);
-            let message = self.any_message(rng);
+            self.run_random_host_action(rng);
+            let message = self.random_message(rng);
             let before = codec::hash_of(&self.node);
             if self.node.step(message).is_err() {
                 self.counts.rejected += 1;
@@ -118,7 +118,7 @@ impl<O: Instrumentation> Driver<O> {
     }
 
     /// Performs one random host action.
-    fn random_host_action(&mut self, rng: &mut dyn RandomSource) {
+    fn run_random_host_action(&mut self, rng: &mut dyn RandomSource) {
         match rng.below(16) {
             0 => {
                 self.clock_us += rng.below(500);
@@ -132,7 +132,7 @@ impl<O: Instrumentation> Driver<O> {
                 let _ = self.node.propose(Bytes::from(vec![7; size]));
             }
             3 => {
-                let _ = self.node.propose_conf_change(&any_change(rng));
+                let _ = self.node.propose_conf_change(&random_conf_change(rng));
             }
             4 => {
                 let _ = self.node.transfer_leader(PeerId::new(rng.below(7)));
@@ -148,7 +148,7 @@ impl<O: Instrumentation> Driver<O> {
                 .node
                 .report_snapshot(PeerId::new(rng.below(7)), rng.one_in(2)),
             9..=11 => self.take_ready(),
-            12..=13 => self.persist(),
+            12..=13 => self.complete_pending_writes(),
             _ => {}
         }
         if self.node.role() == types::raft::Role::Leader {
@@ -185,7 +185,7 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn persist(&mut self) {
+    fn complete_pending_writes(&mut self) {
         if let Some(last) = self.pending_writes.last().copied() {
             self.pending_writes.clear();
             self.node.persisted(last);
@@ -211,20 +211,20 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn any_message(&self, rng: &mut dyn RandomSource) -> Message {
+    fn random_message(&self, rng: &mut dyn RandomSource) -> Message {
         let from = rng.below(7);
         let to = if rng.one_in(50) { 2 } else { 1 };
         Message {
             from: PeerId::new(from),
             to: PeerId::new(to),
-            term: self.near_term(rng),
-            body: self.any_body(rng),
+            term: self.nearby_term(rng),
+            body: self.random_body(rng),
         }
     }
 
     /// Returns a term that is usually near the peer's own, because most others are rejected
     /// immediately.
-    fn near_term(&self, rng: &mut dyn RandomSource) -> Term {
+    fn nearby_term(&self, rng: &mut dyn RandomSource) -> Term {
         let own = self.node.term().get();
         match rng.below(40) {
             0 => Term::new(types::id::MAX_SAFE - rng.below(3)),
@@ -236,7 +236,7 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn near_index(&self, rng: &mut dyn RandomSource) -> LogIndex {
+    fn nearby_index(&self, rng: &mut dyn RandomSource) -> LogIndex {
         let last = self.node.log().last_index().get();
         LogIndex::new(match rng.below(60) {
             0 => types::id::MAX_SAFE - rng.below(3),
@@ -248,51 +248,51 @@ impl<O: Instrumentation> Driver<O> {
         })
     }
 
-    fn near_position(&self, rng: &mut dyn RandomSource) -> LogPosition {
-        let index = self.near_index(rng);
+    fn nearby_position(&self, rng: &mut dyn RandomSource) -> LogPosition {
+        let index = self.nearby_index(rng);
         let term = match self.node.log().term(index) {
             Some(term) if !rng.one_in(6) => term,
-            _ => self.near_term(rng),
+            _ => self.nearby_term(rng),
         };
         LogPosition { index, term }
     }
 
-    fn any_body(&self, rng: &mut dyn RandomSource) -> MessageBody {
+    fn random_body(&self, rng: &mut dyn RandomSource) -> MessageBody {
         match rng.below(16) {
             0 => MessageBody::PreVote {
-                last: self.near_position(rng),
-                commit: self.near_position(rng),
+                last: self.nearby_position(rng),
+                commit: self.nearby_position(rng),
             },
             1 => MessageBody::PreVoteResponse {
                 granted: rng.one_in(2),
-                commit: self.near_position(rng),
+                commit: self.nearby_position(rng),
             },
             2 => MessageBody::RequestVote {
-                last: self.near_position(rng),
+                last: self.nearby_position(rng),
                 transfer: rng.one_in(3),
-                commit: self.near_position(rng),
+                commit: self.nearby_position(rng),
             },
             3 | 4 => MessageBody::RequestVoteResponse {
                 granted: !rng.one_in(4),
-                commit: self.near_position(rng),
+                commit: self.nearby_position(rng),
             },
-            5..=7 => self.any_append(rng),
+            5..=7 => self.random_append(rng),
             8 | 9 => MessageBody::AppendResponse {
-                result: self.any_result(rng),
+                result: self.random_append_result(rng),
             },
             10 => MessageBody::Heartbeat {
-                commit: self.near_index(rng),
+                commit: self.nearby_index(rng),
                 round: rng.below(9),
             },
             11 => MessageBody::HeartbeatResponse {
-                commit: self.near_index(rng),
-                last: self.near_index(rng),
+                commit: self.nearby_index(rng),
+                last: self.nearby_index(rng),
                 round: rng.below(9),
             },
             12 => MessageBody::Snapshot {
                 snapshot: Box::new(Snapshot {
-                    last: self.near_position(rng),
-                    conf_state: any_conf_state(rng),
+                    last: self.nearby_position(rng),
+                    conf_state: random_conf_state(rng),
                     ..Snapshot::default()
                 }),
             },
@@ -305,14 +305,14 @@ impl<O: Instrumentation> Driver<O> {
             },
             _ => MessageBody::ReadIndexResponse {
                 id: ReadId(rng.below(9)),
-                index: self.near_index(rng),
+                index: self.nearby_index(rng),
             },
         }
     }
 
-    fn any_append(&self, rng: &mut dyn RandomSource) -> MessageBody {
-        let prev = self.near_position(rng);
-        let term = self.near_term(rng).get();
+    fn random_append(&self, rng: &mut dyn RandomSource) -> MessageBody {
+        let prev = self.nearby_position(rng);
+        let term = self.nearby_term(rng).get();
         let count = rng.below(4);
         let first = prev.index.get().saturating_add(1);
         let entries = (0..count)
@@ -322,19 +322,19 @@ impl<O: Instrumentation> Driver<O> {
         MessageBody::Append {
             prev,
             entries,
-            commit: self.near_index(rng),
+            commit: self.nearby_index(rng),
         }
     }
 
-    fn any_result(&self, rng: &mut dyn RandomSource) -> AppendResult {
+    fn random_append_result(&self, rng: &mut dyn RandomSource) -> AppendResult {
         match rng.below(5) {
             0 => AppendResult::Stale,
             1 => AppendResult::Rejected {
-                refused: self.near_index(rng),
-                hint: self.near_position(rng),
+                refused: self.nearby_index(rng),
+                hint: self.nearby_position(rng),
             },
             _ => AppendResult::Matched {
-                index: self.near_index(rng),
+                index: self.nearby_index(rng),
             },
         }
     }
@@ -362,7 +362,7 @@ fn entry(at: u64, term: u64, size: u64) -> Entry {
     }
 }
 
-fn any_change(rng: &mut dyn RandomSource) -> ConfChange {
+fn random_conf_change(rng: &mut dyn RandomSource) -> ConfChange {
     let changes = (0..rng.below(4)).map(|_| {
         let peer = PeerId::new(rng.below(7));
         match rng.below(3) {
@@ -382,7 +382,7 @@ fn any_change(rng: &mut dyn RandomSource) -> ConfChange {
     }
 }
 
-fn any_conf_state(rng: &mut dyn RandomSource) -> ConfState {
+fn random_conf_state(rng: &mut dyn RandomSource) -> ConfState {
     if rng.one_in(2) {
         return ConfState::from_voters([1, 2, 3].map(PeerId::new).to_vec());
     }

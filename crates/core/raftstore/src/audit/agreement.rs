@@ -19,16 +19,16 @@ use crate::{
 
 /// Compares every pair of replicas of each region.
 pub(super) fn check(replicas: &[Replica], findings: &mut Vec<Finding>) {
-    for group in by_region(replicas).values() {
+    for group in group_by_region(replicas).values() {
         for (at, left) in group.iter().enumerate() {
             for right in &group[at + 1..] {
-                compare(left, right, findings);
+                compare_replicas(left, right, findings);
             }
         }
     }
 }
 
-fn by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
+fn group_by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
     let mut groups: BTreeMap<RegionId, Vec<&Replica>> = BTreeMap::new();
     for replica in replicas {
         let group = groups.entry(replica.state.region.id).or_default();
@@ -37,7 +37,7 @@ fn by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
     groups
 }
 
-fn compare(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
+fn compare_replicas(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     let (a, b) = (&left.state.region, &right.state.region);
     if a.epoch == b.epoch && a != b {
         findings.push(Finding::ShapesDiffer {
@@ -119,7 +119,7 @@ fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     if behind.raft.hard_state.commit < applied || behind.raft.last.index < applied {
         return;
     }
-    let (data, to) = replay(behind, applied);
+    let (data, to) = replay_log(behind, applied);
     // Replay stopped at a split, so the replicas cover different ranges.
     if to < applied {
         return;
@@ -140,7 +140,7 @@ fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
 }
 
 /// Applies the log up to `to`, stopping before any split. Returns the data and the index reached.
-fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
+fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
     let (mut data, mut sessions) = (replica.data.clone(), replica.sessions.clone());
     let mut reached = replica.apply.applied;
     for entry in &replica.entries {
@@ -175,8 +175,9 @@ fn first_difference(left: &Data, right: &Data) -> Option<String> {
     }
 }
 
-/// A replica's data with its whole log applied, plus every write in that log. The data alone is not
-/// enough, because uncommitted entries at the tail may have overwritten a committed write.
+/// A replica's data after applying its whole log, together with every write in that log. The data
+/// alone is not enough, because uncommitted entries at the tail may have overwritten a committed
+/// write.
 struct ReplicaWrites<'a> {
     replica: &'a Replica,
     data: Data,
@@ -189,7 +190,7 @@ impl<'a> ReplicaWrites<'a> {
         let writes = requests.flat_map(|request| blind_writes(request.command));
         Self {
             replica,
-            data: replay(replica, replica.raft.last.index).0,
+            data: replay_log(replica, replica.raft.last.index).0,
             logged: writes.collect(),
         }
     }

@@ -49,7 +49,7 @@ pub(super) fn check(
         findings.extend(leftover_rows(rows).map(|kind| Finding::Contradiction {
             store,
             region: *region,
-            reason: format!("its peer was removed and left its {kind}"),
+            reason: format!("leftover {kind} of a removed peer"),
         }));
     }
     let owns_range = |rows: &RegionRows| {
@@ -67,7 +67,7 @@ pub(super) fn check(
             reason,
         }));
         if let Some(replica) = replica {
-            summary.regions.push(summarize(*id, rows, &replica));
+            summary.regions.push(summarize_region(*id, rows, &replica));
             replicas.push(replica);
         }
     }
@@ -204,7 +204,7 @@ fn check_region(
         // The data rows may be partially installed; only the snapshot has the complete data.
         match Installing::from_rows(rows) {
             Some(installing) => (data, sessions) = installing.into_parts(),
-            None => problems.push("its snapshot is applying, and cannot be read".to_owned()),
+            None => problems.push("the snapshot being applied is unreadable".to_owned()),
         }
     }
     for entry in &entries {
@@ -214,7 +214,7 @@ fn check_region(
             EntryKind::ConfChange => raft::decode_conf_change(entry).is_some(),
         };
         if !is_valid {
-            problems.push(format!("entry {} has no command", entry.index));
+            problems.push(format!("entry {} has invalid data", entry.index));
         }
     }
     Some(Replica {
@@ -228,7 +228,7 @@ fn check_region(
     })
 }
 
-fn summarize(id: RegionId, rows: &RegionRows, replica: &Replica) -> RegionSummary {
+fn summarize_region(id: RegionId, rows: &RegionRows, replica: &Replica) -> RegionSummary {
     let peer = replica.state.region.peer_on(replica.store);
     RegionSummary {
         region: id,

@@ -54,9 +54,9 @@ pub enum Finding {
         region: RegionId,
         one: StoreId,
         other: StoreId,
-        /// The entries at this index differ.
+        /// The index at which the two logs have different entries.
         index: LogIndex,
-        /// The entries at this later index are equal.
+        /// A later index at which the two logs have the same entry.
         agree: LogIndex,
     },
     /// Two disks have committed different entries (paper, figure 3: state machine safety).
@@ -68,7 +68,7 @@ pub enum Finding {
         index: LogIndex,
     },
     /// The data of two disks differs at the same applied index.
-    #[error("{region}: at applied index {applied} {one} and {other} differ in key {key}")]
+    #[error("{region}: {one} and {other} differ on key {key} at applied index {applied}")]
     DataDiffer {
         region: RegionId,
         one: StoreId,
@@ -79,14 +79,14 @@ pub enum Finding {
         key: String,
     },
     /// Two disks have the same region epoch but different ranges or members.
-    #[error("{region}: {one} and {other} have different metadata for one epoch")]
+    #[error("{region}: {one} and {other} have different metadata in the same epoch")]
     ShapesDiffer {
         region: RegionId,
         one: StoreId,
         other: StoreId,
     },
     /// A write was acknowledged to a client but is not on a majority of disks.
-    #[error("the acknowledged write of {key} is on {holders} of {peers} disks of its region")]
+    #[error("the acknowledged write of {key} is on only {holders} of {peers} replicas")]
     AcknowledgedLost {
         /// The key, escaped with [`escape_bytes`](crate::rows::escape_bytes).
         key: String,

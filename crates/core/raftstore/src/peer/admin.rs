@@ -30,7 +30,7 @@ impl Peer {
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
             AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
             AdminCommand::SendSnapshot { to } => self.force_snapshot(*to),
-            AdminCommand::Step(step) => self.run_step(step, ctx),
+            AdminCommand::Step(step) => self.run_operator_step(step, ctx),
             AdminCommand::ChangeJointly(steps) => self.propose_change(steps, true, ctx),
             AdminCommand::AddVoter { store } => self.add_voter(*store, ctx),
             AdminCommand::ChangeVoters { voters } => self.change_voters(voters, ctx),
@@ -48,8 +48,8 @@ impl Peer {
         Ok(AdminState::Pending)
     }
 
-    /// Starts one step of an operator.
-    pub(crate) fn run_step(
+    /// Starts one step of a scheduler operator, such as adding a peer or transferring leadership.
+    pub(crate) fn run_operator_step(
         &mut self,
         step: &OperatorStep,
         ctx: &mut PeerContext<'_>,
@@ -199,7 +199,7 @@ impl Peer {
     }
 
     /// Proposes a change whose new peers were allocated consecutive IDs starting at `first`.
-    pub(crate) fn propose_with_ids(
+    pub(crate) fn propose_change_with_ids(
         &mut self,
         change: &VoterChange,
         first: PeerId,
@@ -220,10 +220,12 @@ impl Peer {
     /// Proposes an internal command, such as a split or a log compaction.
     pub(super) fn propose_internal(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
         let result = self.raft.propose(codec::encode(proposal).into());
-        result.map(drop).map_err(|error| self.admin_error(&error))
+        result
+            .map(drop)
+            .map_err(|error| self.to_admin_error(&error))
     }
 
-    pub(super) const fn admin_error(&self, error: &ProposeError) -> AdminError {
+    pub(super) const fn to_admin_error(&self, error: &ProposeError) -> AdminError {
         match error {
             ProposeError::NotLeader { .. } | ProposeError::Removed => {
                 AdminError::NotLeader(self.meta.store)

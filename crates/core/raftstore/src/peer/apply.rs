@@ -34,8 +34,9 @@ impl Peer {
         Ok(())
     }
 
-    /// Applies the entries that were queued behind a barrier.
-    pub(super) fn apply_waiting(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+    /// Applies the entries that were queued while a split, membership change or snapshot was being
+    /// persisted.
+    pub(super) fn apply_queued_entries(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let before = self.applied;
         while !self.is_blocked
             && let Some(entry) = self.waiting.pop_front()
@@ -48,14 +49,14 @@ impl Peer {
         Ok(())
     }
 
-    /// Advances Raft's applied index and reports it as a fact. Code that applies a barrier must
-    /// call this explicitly.
+    /// Advances Raft's applied index and emits an `Applied` fact. Code that applies a barrier (a
+    /// split, membership change or snapshot) must call this explicitly.
     pub(super) fn report_applied(&mut self, ctx: &mut PeerContext<'_>) {
         self.raft.applied(self.applied);
         self.report_data_hash(self.applied, ctx);
     }
 
-    /// Reports the hash of the data at `to`.
+    /// Emits an `Applied` fact with the hash of the region's data at log index `to`.
     pub(crate) fn report_data_hash(&self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let body = FactBody::Applied {
             to,
@@ -108,7 +109,7 @@ impl Peer {
 
     pub(super) fn missing_command_error(&self, entry: &Entry) -> Stop {
         let reason = format!(
-            "committed entry {} of {} holds no command",
+            "committed entry {} of {} has no command",
             entry.index, entry.term
         );
         Stop::InconsistentDisk {
@@ -174,12 +175,12 @@ impl Peer {
         self.compact_index = self.compact_index.max(to.index);
         // Raft only compacts entries that have been reported as applied.
         self.raft.applied(self.applied.prev());
-        self.compact_committed();
+        self.run_pending_compaction();
     }
 
     /// Compacts the log up to `compact_index`. Entries that a follower needs after a snapshot may
     /// be retained until it catches up or stops responding.
-    pub(super) fn compact_committed(&mut self) {
+    pub(super) fn run_pending_compaction(&mut self) {
         let index = self.max_compactable_index(self.compact_index, RETAINED_LOG_BYTES);
         let log = self.raft.log();
         if index > log.truncated().index

@@ -44,8 +44,8 @@ impl Peer {
         self.last_contact
             .retain(|peer, _| conf_state.contains(*peer));
         if !(self.rules.raises_conf_ver)(conf_state != old) {
-            // Report the facts now. After a later barrier, it would be ambiguous which entry they
-            // refer to.
+            // Emit the trace facts for this entry now. If they were emitted after a later split or
+            // membership change, it would be unclear which entry produced them.
             self.report_applied(ctx);
             self.report_raft_facts(ctx);
             return Ok(());
@@ -60,8 +60,8 @@ impl Peer {
             return Ok(());
         }
         self.compact_first_entry();
-        // Report the facts now: the next Ready follows the barrier, and later entries may be
-        // applied before it.
+        // Emit Raft's trace facts now. The next Ready is not processed until this change is
+        // durable, and later entries may be applied before then.
         self.report_raft_facts(ctx);
         let mut ops = self.flush_all();
         let state = self.region_state(PeerState::Normal);
@@ -86,7 +86,7 @@ impl Peer {
         }
     }
 
-    /// Reports Raft's pending facts without waiting for the next Ready.
+    /// Emits Raft's buffered trace facts without waiting for the next Ready.
     pub(super) fn report_raft_facts(&mut self, ctx: &mut PeerContext<'_>) {
         for fact in self.raft.take_facts() {
             ctx.push_fact(self.region.id, FactBody::Raft(fact));

@@ -26,14 +26,14 @@ const HIBERNATE_HEARTBEAT_FACTOR: u64 = 64;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub(crate) enum HibernateState {
-    /// Timers run normally.
+    /// The peer is not hibernating, so its timers run normally.
     #[default]
     Awake,
     /// The leader has asked its followers to hibernate. Its timers are still running.
     Requesting {
-        /// The tick at which the leader last asked.
+        /// The tick at which the leader last sent a hibernation request.
         at: u64,
-        /// The followers that agreed.
+        /// The followers that agreed to hibernate.
         agreed: SortedSet<PeerId>,
     },
     /// A hibernating leader. It sends no heartbeats.
@@ -71,7 +71,7 @@ impl Peer {
         }
     }
 
-    /// Resumes the timers where they left off.
+    /// Wakes the peer from hibernation and resumes its timers where they left off.
     pub(crate) fn wake(&mut self, ticks: u64) {
         if self.hibernate_state != HibernateState::Awake {
             self.hibernate_state = HibernateState::Awake;
@@ -84,7 +84,7 @@ impl Peer {
         }
     }
 
-    /// Stops the leader's heartbeats.
+    /// Puts the leader into hibernation, which stops its Raft heartbeats.
     pub(crate) fn start_hibernation(&mut self, ctx: &PeerContext<'_>) {
         self.hibernate_state = HibernateState::Leading;
         self.postpone_heartbeat(ctx);
@@ -94,7 +94,7 @@ impl Peer {
     pub(crate) fn wake_if_changed(&mut self, ticks: u64) {
         let is_idle = self.idle.term == self.raft.term()
             && self.idle.last == self.raft.log().last()
-            && self.is_settled();
+            && self.has_no_pending_work();
         if self.is_hibernating() && !is_idle {
             self.wake(ticks);
         }
@@ -125,8 +125,8 @@ impl Peer {
         (self.hibernate_state == HibernateState::Leading).then(|| self.tasks.next_heartbeat())
     }
 
-    /// On a leader, checks whether the region can hibernate and, if so, asks the followers along
-    /// with the next heartbeat.
+    /// On a leader, checks whether the region can hibernate and, if so, sends the followers a
+    /// hibernation request along with the next heartbeat.
     pub(super) fn check_hibernate(&mut self, ctx: &mut PeerContext<'_>) {
         if !ctx.is_hibernation_enabled {
             self.end_hibernation(ctx);
@@ -136,7 +136,8 @@ impl Peer {
             return;
         }
         let (term, last) = (self.raft.term(), self.raft.log().last());
-        let is_idle = self.raft.role() == Role::Leader && self.is_settled() && self.is_replicated();
+        let is_idle =
+            self.raft.role() == Role::Leader && self.has_no_pending_work() && self.is_replicated();
         if !is_idle || (self.idle.term, self.idle.last) != (term, last) {
             let since = ctx.ticks;
             self.idle = IdleSince { term, last, since };
@@ -229,7 +230,7 @@ impl Peer {
     ) {
         let follows = self.raft.role() == Role::Follower && self.raft.leader() == Some(leader.id);
         let has_same_log = self.raft.term() == term && self.raft.log().last() == last;
-        if !follows || !has_same_log || !self.is_settled() {
+        if !follows || !has_same_log || !self.has_no_pending_work() {
             return;
         }
         let since = ctx.ticks;
@@ -240,7 +241,7 @@ impl Peer {
 
     /// Whether the peer has no outstanding work: the whole log is committed, applied and persisted,
     /// and no request or snapshot is pending.
-    fn is_settled(&self) -> bool {
+    fn has_no_pending_work(&self) -> bool {
         let log = self.raft.log();
         let last = log.last_index();
         let is_done = self.raft.commit() == last && self.applied == last && log.persisted() == last;

@@ -15,13 +15,14 @@ use super::{Effect, Peer, PeerContext};
 /// In the MIT 6.824 dialect, the log may grow to this multiple of its size limit while a follower
 /// needs the entries after a snapshot.
 const LOG_LIMIT_FACTOR: u64 = 4;
-/// In the other dialects, the bytes of entries that compaction may retain for such a follower.
+/// The size in bytes of the entries that a replicated log compaction may retain for a follower that
+/// is catching up after a snapshot.
 pub(super) const RETAINED_LOG_BYTES: u64 = 64 << 10;
 /// The number of minimum election timeouts without a leader after which a peer checks whether it
 /// was removed. A peer still waiting for its first snapshot is destroyed instead. The heartbeat
 /// interval is shorter than one election timeout, so this tolerates a leader with the slowest
 /// clock.
-const STALE_PEER_TIMEOUT: u64 = ClockRate::MAX_DRIFT;
+const STALE_PEER_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
 
 /// When each task is due next, in ticks of the store's clock.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -34,7 +35,8 @@ pub(crate) struct TaskSchedule {
     /// The tick of the last message from the group or the last stale peer check; initially zero. A
     /// voter counts only messages from the leader, because removed peers can still campaign.
     last_contact: u64,
-    /// Whether the peer asked the scheduler if it was removed, and has had no contact since.
+    /// Whether the peer has asked the scheduler to validate its membership and has had no contact
+    /// with its group since then.
     is_validating: bool,
 }
 
@@ -69,8 +71,8 @@ impl TaskSchedule {
 impl Peer {
     pub(super) fn run_periodic_tasks(&mut self, ctx: &mut PeerContext<'_>) {
         self.check_snapshot_transfers(ctx);
-        self.compact_committed();
-        self.compact_local(ctx);
+        self.run_pending_compaction();
+        self.maybe_compact_locally(ctx);
         let is_leader = self.raft.role() == Role::Leader;
         if is_leader && !self.tasks.was_leader {
             self.tasks.schedule_heartbeat_now();
@@ -119,7 +121,7 @@ impl Peer {
     /// A peer still waiting for its first snapshot is destroyed. Its tombstone preserves its term
     /// and vote, and the next message from its group recreates it.
     fn check_stale_peer(&mut self, ctx: &mut PeerContext<'_>) {
-        let timeout = STALE_PEER_TIMEOUT * u64::from(ctx.options.election_ticks);
+        let timeout = STALE_PEER_ELECTION_TIMEOUTS * u64::from(ctx.options.election_ticks);
         if self.tasks.last_contact == 0 {
             self.tasks.record_leader_contact(ctx.ticks);
         }
@@ -169,7 +171,7 @@ impl Peer {
     /// snapshot is cheaper once those entries exceed both `bytes` and the size of the region's
     /// data.
     pub(super) fn max_compactable_index(&self, to: LogIndex, bytes: u64) -> LogIndex {
-        let needed = self.log_needed_after().filter(|needed| *needed < to);
+        let needed = self.log_retention_index().filter(|needed| *needed < to);
         let is_worth_retaining = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);
             let total: u64 = entries.map(|entry| entry.data.len() as u64).sum();
@@ -178,9 +180,9 @@ impl Peer {
         needed.filter(is_worth_retaining).unwrap_or(to)
     }
 
-    /// MIT 6.824: each server compacts its own log at a size limit. The log may exceed the limit
-    /// while a follower needs the entries after a snapshot.
-    fn compact_local(&mut self, ctx: &PeerContext<'_>) {
+    /// Compacts this peer's log once it reaches the size limit, as in MIT 6.824. The log may exceed
+    /// the limit while a follower needs the entries after a snapshot.
+    fn maybe_compact_locally(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();
         // Skip measuring the log if there is no limit.
@@ -205,7 +207,8 @@ impl Peer {
         }
     }
 
-    /// TinyKV: the leader proposes compacting the applied entries, even if followers are behind.
+    /// Proposes a log compaction once enough entries are applied. As in TinyKV, the leader does not
+    /// wait for lagging followers.
     fn maybe_propose_compaction(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.log_gc_entries;
         let first = self.raft.log().first_index();

@@ -59,13 +59,13 @@ pub(crate) use self::{housekeeping::needs_lease, ready::can_create_peer};
 /// The parts of the store that a peer uses while it handles an input.
 pub(crate) struct PeerContext<'a> {
     pub(crate) output: &'a mut Output,
-    /// The event recorded as the cause of any reported fact.
+    /// The ID of the event being handled. Emitted trace facts record it as their cause.
     pub(crate) cause: EventId,
     /// If the peer waited for a write, the event that reported the write as durable.
     pub(crate) waited_for: Option<EventId>,
     /// The time on the store's clock.
     pub(crate) now: StoreTime,
-    /// `now` in whole ticks.
+    /// The current time (`now`) in whole ticks.
     pub(crate) ticks: u64,
     pub(crate) clock: TickCounter,
     pub(crate) options: StoreOptions,
@@ -102,7 +102,7 @@ pub(crate) enum Effect {
     },
     /// A split created a new region.
     Split(Box<Child>),
-    /// The region is idle and its followers hibernate, so the leader could stop its heartbeats.
+    /// The region is idle and its followers are hibernating, so the leader may stop its heartbeats.
     MayHibernate,
     /// The peer was removed. `region` is the region after the removal.
     Removed { region: Region },
@@ -145,7 +145,8 @@ pub(crate) struct Peer {
     pub(crate) flushed: LogIndex,
     /// The index up to which the log may be compacted. Sending a snapshot can defer the compaction.
     compact_index: LogIndex,
-    /// Committed entries queued behind a barrier.
+    /// Committed entries that cannot be applied until the pending split, membership change or
+    /// snapshot is durable.
     waiting: VecDeque<Entry>,
     /// Proposed requests awaiting a reply. They are kept when this peer steps down, because a new
     /// leader may still commit them.
@@ -156,7 +157,8 @@ pub(crate) struct Peer {
     replied_term: Term,
     reads: Reads,
     in_flight: Option<InFlight>,
-    /// Whether the peer is waiting for a barrier to become durable.
+    /// Whether the peer is waiting for a barrier (a split, membership change or snapshot) to become
+    /// durable.
     is_blocked: bool,
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
@@ -259,8 +261,8 @@ impl Peer {
         incoming.unwrap_or_else(|| self.sending.state())
     }
 
-    /// Whether the peer is waiting for a barrier. A blocked peer neither applies entries nor sends
-    /// messages.
+    /// Whether the peer is waiting for a split, membership change or snapshot to become durable. A
+    /// blocked peer neither applies entries nor sends messages.
     pub(crate) const fn is_blocked(&self) -> bool {
         self.is_blocked
     }
@@ -312,7 +314,7 @@ impl Peer {
         }
     }
 
-    /// Starts a barrier: the region continues only after these rows are durable.
+    /// Adds `ops` to the next write as a barrier, which blocks the peer until they are durable.
     pub(crate) fn stage_barrier(&mut self, ops: Vec<types::disk::RowOp>, ctx: &PeerContext<'_>) {
         self.storage.stage_barrier(self.applied, ops, ctx.cause);
         self.is_blocked = true;

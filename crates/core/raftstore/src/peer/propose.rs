@@ -33,7 +33,7 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), ReplyError> {
         if self.raft.role() != Role::Leader {
-            return Err(self.not_leader(self.raft.leader()));
+            return Err(self.not_leader_error(self.raft.leader()));
         }
         if self.region.epoch.version < request.epoch.version {
             self.append_no_op();
@@ -94,9 +94,9 @@ impl Peer {
     /// Converts a Raft proposal error into a client error.
     fn proposal_error(&self, error: ProposeError) -> ReplyError {
         match error {
-            ProposeError::NotLeader { leader } => self.not_leader(leader),
-            ProposeError::Transferring { to } => self.not_leader(Some(to)),
-            ProposeError::Removed => self.not_leader(None),
+            ProposeError::NotLeader { leader } => self.not_leader_error(leader),
+            ProposeError::Transferring { to } => self.not_leader_error(Some(to)),
+            ProposeError::Removed => self.not_leader_error(None),
             ProposeError::TooMuchUncommitted { .. }
             | ProposeError::ChangePending { .. }
             | ProposeError::BadChange(_) => ReplyError::ServerIsBusy {
@@ -105,17 +105,17 @@ impl Peer {
         }
     }
 
-    /// The response to a [probe](Request::is_probe).
+    /// Returns the response to a client's [leader probe](Request::is_probe).
     pub(crate) fn probe_response(&self) -> ReplyError {
         match self.raft.role() {
             Role::Leader => ReplyError::EpochNotMatch {
                 current: vec![self.region.clone()],
             },
-            _ => self.not_leader(self.raft.leader()),
+            _ => self.not_leader_error(self.raft.leader()),
         }
     }
 
-    pub(super) fn not_leader(&self, leader: Option<PeerId>) -> ReplyError {
+    pub(super) fn not_leader_error(&self, leader: Option<PeerId>) -> ReplyError {
         ReplyError::NotLeader {
             region: self.region.id,
             leader: (self.rules.leader_hint)(leader.and_then(|id| self.region.peer(id))),
@@ -140,17 +140,19 @@ impl Peer {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
             return Err(AdminError::UnsafeChange);
         }
-        // If the leader of two peers removes itself and the other peer misses the commit, that peer
-        // needs a vote from a removed peer. Transferring leadership first avoids this. It cannot
-        // help a joint change, which may remove both peers; there, the tombstone passes the commit
-        // index on.
+        // If the leader of a two-peer region removes itself and the other peer misses the commit,
+        // that peer needs a vote from a removed peer. Transferring leadership first avoids this. A
+        // joint change may remove both peers, so it relies on the removed peer's tombstone to
+        // report the commit index instead.
         if !jointly && let Some(other) = self.required_transferee(&change) {
             let transfer = self.raft.transfer_leader(other.id);
             transfer.map_err(|_| AdminError::NoSuccessor)?;
             return Err(AdminError::TransferredFirst(other.store));
         }
         let result = self.raft.propose_conf_change(&change);
-        result.map(drop).map_err(|error| self.admin_error(&error))
+        result
+            .map(drop)
+            .map_err(|error| self.to_admin_error(&error))
     }
 
     /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
@@ -200,7 +202,8 @@ impl Peer {
         }
     }
 
-    /// The other peer, if the region has two peers and `change` removes this one.
+    /// Returns the peer that must become leader before `change` is proposed. This is needed only if
+    /// the region has two peers and `change` removes this one.
     fn required_transferee(&self, change: &ConfChange) -> Option<PeerMeta> {
         let me = self.meta.id;
         let removes_me = change.changes.contains(&SingleChange::Remove(me));

@@ -44,7 +44,7 @@ impl Peer {
         self.reads.last += 1;
         let id = ReadId(self.reads.last);
         self.raft.read_index(id).map_err(|error| match error {
-            ReadError::NoLeader => self.not_leader(None),
+            ReadError::NoLeader => self.not_leader_error(None),
             ReadError::TooMany { .. } => ReplyError::ServerIsBusy {
                 reason: BusyReason::Uncommitted,
             },
@@ -84,7 +84,7 @@ impl Peer {
         }
         if self.raft.role() != Role::Leader {
             for id in self.reads.take_all() {
-                ctx.reject(id, self.not_leader(self.raft.leader()));
+                ctx.reject(id, self.not_leader_error(self.raft.leader()));
             }
         }
     }

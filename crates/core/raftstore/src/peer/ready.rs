@@ -30,7 +30,7 @@ impl Peer {
     /// # Errors
     ///
     /// Fails if a committed entry cannot be applied.
-    pub(crate) fn drain(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+    pub(crate) fn process_readys(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let mut ready = self.spare_ready.take().unwrap_or_default();
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
             self.handle_ready(&mut ready, ctx)?;
@@ -42,14 +42,14 @@ impl Peer {
             self.fetch_next_chunk(ctx);
             self.check_hibernate(ctx);
         }
-        // The work above can produce more Readys, for example by proposing a compaction.
+        // The periodic tasks can produce more Readys, for example by proposing a compaction.
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
             self.handle_ready(&mut ready, ctx)?;
         }
         self.spare_ready = Some(ready);
         if self.is_blocked {
-            // Raft keeps running during a barrier, but its next Ready is deferred. Report its facts
-            // now, before they become stale.
+            // Raft keeps running while the peer is blocked, but its next Ready is deferred. Emit
+            // its trace facts now, before they become stale.
             self.report_raft_facts(ctx);
         }
         self.report_timer(ctx);
@@ -65,7 +65,7 @@ impl Peer {
             Some(in_flight) if in_flight.creates => {
                 in_flight.messages.append(&mut ready.messages);
             }
-            _ => self.send(&mut ready.messages, ctx),
+            _ => self.send_messages(&mut ready.messages, ctx),
         }
         if let Some(snapshot) = ready.snapshot.take() {
             self.install(&snapshot, ctx)?;
@@ -93,8 +93,8 @@ impl Peer {
         self.apply(&std::mem::take(&mut ready.committed), ctx)
     }
 
-    /// Sends the messages of a Ready that writes nothing. They wait only if the write in progress
-    /// contains earlier Readys or creates the peer.
+    /// Sends the messages of a Ready that writes nothing. The messages are held back only if the
+    /// in-flight write contains earlier Readys or creates the peer.
     fn send_after_in_flight_write(
         &mut self,
         number: u64,
@@ -108,12 +108,12 @@ impl Peer {
             }
             _ => {
                 self.raft.persisted(number);
-                self.send(held, ctx);
+                self.send_messages(held, ctx);
             }
         }
     }
 
-    fn send(&self, messages: &mut Vec<Message>, ctx: &mut PeerContext<'_>) {
+    fn send_messages(&self, messages: &mut Vec<Message>, ctx: &mut PeerContext<'_>) {
         for message in messages.drain(..) {
             if !(self.rules.is_sent)(message.body.kind()) {
                 continue;
@@ -123,7 +123,7 @@ impl Peer {
             };
             let creates = self.is_initialized()
                 && can_create_peer(&message.body)
-                && !self.only_replicates(&message, ctx);
+                && !self.is_replication_only(&message, ctx);
             let range = creates.then(|| (self.region.start.clone(), self.region.end.clone()));
             ctx.output.messages.push(StoreMessage {
                 range,
@@ -133,9 +133,9 @@ impl Peer {
     }
 
     /// Whether this is an append that only replicates entries. With `heartbeat_as_append`, an
-    /// append to a follower without a known match is also a heartbeat, and a heartbeat may create a
-    /// peer.
-    fn only_replicates(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
+    /// append to a follower without a known match index is also a heartbeat, and a heartbeat may
+    /// create a peer.
+    fn is_replication_only(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
         let is_matched = || {
             let mut followers = self.raft.progress();
             let to = followers.find(|follower| follower.id() == message.to);
@@ -159,7 +159,7 @@ impl Peer {
             return;
         }
         self.timer = Some(current);
-        let time = |tick: u64| ctx.clock.instant(tick);
+        let time = |tick: u64| ctx.clock.time_of_tick(tick);
         let body = match current {
             None => FactBody::TimerStopped,
             Some((started, timeout)) => FactBody::TimerReset {
@@ -175,8 +175,8 @@ impl Peer {
     pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
         let is_behind = self.applied > self.storage.apply_state().applied;
         let flush = flush && !self.is_blocked && (is_behind || self.storage.is_compacted());
-        let flush = flush.then(|| (self.applied, self.changed_rows()));
-        let Some((ops, in_flight)) = self.storage.write(flush, event) else {
+        let flush = flush.then(|| (self.applied, self.take_dirty_rows()));
+        let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
             return Vec::new();
         };
         assert!(
@@ -188,7 +188,7 @@ impl Peer {
         ops
     }
 
-    fn changed_rows(&mut self) -> Vec<RowOp> {
+    fn take_dirty_rows(&mut self) -> Vec<RowOp> {
         let mut ops = self.data.flush();
         ops.extend(self.sessions.flush(self.region.id));
         ops
@@ -198,7 +198,7 @@ impl Peer {
     ///
     /// # Errors
     ///
-    /// See [`Peer::drain`].
+    /// See [`Peer::process_readys`].
     pub(crate) fn on_durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let Some(mut in_flight) = self.in_flight.take() else {
             return Ok(());
@@ -207,7 +207,7 @@ impl Peer {
         if in_flight.number > 0 {
             self.raft.persisted(in_flight.number);
         }
-        self.send(&mut in_flight.messages, ctx);
+        self.send_messages(&mut in_flight.messages, ctx);
         if let Some(to) = in_flight.flushes.filter(|to| *to > self.flushed) {
             self.flushed = to;
             ctx.push_fact(self.region.id, FactBody::Flushed { to });
@@ -215,15 +215,15 @@ impl Peer {
         if in_flight.is_barrier && !self.install_next_batch(ctx) {
             self.is_blocked = false;
             self.finish_install(ctx);
-            self.apply_waiting(ctx)?;
+            self.apply_queued_entries(ctx)?;
         }
-        self.drain(ctx)
+        self.process_readys(ctx)
     }
 
     /// Whether the peer has unwritten changes.
     pub(crate) fn has_unwritten_changes(&self) -> bool {
         let is_behind = self.applied > self.storage.apply_state().applied;
-        let has_rows = self.storage.is_urgent() || self.storage.has_rows();
+        let has_rows = self.storage.needs_urgent_write() || self.storage.has_rows();
         has_rows || is_behind || self.storage.is_compacted()
     }
 
@@ -235,7 +235,7 @@ impl Peer {
     /// The number of ticks until the peer's next timer fires.
     pub(crate) fn ticks_to_deadline(&self, election_ticks: u32) -> u64 {
         let raft = u64::from(self.raft.ticks_to_deadline());
-        let fetch = self.ticks_to_fetch(u64::from(election_ticks));
+        let fetch = self.ticks_to_chunk_retry(u64::from(election_ticks));
         raft.min(fetch.unwrap_or(raft))
     }
 

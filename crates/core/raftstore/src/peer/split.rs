@@ -50,8 +50,8 @@ impl Peer {
         // invariant checker can verify.
         self.report_data_hash(self.applied.prev(), ctx);
         let mut ops = self.flush_all();
-        let new_region = self.new_region(split);
-        let conf_state = self.new_members(split);
+        let new_region = self.child_region(split);
+        let conf_state = self.child_conf_state(split);
         self.region.end = split.key.clone();
         self.region.epoch.version += 1;
         let sessions = if (self.rules.copies_sessions)(CopyReason::Split) {
@@ -77,7 +77,7 @@ impl Peer {
         ctx.effects.push(Effect::Split(Box::new(child)));
     }
 
-    fn new_region(&self, split: &Split) -> Region {
+    fn child_region(&self, split: &Split) -> Region {
         let mut epoch = self.region.epoch;
         epoch.version += 1;
         Region {
@@ -93,7 +93,7 @@ impl Peer {
         }
     }
 
-    fn new_members(&self, split: &Split) -> ConfState {
+    fn child_conf_state(&self, split: &Split) -> ConfState {
         let parent = self.raft.conf_state();
         let new_id = |old: &PeerId| {
             let mut pairs = self.region.peers.iter().zip(&split.new_peers);

@@ -122,7 +122,7 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(
         matches_key(&key, content),
-        "{key:?} cannot hold a content of another kind: {content:?}"
+        "{key:?} does not match its content: {content:?}"
     );
     let bytes = match content {
         Content::StoreIdent(value) => encode_small(value),
@@ -186,7 +186,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     if found != row.value.crc {
         return Err(corrupt_row_error(
             row,
-            &format!("checksum {found:08x}, stored {:08x}", row.value.crc),
+            &format!("checksum {found:08x}, expected {:08x}", row.value.crc),
         ));
     }
     let content = match &row.key {
@@ -215,10 +215,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
             .map_err(|reason| corrupt_row_error(row, &reason))?;
     }
     if !matches_key(&row.key, &content) {
-        return Err(corrupt_row_error(
-            row,
-            "it holds what belongs under another key",
-        ));
+        return Err(corrupt_row_error(row, "the value does not match the key"));
     }
     Ok(content)
 }
@@ -234,7 +231,7 @@ fn check_version(row: &Row) -> Result<(), Stop> {
         });
     }
     if found == 0 {
-        return Err(corrupt_row_error(row, "no disk has version 0"));
+        return Err(corrupt_row_error(row, "invalid version 0"));
     }
     Ok(())
 }
@@ -260,7 +257,7 @@ pub fn last_cycle(image: &DiskImage) -> Result<Cycle, Stop> {
         Some(Content::LastCycle(cycle)) => Ok(cycle),
         _ => Err(Stop::CorruptRow {
             table: RowKey::LastCycle.table(),
-            reason: "the row of the last cycle is missing".to_owned(),
+            reason: "the last cycle row is missing".to_owned(),
         }),
     }
 }

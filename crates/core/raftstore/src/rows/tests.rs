@@ -53,7 +53,7 @@ fn region() -> Region {
     }
 }
 
-fn origin() -> SnapshotOrigin {
+fn snapshot_origin() -> SnapshotOrigin {
     let payload = crate::snapshot::Chunks::from_bytes(&[7; 250], 100);
     let header = crate::snapshot::Header::new(region(), &payload);
     let snapshot = Box::new(Snapshot {
@@ -74,7 +74,7 @@ fn origin() -> SnapshotOrigin {
     SnapshotOrigin { from, message }
 }
 
-fn samples() -> Vec<(RowKey, Content)> {
+fn sample_rows() -> Vec<(RowKey, Content)> {
     let first = LogIndex::new(6);
     let run = LogRun {
         entries: vec![
@@ -132,7 +132,7 @@ fn samples() -> Vec<(RowKey, Content)> {
                 region: R1,
                 part: 0,
             },
-            Content::SnapshotOrigin(Box::new(origin())),
+            Content::SnapshotOrigin(Box::new(snapshot_origin())),
         ),
         (
             RowKey::Snapshot {
@@ -146,7 +146,7 @@ fn samples() -> Vec<(RowKey, Content)> {
 
 #[test]
 fn rows_round_trip() {
-    for (key, content) in samples() {
+    for (key, content) in sample_rows() {
         let row = encode(key, &content);
         assert_eq!(decode(&row), Ok(content));
         assert!(!fields(&row).is_empty(), "{row:?}");
@@ -154,20 +154,20 @@ fn rows_round_trip() {
 }
 
 #[test]
-fn briefs_match_full_entries() {
-    for (_, content) in samples() {
+fn decoded_briefs_match_full_entries() {
+    for (_, content) in sample_rows() {
         let Content::RaftLog(run) = content else {
             continue;
         };
         let briefs: Vec<EntryBrief> = run.entries.iter().map(EntryBrief::from).collect();
-        assert_eq!(LogRun::briefs(&codec::encode(&run)), Ok(briefs));
+        assert_eq!(LogRun::decode_briefs(&codec::encode(&run)), Ok(briefs));
     }
-    assert!(LogRun::briefs(&[1]).is_err());
+    assert!(LogRun::decode_briefs(&[1]).is_err());
 }
 
 #[test]
 fn any_changed_byte_is_detected() {
-    for (key, content) in samples() {
+    for (key, content) in sample_rows() {
         let row = encode(key, &content);
         for at in 0..row.value.bytes.len() {
             let mut bad = row.clone();
@@ -185,7 +185,7 @@ fn any_changed_byte_is_detected() {
 
 #[test]
 fn value_under_wrong_key_is_corrupt() {
-    let rows: Vec<Row> = samples()
+    let rows: Vec<Row> = sample_rows()
         .iter()
         .map(|(k, c)| encode(k.clone(), c))
         .collect();
@@ -201,7 +201,7 @@ fn value_under_wrong_key_is_corrupt() {
 }
 
 #[test]
-fn invalid_run_with_valid_checksum_is_corrupt() {
+fn invalid_log_row_is_corrupt_despite_valid_checksum() {
     let key = RowKey::RaftLog {
         region: R1,
         first: LogIndex::new(6),
@@ -241,7 +241,7 @@ fn keys_match_tinykv_format() {
             .map(|byte| format!("{byte:02x}"))
             .collect()
     };
-    let keys: Vec<String> = samples().iter().map(|(key, _)| hex(key)).collect();
+    let keys: Vec<String> = sample_rows().iter().map(|(key, _)| hex(key)).collect();
     assert_eq!(keys[0], "0102");
     assert_eq!(keys[2], "01020000000000000001010000000000000006");
     assert_eq!(keys[3], "0102000000000000000102");
@@ -258,7 +258,7 @@ fn to_hex(bytes: &[u8]) -> String {
 #[test]
 fn rows_have_readable_fields() {
     let text = |nth: usize, name: &str| {
-        let (key, content) = samples().swap_remove(nth);
+        let (key, content) = sample_rows().swap_remove(nth);
         let row = encode(key, &content);
         let fields = fields(&row);
         let field = fields.iter().find(|field| field.name == name);
@@ -309,9 +309,12 @@ fn newer_format_is_not_reported_as_corrupt() {
 #[test]
 fn last_cycle_is_zero_only_for_empty_disk() {
     assert_eq!(last_cycle(&DiskImage::default()), Ok(Cycle::ZERO));
-    let rows = samples().into_iter().map(|(k, c)| encode(k, &c)).collect();
+    let rows = sample_rows()
+        .into_iter()
+        .map(|(k, c)| encode(k, &c))
+        .collect();
     assert_eq!(last_cycle(&DiskImage { rows }), Ok(Cycle::new(4)));
-    let (key, content) = samples().swap_remove(0);
+    let (key, content) = sample_rows().swap_remove(0);
     let rows = vec![encode(key, &content)];
     assert!(last_cycle(&DiskImage { rows }).is_err());
 }

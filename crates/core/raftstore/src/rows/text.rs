@@ -80,25 +80,25 @@ pub(crate) fn format_key(key: &RowKey) -> String {
 pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
     match content {
         Content::StoreIdent(ident) => vec![
-            number("version", u64::from(ident.version)),
-            number("store_id", ident.store.get()),
+            number_field("version", u64::from(ident.version)),
+            number_field("store_id", ident.store.get()),
         ],
-        Content::LastCycle(cycle) => vec![number("cycle", cycle.get())],
+        Content::LastCycle(cycle) => vec![number_field("cycle", cycle.get())],
         Content::RaftLog(run) => log_fields(run),
         Content::RaftState(state) => {
             let vote = state.hard_state.vote;
             vec![
-                number("hard_state.term", state.hard_state.term.get()),
-                number("hard_state.vote", vote.map_or(0, types::id::PeerId::get)),
-                number("hard_state.commit", state.hard_state.commit.get()),
-                number("last_index", state.last.index.get()),
-                number("last_term", state.last.term.get()),
+                number_field("hard_state.term", state.hard_state.term.get()),
+                number_field("hard_state.vote", vote.map_or(0, types::id::PeerId::get)),
+                number_field("hard_state.commit", state.hard_state.commit.get()),
+                number_field("last_index", state.last.index.get()),
+                number_field("last_term", state.last.term.get()),
             ]
         }
         Content::ApplyState(state) => vec![
-            number("applied_index", state.applied.get()),
-            number("truncated_state.index", state.truncated.index.get()),
-            number("truncated_state.term", state.truncated.term.get()),
+            number_field("applied_index", state.applied.get()),
+            number_field("truncated_state.index", state.truncated.index.get()),
+            number_field("truncated_state.term", state.truncated.term.get()),
         ],
         Content::RegionState(state) => {
             let region = &state.region;
@@ -114,46 +114,46 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 PeerState::Applying => "Applying",
             };
             vec![
-                text("state", name.to_owned()),
-                number("peer_id", state.peer.get()),
-                number("region.id", region.id.get()),
-                text("region.start_key", escape_bytes(&region.start)),
-                text("region.end_key", escape_bytes(&region.end)),
-                text("region.region_epoch", region.epoch.to_string()),
-                text("region.peers", peers.join(", ")),
+                text_field("state", name.to_owned()),
+                number_field("peer_id", state.peer.get()),
+                number_field("region.id", region.id.get()),
+                text_field("region.start_key", escape_bytes(&region.start)),
+                text_field("region.end_key", escape_bytes(&region.end)),
+                text_field("region.region_epoch", region.epoch.to_string()),
+                text_field("region.peers", peers.join(", ")),
             ]
         }
         Content::Session(session) => {
             let result = format!("{:?}", session.result);
             vec![
-                number("seq", session.seq),
-                text("result", result.chars().take(MAX_TEXT_CHARS).collect()),
+                number_field("seq", session.seq),
+                text_field("result", result.chars().take(MAX_TEXT_CHARS).collect()),
             ]
         }
-        Content::Scheduler(bytes) => vec![number("bytes", bytes.len() as u64)],
+        Content::Scheduler(bytes) => vec![number_field("bytes", bytes.len() as u64)],
         Content::SnapshotOrigin(origin) => snapshot_fields(origin),
-        Content::SnapshotChunk(bytes) => vec![number("length", bytes.len() as u64)],
+        Content::SnapshotChunk(bytes) => vec![number_field("length", bytes.len() as u64)],
         Content::Data(value) => {
             let RowKey::Data { cf, key } = key else {
                 return Vec::new();
             };
             vec![
-                text("cf", cf.name().to_owned()),
-                text("key", escape_bytes(key)),
-                text("value", escape_bytes(value)),
+                text_field("cf", cf.name().to_owned()),
+                text_field("key", escape_bytes(key)),
+                text_field("value", escape_bytes(value)),
             ]
         }
     }
 }
 
-fn number(name: &'static str, value: u64) -> Field {
+fn number_field(name: &'static str, value: u64) -> Field {
     Field {
         name: name.into(),
         value: FieldValue::Number(value),
     }
 }
 
-fn text(name: &'static str, value: String) -> Field {
+fn text_field(name: &'static str, value: String) -> Field {
     Field {
         name: name.into(),
         value: FieldValue::Text(value),
@@ -163,16 +163,16 @@ fn text(name: &'static str, value: String) -> Field {
 fn snapshot_fields(origin: &SnapshotOrigin) -> Vec<Field> {
     let (from, message) = (origin.from, &origin.message);
     let mut fields = vec![
-        text("from", format!("{} on {}", from.id, from.store)),
-        number("term", message.term.get()),
+        text_field("from", format!("{} on {}", from.id, from.store)),
+        number_field("term", message.term.get()),
     ];
     if let MessageBody::Snapshot { snapshot } = &message.body {
-        fields.push(number("metadata.index", snapshot.last.index.get()));
-        fields.push(number("metadata.term", snapshot.last.term.get()));
+        fields.push(number_field("metadata.index", snapshot.last.index.get()));
+        fields.push(number_field("metadata.term", snapshot.last.term.get()));
     }
     if let Some(header) = Header::from_message(message) {
-        fields.push(number("chunks", u64::from(header.chunks())));
-        fields.push(number("length", header.bytes()));
+        fields.push(number_field("chunks", u64::from(header.chunk_count())));
+        fields.push(number_field("length", header.bytes()));
     }
     fields
 }
@@ -183,7 +183,7 @@ fn log_fields(run: &LogRun) -> Vec<Field> {
     for entry in &run.entries {
         if last.replace(entry.term) != Some(entry.term) {
             push_separator(&mut terms, ", ");
-            push(&mut terms, &entry.term.get());
+            push_display(&mut terms, &entry.term.get());
         }
     }
     let mut commands = String::new();
@@ -193,17 +193,17 @@ fn log_fields(run: &LogRun) -> Vec<Field> {
     }
     if run.entries.len() > MAX_COMMANDS_SHOWN {
         let more = run.entries.len() - MAX_COMMANDS_SHOWN;
-        push(&mut commands, &format_args!("; and {more} more"));
+        push_display(&mut commands, &format_args!("; and {more} more"));
     }
     vec![
-        number("first_index", index(run.entries.first())),
-        number("last_index", index(run.entries.last())),
-        text("terms", terms),
-        text("commands", commands),
+        number_field("first_index", index(run.entries.first())),
+        number_field("last_index", index(run.entries.last())),
+        text_field("terms", terms),
+        text_field("commands", commands),
     ]
 }
 
-fn push(out: &mut String, value: &dyn std::fmt::Display) {
+fn push_display(out: &mut String, value: &dyn std::fmt::Display) {
     write!(out, "{value}").expect("String never fails");
 }
 
@@ -222,12 +222,14 @@ fn push_entry(out: &mut String, entry: &Entry) {
     }
     match codec::decode::<Proposal>(&entry.data) {
         Ok(Proposal::Request(request)) => push_command(out, &request.command),
-        Ok(Proposal::CompactLog { to }) => push(out, &format_args!("compact up to {}", to.index)),
+        Ok(Proposal::CompactLog { to }) => {
+            push_display(out, &format_args!("compact up to {}", to.index))
+        }
         Ok(Proposal::Split(split)) => {
-            push(out, &format_args!("split {} at ", split.new_region));
+            push_display(out, &format_args!("split {} at ", split.new_region));
             push_truncated(out, &split.key);
         }
-        Err(_) => push(out, &format_args!("{} unreadable bytes", entry.data.len())),
+        Err(_) => push_display(out, &format_args!("{} unreadable bytes", entry.data.len())),
     }
 }
 
@@ -262,13 +264,13 @@ fn push_command(out: &mut String, command: &Command) {
                 (cf_prefix(*cf), Some(start)),
                 ("..", Some(end)),
             ]);
-            push(out, &format_args!(" limit {limit}"));
+            push_display(out, &format_args!(" limit {limit}"));
         }
         Command::Append { key, value } => emit([("append ", Some(key)), ("+=", Some(value)), none]),
         Command::CompareAndSet { key, expected, new } => {
             let (prefix, expected) = match expected {
                 Some(expected) => (" if ", Some(&expected[..])),
-                None => (" if nothing", None),
+                None => (" if absent", None),
             };
             emit([("set ", Some(key)), ("=", Some(new)), (prefix, expected)]);
         }

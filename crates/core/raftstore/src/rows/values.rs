@@ -97,18 +97,18 @@ pub struct Session {
 /// this one ends, a new leader has overwritten the overlapping entries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogRun {
-    /// Never empty.
+    /// The entries, in index order. A run has at least one entry.
     pub entries: Vec<Entry>,
 }
 
-/// A zero-copy view of a [`LogRun`]. The fields must match.
+/// A zero-copy view of a [`LogRun`]. Keep its fields in sync with that type.
 #[derive(Deserialize)]
 struct BorrowedRun<'a> {
     #[serde(borrow)]
     entries: Vec<BorrowedEntry<'a>>,
 }
 
-/// A zero-copy view of an [`Entry`]. The fields must match.
+/// A zero-copy view of an [`Entry`]. Keep its fields in sync with that type.
 #[derive(Deserialize)]
 struct BorrowedEntry<'a> {
     term: Term,
@@ -136,7 +136,7 @@ impl LogRun {
     /// # Errors
     ///
     /// Returns [`DecodeError`] if `bytes` is not an encoded run.
-    pub fn briefs(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
+    pub fn decode_briefs(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
         let run: BorrowedRun = codec::decode_borrowed(bytes)?;
         let brief = |entry: &BorrowedEntry| EntryBrief {
             index: entry.index,
@@ -153,7 +153,7 @@ impl LogRun {
     /// Returns a user-facing description of the problem.
     pub(crate) fn check(&self) -> Result<(), String> {
         if self.entries.is_empty() {
-            return Err("a run without entries".to_owned());
+            return Err("the row has no entries".to_owned());
         }
         for pair in self.entries.windows(2) {
             let (before, after) = (&pair[0], &pair[1]);
@@ -163,7 +163,7 @@ impl LogRun {
             }
             if after.term < before.term {
                 let (b, a, index) = (before.term, after.term, after.index);
-                return Err(format!("the term falls from {b} to {a} at entry {index}"));
+                return Err(format!("the term drops from {b} to {a} at entry {index}"));
             }
         }
         Ok(())

@@ -29,7 +29,7 @@ pub struct SessionCheck {
 /// The result of [`check_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionVerdict {
-    /// The operation has not been executed.
+    /// The operation has not been executed yet.
     New,
     /// The operation is a duplicate of the last executed one.
     Repeated,
@@ -56,7 +56,7 @@ pub fn records_result(_is_write: bool) -> bool {
     true
 }
 
-/// Why the state of a region is copied.
+/// The reason for copying a region's state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CopyReason {
     /// A snapshot copies the state to another store.
@@ -91,7 +91,7 @@ pub struct ReplyCheck {
 /// The result of [`decide_reply`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplyVerdict {
-    /// The applied entry is the request. The client gets its result.
+    /// The applied entry contains the request, so the client receives its result.
     Result,
     /// The request can no longer be committed.
     Stale,

@@ -100,11 +100,11 @@ pub fn tombstone_commit(committed: LogPosition) -> Option<LogPosition> {
 /// Which data rows are deleted along with a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ClearScope {
-    /// No rows.
+    /// No data rows are deleted.
     Nothing,
-    /// The rows that the peer has written.
+    /// Only the rows that the peer has written are deleted.
     OwnPairs,
-    /// All rows in the peer's range.
+    /// All rows in the peer's key range are deleted.
     WholeRange,
 }
 

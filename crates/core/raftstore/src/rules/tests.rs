@@ -6,7 +6,7 @@ use types::{
 
 use super::*;
 
-const fn at(index: u64, term: u64) -> LogPosition {
+const fn position(index: u64, term: u64) -> LogPosition {
     LogPosition {
         index: LogIndex::new(index),
         term: Term::new(term),
@@ -18,14 +18,14 @@ fn reply_requires_matching_index_and_term() {
     let decide = |proposed_at| {
         decide_reply(&ReplyCheck {
             proposed_at,
-            at: at(7, 3),
+            at: position(7, 3),
         })
     };
-    assert_eq!(decide(at(7, 3)), ReplyVerdict::Result);
-    assert_eq!(decide(at(7, 2)), ReplyVerdict::Stale);
-    assert_eq!(decide(at(6, 3)), ReplyVerdict::Stale);
-    assert_eq!(decide(at(8, 2)), ReplyVerdict::Stale);
-    assert_eq!(decide(at(8, 3)), ReplyVerdict::Pending);
+    assert_eq!(decide(position(7, 3)), ReplyVerdict::Result);
+    assert_eq!(decide(position(7, 2)), ReplyVerdict::Stale);
+    assert_eq!(decide(position(6, 3)), ReplyVerdict::Stale);
+    assert_eq!(decide(position(8, 2)), ReplyVerdict::Stale);
+    assert_eq!(decide(position(8, 3)), ReplyVerdict::Pending);
 }
 
 #[test]
@@ -74,17 +74,18 @@ fn compaction_requires_applied_matching_entry() {
             own_term,
         })
     };
-    assert!(can_compact(at(8, 3), Some(Term::new(3))));
+    assert!(can_compact(position(8, 3), Some(Term::new(3))));
     assert!(
-        !can_compact(at(5, 3), Some(Term::new(3))) && !can_compact(at(9, 3), Some(Term::new(3)))
+        !can_compact(position(5, 3), Some(Term::new(3)))
+            && !can_compact(position(9, 3), Some(Term::new(3)))
     );
-    assert!(!can_compact(at(8, 3), Some(Term::new(2))) && !can_compact(at(8, 3), None));
+    assert!(!can_compact(position(8, 3), Some(Term::new(2))) && !can_compact(position(8, 3), None));
 }
 
 #[test]
 fn tombstone_reports_nonzero_commit() {
     assert_eq!(tombstone_commit(LogPosition::default()), None);
-    assert_eq!(tombstone_commit(at(7, 2)), Some(at(7, 2)));
+    assert_eq!(tombstone_commit(position(7, 2)), Some(position(7, 2)));
 }
 
 #[test]

@@ -39,7 +39,7 @@ impl Chunks {
         }
     }
 
-    /// Appends bytes. `more` estimates how many will follow, to avoid overallocating the last
+    /// Appends bytes. `more` estimates how many bytes will follow, to avoid overallocating the last
     /// chunk.
     fn push(&mut self, mut bytes: &[u8], more: u64) {
         self.bytes += bytes.len() as u64;
@@ -101,7 +101,7 @@ impl Chunks {
         }
     }
 
-    /// Divides bytes into chunks.
+    /// Splits `bytes` into chunks of `chunk_bytes` bytes.
     #[cfg(test)]
     pub(crate) fn from_bytes(bytes: &[u8], chunk_bytes: u32) -> Self {
         let mut chunks = Self::new(chunk_bytes);

@@ -10,10 +10,10 @@ use types::{
 use super::Header;
 use crate::{data::Data, rows::Session, sessions::Sessions};
 
-/// The state of a region.
+/// A decoded snapshot payload: the region's metadata, key-value data and client sessions.
 pub(crate) type Unpacked = (Region, Data, Sessions);
 
-/// A pair in a payload.
+/// A column family, key and value, borrowed from the encoded payload.
 type RawPair<'a> = (ColumnFamily, &'a [u8], &'a [u8]);
 
 /// A streaming payload decoder. Each pair is decoded as soon as it is complete, but the checksum
@@ -119,7 +119,7 @@ mod tests {
         }
     }
 
-    fn state() -> (Data, Sessions) {
+    fn sample_state() -> (Data, Sessions) {
         let (mut data, mut sessions) = (Data::default(), Sessions::default());
         for n in 0..300_u32 {
             let key = Bytes::from(format!("{n:03}"));
@@ -134,9 +134,9 @@ mod tests {
 
     /// Encodes a region's payload and returns it with the number of steps taken.
     fn pack(region: &Region, chunk_bytes: u32) -> (Chunks, u32) {
-        let (mut data, sessions) = state();
+        let (mut data, sessions) = sample_state();
         let mut packer = Packer::new(region, &data, &sessions, chunk_bytes);
-        // A later change is not part of the snapshot.
+        // A change made after the packer was created must not appear in the snapshot.
         data.delete(ColumnFamily::Default, &Bytes::from_static(b"299"));
         let mut steps = 1;
         loop {
@@ -149,7 +149,7 @@ mod tests {
 
     fn unpack(header: &Header, payload: &Chunks) -> Unpacker {
         let mut unpacker = Unpacker::default();
-        for nth in 0..header.chunks() {
+        for nth in 0..header.chunk_count() {
             let chunk = payload.get(nth).expect("chunk should exist");
             assert_eq!(chunk.crc, crc32fast::hash(&chunk.bytes));
             let chunk = &chunk.bytes;
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn incrementally_encoded_payload_round_trips() {
-        let (data, sessions) = state();
+        let (data, sessions) = sample_state();
         for (chunk_bytes, steps) in [(1, 600), (100, 200), (4_096, 12), (1 << 20, 1)] {
             let (payload, steps_taken) = pack(&region(""), chunk_bytes);
             assert!(steps_taken >= steps, "{steps_taken} steps");
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn payload_matches_postcard_encoding() {
-        let (data, sessions) = state();
+        let (data, sessions) = sample_state();
         let pairs: Vec<_> = data.iter().collect();
         let sessions: Vec<_> = sessions.iter().collect();
         let expected = codec::encode(&(region(""), pairs, sessions));

@@ -37,7 +37,8 @@ fn region() -> types::store::Region {
     }
 }
 
-/// A storage and its disk. `model` is the expected log, and `durable` the expected on-disk log.
+/// A `PeerStorage` with an in-memory disk. `model` is the expected log, and `durable` the expected
+/// on-disk log.
 struct Fixture {
     storage: PeerStorage,
     disk: MemoryDisk,
@@ -89,7 +90,7 @@ impl Fixture {
     }
 
     fn write(&mut self) {
-        if let Some((ops, _)) = self.storage.write(None, EVENT) {
+        if let Some((ops, _)) = self.storage.build_write(None, EVENT) {
             self.commit(ops);
             self.durable = self.model.clone();
         }
@@ -104,7 +105,7 @@ impl Fixture {
 }
 
 #[test]
-fn overwritten_entries_stay_gone_after_restart() {
+fn overwritten_entries_do_not_reappear_after_restart() {
     let mut fixture = Fixture::new();
     fixture.append(6, 5, 6);
     fixture.write();
@@ -138,7 +139,7 @@ fn overwritten_entries_stay_gone_after_restart() {
 }
 
 #[test]
-fn batched_readys_become_one_run() {
+fn batched_readys_share_one_log_row() {
     let mut fixture = Fixture::new();
     fixture.append(6, 3, 6);
     fixture.append(7, 4, 7);
@@ -156,7 +157,7 @@ enum Step {
     Restart,
 }
 
-fn steps() -> impl Strategy<Value = Vec<Step>> {
+fn steps_strategy() -> impl Strategy<Value = Vec<Step>> {
     let append = (0_u64..12, 1_u64..8, 0_u64..3);
     let step = prop_oneof![
         4 => append.prop_map(|(back, count, bump)| Step::Append { back, count, bump }),
@@ -166,7 +167,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 1..60)
 }
 
-fn config() -> ProptestConfig {
+fn proptest_settings() -> ProptestConfig {
     ProptestConfig {
         failure_persistence: None,
         ..ProptestConfig::with_cases(400)
@@ -174,10 +175,10 @@ fn config() -> ProptestConfig {
 }
 
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(proptest_settings())]
 
     #[test]
-    fn log_rows_match_vec_model(steps in steps()) {
+    fn log_rows_match_vec_model(steps in steps_strategy()) {
         let mut fixture = Fixture::new();
         let mut term = 6;
         for step in steps {

@@ -26,15 +26,15 @@ impl Store {
         let is_fixed = self.options.dialect.fixed_membership && command.changes_members();
         let mut result = Err(AdminError::NoPeer(self.id));
         if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
-            self.reject(Refused::AdminCommand);
+            self.count_rejected_input(Refused::AdminCommand);
             result = Err(AdminError::Unsupported);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
                 result = peer.handle_admin_command(command, ctx);
-                peer.drain(ctx)
+                peer.process_readys(ctx)
             })?;
         } else {
-            self.reject(Refused::AdminCommand);
+            self.count_rejected_input(Refused::AdminCommand);
         }
         output.admin_replies.push(AdminReply {
             request: self.last_event,
@@ -52,7 +52,7 @@ impl Store {
             FromScheduler::Step { step, .. }
                 if step.changes_members() && self.options.dialect.fixed_membership =>
             {
-                self.reject(Refused::AdminCommand);
+                self.count_rejected_input(Refused::AdminCommand);
                 Ok(())
             }
             FromScheduler::Step {
@@ -60,7 +60,7 @@ impl Store {
                 epoch,
                 step,
             } => self.with_current_leader(*region, *epoch, output, |peer, ctx| {
-                peer.run_step(step, ctx)
+                peer.run_operator_step(step, ctx)
             }),
             FromScheduler::SplitIds {
                 region,
@@ -93,13 +93,13 @@ impl Store {
             peer.raft.role() == Role::Leader && peer.region.epoch == epoch && !peer.is_blocked()
         };
         if !self.peers.get(&region).is_some_and(is_current) {
-            self.reject(Refused::StaleSchedulerMessage);
+            self.count_rejected_input(Refused::StaleSchedulerMessage);
             return Ok(());
         }
         self.with_peer(region, output, |peer, ctx| {
             // The scheduler retries a failed step until its operator times out.
             step(peer, ctx).ok();
-            peer.drain(ctx)
+            peer.process_readys(ctx)
         })
     }
 
@@ -112,8 +112,8 @@ impl Store {
     ) -> Result<(), Stop> {
         let mut result = Err(AdminError::NoPeer(self.id));
         self.with_peer(change.region, output, |peer, ctx| {
-            result = peer.propose_with_ids(change, first, ctx);
-            peer.drain(ctx)
+            result = peer.propose_change_with_ids(change, first, ctx);
+            peer.process_readys(ctx)
         })?;
         if let Err(error) = result {
             output.admin_replies.push(AdminReply {
@@ -149,7 +149,7 @@ impl Store {
                 && latest.peer(peer_id).is_none()
         };
         if self.peers.get(&latest.id).filter(is_removed).is_none() {
-            self.reject(Refused::StaleSchedulerMessage);
+            self.count_rejected_input(Refused::StaleSchedulerMessage);
             return Ok(());
         }
         self.with_peer(latest.id, output, |peer, ctx| {
@@ -160,7 +160,7 @@ impl Store {
 
     /// Whether the leader of a region is on this store.
     #[must_use]
-    pub fn leads(&self, region: RegionId) -> bool {
+    pub fn is_leader_of(&self, region: RegionId) -> bool {
         let peer = self.peers.get(&region);
         peer.is_some_and(|peer| peer.raft.role() == Role::Leader)
     }

@@ -22,7 +22,7 @@ pub(super) struct HibernatingRegions {
     /// Hibernating followers grouped by their leader's store. `leader_store` is the reverse index.
     by_store: SortedMap<StoreId, SortedSet<RegionId>>,
     leader_store: SortedMap<RegionId, StoreId>,
-    /// The tick of the last message from each of these stores.
+    /// The tick of the last message from each store in `by_store`.
     last_contact: SortedMap<StoreId, u64>,
     /// Followers that woke because their leader's store was unresponsive, grouped by that store.
     /// Their `WakeUp` messages may have been lost, so they are resent on that store's next message.
@@ -125,20 +125,21 @@ impl Store {
         for region in regions {
             self.with_peer_no_wake(region, output, |peer, ctx| {
                 peer.wake_leader(ctx);
-                peer.drain(ctx)
+                peer.process_readys(ctx)
             })?;
         }
         Ok(())
     }
 
-    pub(super) fn step_hibernate(
+    pub(super) fn step_hibernate_message(
         &mut self,
         region: RegionId,
         from: PeerMeta,
         message: &HibernateMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        // If the follower hibernates now, the timeout for its leader's store starts here.
+        // Record the contact first. If this message makes the follower hibernate, the liveness
+        // timeout for the leader's store is measured from this tick.
         self.hibernating
             .last_contact
             .insert(from.store, self.ticks());
@@ -146,7 +147,7 @@ impl Store {
             peer.cache_peer(from);
             peer.record_contact(from, ctx);
             peer.handle_hibernate_message(from, message, ctx);
-            peer.drain(ctx)
+            peer.process_readys(ctx)
         })
     }
 
@@ -164,7 +165,7 @@ impl Store {
         self.refresh_peer(region);
     }
 
-    /// Whether regions with lower ids send heartbeats to all stores that have a peer of this
+    /// Whether regions with lower IDs send heartbeats to all stores that have a peer of this
     /// region.
     fn is_covered_by_heartbeats(&self, region: RegionId) -> bool {
         let Some(peer) = self.peers.get(&region) else {
@@ -206,9 +207,9 @@ impl Store {
         {
             for region in self.hibernating.leading.clone() {
                 if !self.is_hibernation_enabled() {
-                    self.with_peer_no_wake(region, output, Peer::drain)?;
+                    self.with_peer_no_wake(region, output, Peer::process_readys)?;
                 } else if !self.is_covered_by_heartbeats(region) {
-                    self.with_peer(region, output, Peer::drain)?;
+                    self.with_peer(region, output, Peer::process_readys)?;
                 }
             }
         }

@@ -58,8 +58,8 @@ impl Store {
         self.ranges.insert(after);
     }
 
-    /// Creates the peer for the region produced by a split. Its rows go in the same write as
-    /// `parent`'s.
+    /// Creates the peer for the region produced by a split. The new peer's rows are written
+    /// atomically with those of `parent`.
     pub(super) fn create_split_peer(
         &mut self,
         parent: RegionId,
@@ -118,7 +118,7 @@ impl Store {
         let mut peer = boot::make_peer(self, meta, state, Vec::new(), Some(child.conf_state))?;
         let row = peer.region_state(PeerState::Normal);
         let mut ops = peer.storage.bootstrap_ops(row);
-        ops.extend(peer.sessions.rows(id));
+        ops.extend(peer.sessions.flush_all(id));
         let mut output = Output::default();
         peer.stage_barrier(ops, &self.ctx(&mut output));
         Ok(peer)

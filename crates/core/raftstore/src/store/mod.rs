@@ -84,10 +84,10 @@ pub struct Store {
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
     heartbeat_at: u64,
-    /// The last write that was started.
+    /// The sequence number of the last disk write that was issued.
     pub(crate) written: Cycle,
-    /// The last durable write. Only one write is in flight at a time, so this is `written` or the
-    /// one before it.
+    /// The sequence number of the last durable write. Only one write is in flight at a time, so
+    /// this is `written` or the one before it.
     pub(crate) durable: Cycle,
     pub(crate) last_event: EventId,
     pub(crate) refused: SortedMap<Refused, u64>,
@@ -144,12 +144,12 @@ impl Store {
             return;
         }
         let result = self.handle_inputs(envelope, output);
-        self.finish(result, output);
+        self.finish_output(result, output);
     }
 
     /// Adds the next write and wake-up time to `output`, or the stop reason if `result` is an
     /// error.
-    pub(crate) fn finish(&mut self, result: Result<(), Stop>, output: &mut Output) {
+    pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
         match result {
             Ok(()) => {
                 output.write = self.next_write().map(Arc::new);
@@ -173,9 +173,9 @@ impl Store {
     }
 
     /// Reorganizes memory so that clones of this store are cheap. The logical state is unchanged.
-    pub fn shrink_copies(&mut self) {
+    pub fn optimize_for_cloning(&mut self) {
         for peer in self.peers.values_mut() {
-            peer.raft.shrink_copies();
+            peer.raft.merge_log_batches();
         }
     }
 
@@ -200,7 +200,7 @@ impl Store {
     fn handle_inputs(&mut self, envelope: &Envelope, output: &mut Output) -> Result<(), Stop> {
         let first = envelope.inputs.first();
         self.last_event = first.map_or(self.last_event, |delivered| delivered.event);
-        self.advance(envelope.now, output)?;
+        self.advance_clock(envelope.now, output)?;
         // Consecutive requests share one Ready, so that their entries share one append message.
         let mut proposed = SortedMap::new();
         for delivered in &envelope.inputs {
@@ -214,7 +214,7 @@ impl Store {
                 proposed.entry(request.region).or_insert(delivered.event);
                 continue;
             }
-            self.drain_all(&mut proposed, output)?;
+            self.process_due_regions(&mut proposed, output)?;
             match &delivered.input {
                 Input::Wake | Input::Request(_) => {}
                 Input::Message(message) => self.handle_message(message, output)?,
@@ -226,10 +226,10 @@ impl Store {
                 Input::ToScheduler { .. }
                 | Input::FindRoute(_)
                 | Input::Operator(_)
-                | Input::SchedulerOptions(_) => self.reject(Refused::NotAScheduler),
+                | Input::SchedulerOptions(_) => self.count_rejected_input(Refused::NotAScheduler),
             }
         }
-        self.drain_all(&mut proposed, output)
+        self.process_due_regions(&mut proposed, output)
     }
 
     /// Updates the options at runtime. The dialect and read mode never change. With lease reads,
@@ -267,7 +267,8 @@ impl Store {
         self.ticks.set_length(self.options.tick_us, now);
     }
 
-    /// Switches to the named rules, or to the correct ones for `None`. An unknown name is rejected.
+    /// Injects the bug with the given name, or restores the correct rules if `name` is `None`. An
+    /// unknown name is rejected.
     pub(crate) fn select_rules(&mut self, name: Option<&str>) {
         let find = |name| self.rule_registry.find(name);
         match name.map_or(Some(&CORRECT), find) {
@@ -275,7 +276,7 @@ impl Store {
                 self.rules = rules;
                 self.rules_name = name.map(str::to_owned);
             }
-            None => self.reject(Refused::UnknownRules),
+            None => self.count_rejected_input(Refused::UnknownRules),
         }
     }
 
@@ -286,11 +287,11 @@ impl Store {
             for peer in self.peers.values_mut() {
                 peer.set_rules(self.rules);
             }
-            self.report_rules(output);
+            self.report_active_rules(output);
         }
     }
 
-    pub(crate) fn report_rules(&self, output: &mut Output) {
+    pub(crate) fn report_active_rules(&self, output: &mut Output) {
         for region in self.peers.keys() {
             output.facts.push(Fact {
                 cause: self.last_event,
@@ -305,17 +306,19 @@ impl Store {
 
     /// Advances the clock, which never goes backward. Only peers whose deadline has passed are
     /// ticked now; the rest catch up on their next input.
-    fn advance(&mut self, now: StoreTime, output: &mut Output) -> Result<(), Stop> {
+    fn advance_clock(&mut self, now: StoreTime, output: &mut Output) -> Result<(), Stop> {
         self.now = self.now.max(now);
         self.tick = self.ticks.at(self.now);
         let (ticks, event) = (self.ticks(), self.last_event);
         let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
         let due = self.deadlines.iter().take_while(is_due);
         let due = due.map(|(_, region)| *region);
-        let generating = self.snapshots_due().filter(|(due, _)| *due <= self.now);
+        let generating = self
+            .generation_deadlines()
+            .filter(|(due, _)| *due <= self.now);
         let due = due.chain(generating.map(|(_, region)| region));
         let mut due = due.map(|region| (region, event)).collect();
-        self.drain_all(&mut due, output)?;
+        self.process_due_regions(&mut due, output)?;
         self.wake_regions(output)?;
         if self.heartbeat_at().is_some_and(|at| at <= ticks) {
             self.heartbeat_at = ticks + u64::from(self.options.store_heartbeat_ticks);
@@ -325,7 +328,7 @@ impl Store {
     }
 
     /// The peers that are generating a snapshot, with the time of their next step.
-    fn snapshots_due(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
+    fn generation_deadlines(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
         let generating = self.generating.iter();
         generating
             .filter_map(|region| Some((self.peers.get(region)?.next_generation_step()?, *region)))
@@ -341,9 +344,9 @@ impl Store {
         output.to_scheduler.push(ToScheduler::Store(heartbeat));
     }
 
-    /// Drains `due`, processing each region's Readys. The event paired with a region is recorded as
-    /// the cause of its facts.
-    fn drain_all(
+    /// Processes the Readys of each region in `due`, leaving the map empty. The event paired with a
+    /// region is recorded as the cause of the trace facts that the region emits.
+    fn process_due_regions(
         &mut self,
         due: &mut SortedMap<RegionId, EventId>,
         output: &mut Output,
@@ -355,7 +358,7 @@ impl Store {
                     peer.send_hibernation_heartbeat(ctx);
                     return Ok(());
                 }
-                peer.drain(ctx)
+                peer.process_readys(ctx)
             })?;
         }
         Ok(())
@@ -472,8 +475,8 @@ impl Store {
             .liveness_deadline(self.options.election_ticks.into());
         let next = [peer, self.heartbeat_at(), liveness];
         let next = next.into_iter().flatten().min();
-        let next = next.map(|next| self.ticks.instant(next.max(self.ticks() + 1)));
-        let generating = self.snapshots_due().map(|(due, _)| due).min();
+        let next = next.map(|next| self.ticks.time_of_tick(next.max(self.ticks() + 1)));
+        let generating = self.generation_deadlines().map(|(due, _)| due).min();
         let others = generating.into_iter().chain(self.flush_deadline());
         next.into_iter().chain(others).min()
     }
@@ -524,7 +527,7 @@ impl Store {
         ReplyError::EpochNotMatch { current }
     }
 
-    pub(crate) fn reject(&mut self, refused: Refused) {
+    pub(crate) fn count_rejected_input(&mut self, refused: Refused) {
         *self.refused.entry(refused).or_default() += 1;
     }
 
@@ -542,7 +545,7 @@ impl Store {
                 self.destroy_peer(region, updated, LogPosition::default(), output);
             }
             Effect::SnapshotReceived => self.on_snapshot_received(region, output)?,
-            Effect::Refused(refused) => self.reject(refused),
+            Effect::Refused(refused) => self.count_rejected_input(refused),
         }
         Ok(())
     }

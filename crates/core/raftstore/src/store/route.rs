@@ -34,11 +34,11 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         self.on_store_message(message.from.store, output)?;
-        match self.admit(message, output) {
+        match self.admit_message(message, output) {
             Ok(true) => self.step(message, output),
             Ok(false) => Ok(()),
             Err(refused) => {
-                self.reject(refused);
+                self.count_rejected_input(refused);
                 Ok(())
             }
         }
@@ -46,7 +46,11 @@ impl Store {
 
     /// Decides whether to deliver a message to its peer. May create the peer or destroy a stale
     /// one.
-    fn admit(&mut self, message: &StoreMessage, output: &mut Output) -> Result<bool, Refused> {
+    fn admit_message(
+        &mut self,
+        message: &StoreMessage,
+        output: &mut Output,
+    ) -> Result<bool, Refused> {
         if message.to.store != self.id {
             return Err(Refused::WrongStore);
         }
@@ -80,7 +84,7 @@ impl Store {
             if message.to == local && is_stale(epoch, message.epoch) {
                 let mut region = peer.region.clone();
                 region.epoch = message.epoch;
-                // The message does not list the new members.
+                // The new membership is unknown, because the message carries only the epoch.
                 region.peers.clear();
                 self.destroy_peer(message.region, region, committed, output);
             }
@@ -179,7 +183,9 @@ impl Store {
             PeerMessage::Transfer { last, message } => {
                 self.step_transfer(region, from, *last, message, output)
             }
-            PeerMessage::Hibernate(inner) => self.step_hibernate(region, from, inner, output),
+            PeerMessage::Hibernate(inner) => {
+                self.step_hibernate_message(region, from, inner, output)
+            }
             PeerMessage::Tombstone { .. } => Ok(()),
         }
     }
@@ -202,7 +208,7 @@ impl Store {
             match peer.raft.step(message) {
                 Ok(()) => {
                     peer.record_contact(from, ctx);
-                    peer.drain(ctx)
+                    peer.process_readys(ctx)
                 }
                 Err(error) => {
                     refused = Refused::from_step_error(&error);
@@ -211,7 +217,7 @@ impl Store {
             }
         })?;
         if let Some(refused) = refused {
-            self.reject(refused);
+            self.count_rejected_input(refused);
         }
         Ok(())
     }

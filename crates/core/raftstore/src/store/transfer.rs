@@ -23,7 +23,7 @@ impl Store {
         let header = match self.check_snapshot(region, message) {
             Ok(header) => header,
             Err(refused) => {
-                self.reject(refused);
+                self.count_rejected_input(refused);
                 return Ok(());
             }
         };
@@ -34,7 +34,7 @@ impl Store {
         self.with_peer(region, output, |peer, ctx| {
             peer.cache_peer(from);
             peer.begin_transfer(from, message.clone(), header);
-            peer.drain(ctx)
+            peer.process_readys(ctx)
         })
     }
 
@@ -59,10 +59,10 @@ impl Store {
                     result = peer.on_transfer_response(last, message);
                 }
             }
-            peer.drain(ctx)
+            peer.process_readys(ctx)
         })?;
         if let Err(refused) = result {
-            self.reject(refused);
+            self.count_rejected_input(refused);
         }
         Ok(())
     }
@@ -86,15 +86,16 @@ impl Store {
         let result = match self.check_snapshot(region, &origin.message) {
             Ok(_) if is_valid => self.step_raft(region, origin.from, origin.message, output),
             Ok(_) => {
-                self.reject(Refused::BadSnapshot);
+                self.count_rejected_input(Refused::BadSnapshot);
                 Ok(())
             }
             Err(refused) => {
-                self.reject(refused);
+                self.count_rejected_input(refused);
                 Ok(())
             }
         };
-        // Raft has either accepted the snapshot or never will.
+        // Discard any remaining transfer state: by now, the snapshot has been either accepted for
+        // installation or rejected.
         if let Some(peer) = self.peers.get_mut(&region) {
             peer.drop_transfer();
             self.refresh_peer(region);
@@ -102,8 +103,8 @@ impl Store {
         result
     }
 
-    /// Whether a snapshot can replace a peer's region. It must contain the peer, and must not
-    /// overlap another region of this store.
+    /// Checks that a snapshot can replace a peer's region, and returns its header. The snapshot's
+    /// region must contain the peer, and must not overlap another region of this store.
     fn check_snapshot(&self, region: RegionId, message: &Message) -> Result<Header, Refused> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
             return Err(Refused::BadSnapshot);

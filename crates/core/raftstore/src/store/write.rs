@@ -41,7 +41,7 @@ impl Store {
 
     pub(super) fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
         if cycle != self.written || self.written == self.durable {
-            self.reject(Refused::UnknownCycle);
+            self.count_rejected_input(Refused::UnknownCycle);
             return Ok(());
         }
         self.durable = cycle;
@@ -73,7 +73,7 @@ impl Store {
     fn plan_write(&mut self) -> Option<bool> {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
-            is_urgent |= peer.storage.is_urgent();
+            is_urgent |= peer.storage.needs_urgent_write();
             has_rows |= peer.storage.has_rows();
         }
         let (keys, bytes) = self.dirty_stats();

@@ -28,8 +28,8 @@ use types::{
 };
 
 use crate::harness::{
-    R1, R2, TestEnv, b, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put, raft,
-    region, request,
+    R1, R2, TestEnv, b, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put,
+    region, request, unwrap_raft,
 };
 
 /// An entry's index and term, in the course's notation.
@@ -60,8 +60,8 @@ fn peer_at(id: u64, store: u64) -> PeerMeta {
 }
 
 impl TestEnv {
-    /// Starts a store after `change` has edited its disk.
-    fn start_from(&mut self, n: u64, change: impl FnOnce(&mut DiskImage)) {
+    /// Crashes store `n`, applies `change` to its disk image, and restarts it.
+    fn restart_with_edited_disk(&mut self, n: u64, change: impl FnOnce(&mut DiskImage)) {
         self.settle();
         self.crash(n, true);
         let mut image = self.node(n).disk.image();
@@ -73,7 +73,7 @@ impl TestEnv {
     /// Starts a store with this log. The first entry is compacted, and the rest are uncommitted.
     fn start_with_log(&mut self, n: u64, log: &[IndexTerm]) {
         let (truncated, last) = (position(log[0]), position(log[log.len() - 1]));
-        self.start_from(n, |image| {
+        self.restart_with_edited_disk(n, |image| {
             edit_apply_state(image, |state| {
                 state.applied = truncated.index;
                 state.truncated = truncated;
@@ -92,10 +92,10 @@ impl TestEnv {
         });
     }
 
-    /// Starts a store after `change` has edited the range or epoch of its region.
+    /// Restarts store `n` with the given key range and epoch for its region.
     fn start_with_region(&mut self, n: u64, (start, end): (&str, &str), epoch: RegionEpoch) {
         let key = RowKey::RegionState { region: R1 };
-        self.start_from(n, |image| {
+        self.restart_with_edited_disk(n, |image| {
             edit_row(image, &key, |content| match content {
                 Content::RegionState(state) => {
                     (state.region.start, state.region.end) = (b(start), b(end));
@@ -149,17 +149,17 @@ impl Follower {
             entries: entries(log).into(),
             commit: LogIndex::ZERO,
         };
-        let message = TestEnv::message(2, 1, 9, body);
+        let message = TestEnv::store_message(2, 1, 9, body);
         self.env.deliver(1, Input::Message(message));
         self.env.settle();
-        match raft(&self.sent.borrow()[0]).body {
+        match unwrap_raft(&self.sent.borrow()[0]).body {
             MessageBody::AppendResponse { result } => result,
             ref other => panic!("{other:?}"),
         }
     }
 
     /// Restarts the follower and returns its uncompacted entries.
-    fn log(&mut self) -> Vec<IndexTerm> {
+    fn log_after_restart(&mut self) -> Vec<IndexTerm> {
         self.env.restart(1);
         let log = self.env.node(1).view().log.into_iter();
         let at = |entry: Entry| (entry.index.get(), entry.term.get());
@@ -206,7 +206,8 @@ pub(crate) fn peer_storage_entries() {
             _ => {}
         }
     }
-    // Entry 4 is still there. Entry 3 is compacted, so a follower that needs it gets a snapshot.
+    // Entry 4 is still in the leader's log. Entry 3 is compacted, so a follower that needs it gets
+    // a snapshot.
     assert_eq!(firsts[0].first(), Some(&4));
     assert!(firsts[1].first().is_none_or(|first| *first > 3));
     assert_eq!(snapshots[0], 0);
@@ -231,7 +232,8 @@ pub(crate) fn peer_storage_append() {
     ];
     for (mut prev, mut log, expected) in rows {
         let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
-        // A leader never resends acknowledged entries, so these may be compacted.
+        // If the follower acknowledges only a prefix, send the remaining entries, as a leader
+        // would.
         while let Some(last) = log.last() {
             let AppendResult::Matched { index } = follower.append(prev, log) else {
                 panic!("append of {log:?} after {prev:?} was rejected");
@@ -243,7 +245,7 @@ pub(crate) fn peer_storage_append() {
             let known = known.expect("matched index should be in the message");
             (prev, log) = (log[known], &log[known + 1..]);
         }
-        assert_eq!(follower.log(), expected);
+        assert_eq!(follower.log_after_restart(), expected);
     }
 }
 
@@ -267,7 +269,7 @@ pub(crate) fn peer_storage_clear_meta() {
         body: PeerMessage::Tombstone {
             committed: LogPosition::default(),
         },
-        ..TestEnv::message(2, 1, 9, MessageBody::TimeoutNow)
+        ..TestEnv::store_message(2, 1, 9, MessageBody::TimeoutNow)
     };
     follower.env.deliver(1, Input::Message(tombstone));
     follower.env.settle();
@@ -303,7 +305,8 @@ pub(crate) fn bootstrap_store() {
 
 #[test]
 pub(crate) fn check_key_in_region() {
-    // A key, the range, whether the key is in it, and whether it is strictly inside.
+    // Columns: key, region range, whether the range contains the key, and whether the key is a
+    // valid split key.
     let rows = [
         ("", ("", ""), true, false),
         ("", ("", "f"), true, false),
@@ -327,7 +330,7 @@ pub(crate) fn check_key_in_region() {
         };
         assert_eq!(response, expected, "{key:?} in {range:?}");
         // The split key must lie strictly inside the region.
-        env.split(key, &[9]);
+        env.split_region(key, &[9]);
         let is_split = env.node(1).peer(R2).is_some();
         assert_eq!(is_split, is_inside, "{key:?} in {range:?}");
     }
@@ -374,7 +377,7 @@ pub(crate) fn is_initial_msg() {
                 term: Term::new(6),
                 body: body.clone(),
             }),
-            ..TestEnv::message(1, 1, 6, MessageBody::TimeoutNow)
+            ..TestEnv::store_message(1, 1, 6, MessageBody::TimeoutNow)
         };
         env.deliver(4, Input::Message(message));
         assert_eq!(env.node(4).peer(R1).is_some(), creates_peer, "{body:?}");
@@ -387,7 +390,8 @@ const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
 
 #[test]
 pub(crate) fn epoch_stale() {
-    // The local region epochs to test. The non-member's message carries epoch 10/10.
+    // Columns: the local region's epoch, and whether a non-member's message with epoch (10, 10) is
+    // stale compared to it.
     let rows = [
         (epoch(10, 11), true),
         (epoch(11, 10), true),
@@ -408,7 +412,7 @@ pub(crate) fn epoch_stale() {
         let mut message = StoreMessage {
             epoch: epoch(10, 10),
             from: peer_at(9, 9),
-            ..TestEnv::message(2, 1, 6, vote_request)
+            ..TestEnv::store_message(2, 1, 6, vote_request)
         };
         if let PeerMessage::Raft(inner) = &mut message.body {
             inner.from = PeerId::new(9);
@@ -484,7 +488,7 @@ pub(crate) fn check_region_epoch() {
 #[test]
 pub(crate) fn raftstore_err_to_pb_error() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     let other = leader % 3 + 1;
     let mut errors = vec![env.call(other, get("k")).result];
     for change in [
@@ -497,10 +501,10 @@ pub(crate) fn raftstore_err_to_pb_error() {
         env.deliver(leader, Input::Request(request));
         errors.push(env.replies_to(id)[0].result.clone());
     }
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     errors.push(env.call_in(R1, get("z")));
     // The leader is replaced while this command is in its log.
-    let deposed = env.elect_in(R1);
+    let deposed = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(deposed));
     let mut lost = request(200, put("a", "v"));
     lost.epoch = env.region_on(deposed, R1).epoch;
@@ -531,8 +535,8 @@ pub(crate) fn raftstore_err_to_pb_error() {
         let encoded = codec::encode(&error);
         assert_eq!(codec::decode::<ReplyError>(&encoded), Ok(error));
     }
-    // A message for another store.
-    let misrouted = TestEnv::message(1, 2, 9, MessageBody::TimeoutNow);
+    // Deliver a message that is addressed to a different store.
+    let misrouted = TestEnv::store_message(1, 2, 9, MessageBody::TimeoutNow);
     env.deliver(3, Input::Message(misrouted));
     let refused = env
         .node(3)
@@ -546,16 +550,16 @@ pub(crate) fn raftstore_err_to_pb_error() {
 #[test]
 pub(crate) fn gc_raft_log() {
     let mut env = TestEnv::new(1);
-    env.elect();
+    env.wait_for_leader();
     for nth in 0..100 {
         env.call(1, put(&format!("k{nth}"), "v"));
     }
     env.run_ms(500);
-    // The log begins after entry 5, and each entry is a row.
+    // The log begins after entry 5, and each entry is stored in its own row.
     for (to, gone) in [(10, 10), (50, 40), (50, 0), (60, 10)] {
         let before = env.row_keys(1, Table::RaftLog);
         let keep = env.node(1).view().applied.get() - (5 + to);
-        env.admin(R1, AdminCommand::CompactLog { keep });
+        env.run_admin(R1, AdminCommand::CompactLog { keep });
         env.run_ms(500);
         let after = env.row_keys(1, Table::RaftLog);
         let removed = before.iter().filter(|row| !after.contains(row));
@@ -573,7 +577,7 @@ pub(crate) fn split_check() {
         ..config(1, 1, 1).options
     };
     let mut env = TestEnv::with_options(1, 1, options);
-    // Five pairs of 21 bytes: versions of three keys.
+    // Write five 21-byte key-value pairs, which represent versions of three user keys.
     for key in ["k1 2", "k1 1", "k2 2", "k2 1", "k3 3"] {
         env.write(R1, key, "seventeen  bytes!");
     }
@@ -588,8 +592,8 @@ pub(crate) fn split_check() {
     assert_eq!(split_key, Some(b("k2 1")));
 }
 
-/// The partitioned store.
-const LAGGING: u64 = 3;
+/// The ID of the store that is partitioned until it needs a snapshot.
+const LAGGING_STORE: u64 = 3;
 
 /// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys.
 fn cluster_needing_snapshot(keys: u64) -> TestEnv {
@@ -599,7 +603,7 @@ fn cluster_needing_snapshot(keys: u64) -> TestEnv {
         ..config(1, 1, 1).options
     };
     let mut env = TestEnv::with_options(3, 3, options);
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     for nth in 0..30 {
         env.write(R1, &format!("k{nth:02}"), "a value of some bytes");
     }
@@ -613,7 +617,7 @@ fn cluster_needing_snapshot(keys: u64) -> TestEnv {
 }
 
 /// Returns the index, bytes and checksum of a chunk message.
-fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
+fn chunk_fields(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
     match &message.body {
         PeerMessage::Transfer {
             message: TransferMessage::Chunk { nth, bytes, crc },
@@ -624,25 +628,26 @@ fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
 }
 
 /// A message filter that drops all chunks except the first two.
-fn passes_first_two_chunks(message: &StoreMessage) -> bool {
-    chunk(message).is_none_or(|(nth, ..)| nth < 2)
+fn allow_only_first_two_chunks(message: &StoreMessage) -> bool {
+    chunk_fields(message).is_none_or(|(nth, ..)| nth < 2)
 }
 
 #[test]
 pub(crate) fn snap_gen_meta() {
     let mut env = cluster_needing_snapshot(30);
-    let sent = env.record_messages(passes_first_two_chunks);
+    let sent = env.record_messages(allow_only_first_two_chunks);
     env.run_ms(1_000);
     // The first row records the snapshot's chunk count and last entry.
-    let SnapshotState::Receiving { last, got: 2, of } = env.node(LAGGING).view().snapshot else {
-        panic!("{:?}", env.node(LAGGING).view().snapshot);
+    let SnapshotState::Receiving { last, got: 2, of } = env.node(LAGGING_STORE).view().snapshot
+    else {
+        panic!("{:?}", env.node(LAGGING_STORE).view().snapshot);
     };
     env.intercept = None;
     let later = env.record_messages(|_| true);
     env.run_ms(1_000);
-    assert_eq!(env.node(LAGGING).view().truncated, last);
+    assert_eq!(env.node(LAGGING_STORE).view().truncated, last);
     let sent: Vec<StoreMessage> = [sent.take(), later.take()].concat();
-    let chunks: Vec<_> = sent.iter().filter_map(chunk).collect();
+    let chunks: Vec<_> = sent.iter().filter_map(chunk_fields).collect();
     assert!(chunks.iter().map(|(nth, ..)| *nth).is_sorted());
     let nths: BTreeSet<u32> = chunks.iter().map(|(nth, ..)| *nth).collect();
     assert!(of > 5 && nths.into_iter().eq(0..of));
@@ -654,13 +659,13 @@ pub(crate) fn snap_gen_meta() {
 #[test]
 pub(crate) fn snap_display_path() {
     let mut env = cluster_needing_snapshot(30);
-    env.record_messages(passes_first_two_chunks);
+    env.record_messages(allow_only_first_two_chunks);
     env.run_ms(1_000);
-    let parts = env.row_keys(LAGGING, Table::Snapshots);
+    let parts = env.row_keys(LAGGING_STORE, Table::Snapshots);
     let names: BTreeSet<Bytes> = parts.iter().map(rows::tinykv_key).collect();
     assert_eq!((parts.len(), names.len()), (3, 3), "header + 2 chunks");
     for key in parts {
-        let value = env.node(LAGGING).disk.rows()[&key].clone();
+        let value = env.node(LAGGING_STORE).disk.rows()[&key].clone();
         assert!(!rows::fields(&Row { key, value }).is_empty());
     }
 }
@@ -677,14 +682,14 @@ pub(crate) fn snap_file() {
             .filter(|it| it.body.kind() == MessageKind::Snapshot)
             .count();
         assert!(headers > 0, "no snapshot was sent");
-        let leader = env.elect_in(R1);
+        let leader = env.wait_for_leader_of(R1);
         let data = env.node(leader).view().data;
         assert_eq!(data.len() as u64, keys);
-        assert_eq!(env.node(LAGGING).view().data, data);
-        assert_eq!(env.row_keys(LAGGING, Table::Snapshots), []);
-        assert_eq!(env.row_keys(LAGGING, Table::Data).len() as u64, keys);
-        env.restart(LAGGING);
-        assert_eq!(env.node(LAGGING).view().data, data);
+        assert_eq!(env.node(LAGGING_STORE).view().data, data);
+        assert_eq!(env.row_keys(LAGGING_STORE, Table::Snapshots), []);
+        assert_eq!(env.row_keys(LAGGING_STORE, Table::Data).len() as u64, keys);
+        env.restart(LAGGING_STORE);
+        assert_eq!(env.node(LAGGING_STORE).view().data, data);
         env.assert_consistent();
     }
 }

@@ -26,11 +26,11 @@ fn log_keys(image: &DiskImage) -> Vec<RowKey> {
         .collect()
 }
 
-fn remove(image: &mut DiskImage, key: &RowKey) {
+fn remove_row(image: &mut DiskImage, key: &RowKey) {
     image.rows.retain(|row| row.key != *key);
 }
 
-/// Changes the first entry of the log row at `at`.
+/// Applies `change` to the first entry of the log row with zero-based position `at`.
 fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::raft::Entry)) {
     let key = log_keys(image).swap_remove(at);
     edit_row(image, &key, |content| match content {
@@ -78,11 +78,11 @@ fn detects_corrupt_row_in_each_table() {
 fn detects_missing_rows() {
     let is_missing = |finding: &Finding| matches!(finding, Finding::Missing { .. });
     assert_detects(
-        |disks| remove(&mut disks[1].1, &RowKey::LastCycle),
+        |disks| remove_row(&mut disks[1].1, &RowKey::LastCycle),
         is_missing,
     );
     assert_detects(
-        |disks| remove(&mut disks[1].1, &RowKey::StoreIdent),
+        |disks| remove_row(&mut disks[1].1, &RowKey::StoreIdent),
         is_missing,
     );
     for key in [
@@ -91,14 +91,14 @@ fn detects_missing_rows() {
         RowKey::RegionState { region: R1 },
     ] {
         assert_detects(
-            |disks| remove(&mut disks[1].1, &key),
+            |disks| remove_row(&mut disks[1].1, &key),
             |finding| is_contradiction(finding, "row is missing"),
         );
     }
 }
 
 #[test]
-fn detects_foreign_and_newer_disks() {
+fn detects_wrong_store_id_and_newer_format() {
     assert_detects(
         |disks| {
             let (one, other) = (disks[0].1.clone(), disks[1].1.clone());
@@ -133,7 +133,7 @@ fn detects_log_gap() {
     assert_detects(
         |disks| {
             let key = log_keys(&disks[0].1).swap_remove(1);
-            remove(&mut disks[0].1, &key);
+            remove_row(&mut disks[0].1, &key);
         },
         |finding| is_contradiction(finding, "are missing"),
     );
@@ -184,7 +184,7 @@ fn detects_out_of_order_indexes() {
                 state.hard_state.term = Term::new(5);
             });
         },
-        |finding| is_contradiction(finding, "the hard state is of T5"),
+        |finding| is_contradiction(finding, "the hard state has T5"),
     );
 }
 
@@ -192,7 +192,7 @@ fn detects_out_of_order_indexes() {
 fn detects_entry_without_command() {
     assert_detects(
         |disks| edit_entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
-        |finding| is_contradiction(finding, "has no command"),
+        |finding| is_contradiction(finding, "has invalid data"),
     );
 }
 
@@ -226,7 +226,7 @@ fn detects_diverging_log_prefix() {
 #[test]
 fn detects_different_data_at_same_index() {
     let differ = |finding: &Finding| matches!(finding, Finding::DataDiffer { .. });
-    assert_detects(|disks| remove(&mut disks[0].1, &data_key("k3")), differ);
+    assert_detects(|disks| remove_row(&mut disks[0].1, &data_key("k3")), differ);
     assert_detects(
         |disks| {
             edit_row(&mut disks[0].1, &data_key("k3"), |content| {
@@ -240,19 +240,19 @@ fn detects_different_data_at_same_index() {
 #[test]
 fn replays_lagging_disk_before_comparing_data() {
     let mut disks = healthy_disks();
-    // Disk 1 has the data from before its last flush, and the newest log.
+    // Roll back disk 1's data and applied index by one entry, but keep its whole log.
     let applied = audit::check(&disks).stores[0].regions[0].applied;
     edit_apply_state(&mut disks[0].1, |state| {
         state.applied = state.applied.prev();
     });
     assert_eq!(applied, LogIndex::new(12));
-    remove(&mut disks[0].1, &data_key("k5"));
+    remove_row(&mut disks[0].1, &data_key("k5"));
     assert_eq!(
         audit::check(&disks).findings,
         [],
         "replaying the log should restore the key"
     );
-    remove(&mut disks[0].1, &data_key("k4"));
+    remove_row(&mut disks[0].1, &data_key("k4"));
     let findings = audit::check(&disks).findings;
     assert!(matches!(&findings[0], Finding::DataDiffer { key, .. } if key == "k4"));
 }
@@ -305,7 +305,8 @@ fn acknowledged_write_must_be_on_majority() {
     let mut disks = healthy_disks();
     let check = |disks: &Disks| audit::check_acknowledged(disks, &acknowledged).findings;
     assert_eq!(check(&disks), []);
-    // With one empty disk, the other two are a majority. With two, the data is lost.
+    // If one disk is wiped, the other two still form a majority. If two are wiped, the audit must
+    // report the writes as lost.
     disks[0].1 = DiskImage::default();
     assert_eq!(check(&disks), []);
     disks[1].1 = DiskImage::default();

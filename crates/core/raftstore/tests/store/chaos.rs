@@ -22,7 +22,7 @@ enum Step {
     Run(u64),
 }
 
-fn steps() -> impl Strategy<Value = Vec<Step>> {
+fn steps_strategy() -> impl Strategy<Value = Vec<Step>> {
     let store = 1_u64..4;
     let step = prop_oneof![
         6 => store.clone().prop_map(Step::Put),
@@ -39,7 +39,8 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 10..80)
 }
 
-/// Submits a command without waiting. Uses the leader if there is one and `n != 1`, else store `n`.
+/// Submits a command to the leader without waiting for the reply. If there is no leader or `n` is
+/// 1, the command goes to store `n` instead.
 fn submit(env: &mut TestEnv, n: u64, is_put: bool, sent: &mut Vec<types::store::RequestId>) {
     let to = env.leader().filter(|_| n != 1).unwrap_or(n);
     if env.node(to).store.is_none() {
@@ -71,7 +72,7 @@ fn apply_step(env: &mut TestEnv, step: &Step, sent: &mut Vec<types::store::Reque
     }
 }
 
-fn config() -> ProptestConfig {
+fn proptest_settings() -> ProptestConfig {
     ProptestConfig {
         failure_persistence: None,
         ..ProptestConfig::with_cases(150)
@@ -79,15 +80,15 @@ fn config() -> ProptestConfig {
 }
 
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(proptest_settings())]
 
     #[test]
-    fn random_faults_preserve_acknowledged_writes(steps in steps()) {
+    fn random_faults_preserve_acknowledged_writes(steps in steps_strategy()) {
         let mut env = TestEnv::new(3);
         let mut sent = Vec::new();
         for next in &steps {
             apply_step(&mut env, next, &mut sent);
-            prop_assert_eq!(audit::check(&env.images()).findings, vec![]);
+            prop_assert_eq!(audit::check(&env.disk_images()).findings, vec![]);
         }
         let acknowledged: Vec<Acknowledged> = sent
             .iter()
@@ -101,15 +102,15 @@ proptest! {
                 value: Some(b(&at.to_string())),
             })
             .collect();
-        prop_assert_eq!(audit::check_acknowledged(&env.images(), &acknowledged).findings, vec![]);
+        prop_assert_eq!(audit::check_acknowledged(&env.disk_images(), &acknowledged).findings, vec![]);
         for next in [Step::Unstall, Step::Heal, Step::Start(1), Step::Start(2), Step::Start(3)] {
             apply_step(&mut env, &next, &mut sent);
         }
         env.run_ms(3_000);
-        let leader = env.elect();
+        let leader = env.wait_for_leader();
         env.call(leader, put("end", "1"));
         env.run_ms(2_000);
-        let report = audit::check_acknowledged(&env.images(), &acknowledged);
+        let report = audit::check_acknowledged(&env.disk_images(), &acknowledged);
         prop_assert_eq!(report.findings, vec![]);
         let views = [1, 2, 3].map(|n| env.node(n).view());
         prop_assert_eq!(&views[0].data, &views[1].data);

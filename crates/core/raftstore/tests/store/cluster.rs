@@ -10,7 +10,7 @@ use types::{
 use crate::harness::{TestEnv, b, get, pair, put};
 
 fn run_workload(env: &mut TestEnv) -> u64 {
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     for n in 0..20 {
         let reply = env.call(leader, put(&format!("k{}", n % 7), &format!("v{n}")));
         assert_eq!(reply.result, Ok(CommandResult::Put));
@@ -19,9 +19,9 @@ fn run_workload(env: &mut TestEnv) -> u64 {
 }
 
 #[test]
-fn first_leader_has_term_six_and_serves_commands() {
+fn bootstrapped_cluster_elects_leader_and_serves_commands() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     assert_eq!(env.node(leader).view().hard_state.term, Term::new(6));
     assert_eq!(
         env.call(leader, put("a", "1")).result,
@@ -60,7 +60,7 @@ fn first_leader_has_term_six_and_serves_commands() {
         assert_eq!(view.flushed, view.applied);
         assert_eq!(view.data, [pair("b", ""), pair("c", "3")]);
     }
-    assert_eq!(audit::check(&env.images()).findings, []);
+    assert_eq!(audit::check(&env.disk_images()).findings, []);
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn crashed_store_recovers_and_catches_up() {
         env.submit(leader, put("open", "write"));
         env.crash(leader, keep_write);
         env.node(leader).disk_stalls = false;
-        let next = env.elect();
+        let next = env.wait_for_leader();
         assert_ne!(next, leader);
         env.call(next, put("meanwhile", "1"));
         env.start(leader);
@@ -81,7 +81,7 @@ fn crashed_store_recovers_and_catches_up() {
         assert_eq!(view.data, env.node(next).view().data);
         assert!(view.data.contains(&pair("k0", "v14")));
         assert!(view.data.contains(&pair("meanwhile", "1")));
-        assert_eq!(audit::check(&env.images()).findings, []);
+        assert_eq!(audit::check(&env.disk_images()).findings, []);
     }
 }
 
@@ -95,7 +95,7 @@ fn full_cluster_restart_loses_no_data() {
     for n in 1..=3 {
         env.start(n);
     }
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     let value = Some(b("v19"));
     assert_eq!(
         env.call(leader, get("k5")).result,
@@ -108,7 +108,7 @@ fn store_boots_from_any_write_prefix() {
     let mut env = TestEnv::new(3);
     run_workload(&mut env);
     env.run_ms(500);
-    let final_images = env.images();
+    let final_images = env.disk_images();
     for n in 1..=3_u64 {
         let writes = env.node(n).writes.clone();
         let mut disk = MemoryDisk::new();
@@ -189,7 +189,7 @@ fn view_does_not_change_state() {
 }
 
 #[test]
-fn single_peer_leads_after_first_write() {
+fn single_peer_becomes_leader_after_first_write() {
     let mut env = TestEnv::new(1);
     env.settle();
     assert_eq!(env.leader(), Some(1));

@@ -9,7 +9,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::harness::{R1, TestEnv, get, pair, peer, put, raft_mut, region, request};
+use crate::harness::{R1, TestEnv, get, pair, peer, put, region, request, unwrap_raft_mut};
 
 fn followers_of(leader: u64) -> [u64; 2] {
     let mut others = (1..=3).filter(|n| *n != leader);
@@ -19,7 +19,7 @@ fn followers_of(leader: u64) -> [u64; 2] {
 #[test]
 fn follower_returns_leader_hint() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     env.run_ms(200);
     let [follower, _] = followers_of(leader);
     let error = ReplyError::NotLeader {
@@ -31,9 +31,9 @@ fn follower_returns_leader_hint() {
 }
 
 #[test]
-fn mismatched_request_is_rejected_immediately() {
+fn request_failing_region_check_is_rejected_immediately() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     let last = env.node(leader).view().last;
     let mut elsewhere = request(900, get("a"));
     elsewhere.region = RegionId::new(7);
@@ -61,7 +61,7 @@ fn mismatched_request_is_rejected_immediately() {
 #[test]
 fn overwritten_command_gets_one_stale_reply() {
     let mut env = TestEnv::new(3);
-    let old = env.elect();
+    let old = env.wait_for_leader();
     env.run_ms(200);
     env.isolated.insert(StoreId::new(old));
     let lost = env.submit(old, put("a", "lost"));
@@ -86,7 +86,7 @@ fn overwritten_command_gets_one_stale_reply() {
 #[test]
 fn old_leader_replies_when_successor_commits() {
     let mut env = TestEnv::new(3);
-    let old = env.elect();
+    let old = env.wait_for_leader();
     env.run_ms(200);
     let [one, other] = followers_of(old);
     env.isolated.insert(StoreId::new(other));
@@ -112,7 +112,7 @@ fn requests_get_one_reply_across_leader_changes() {
     let mut env = TestEnv::new(3);
     let mut ids = Vec::new();
     for round in 0..12 {
-        let leader = env.elect();
+        let leader = env.wait_for_leader();
         for n in 0..5 {
             ids.push(env.submit(leader, put(&format!("k{n}"), &format!("{round}"))));
         }
@@ -122,7 +122,7 @@ fn requests_get_one_reply_across_leader_changes() {
         env.isolated.clear();
         env.run_ms(1_000);
     }
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     env.call(leader, put("end", "1"));
     env.run_ms(1_000);
     for id in ids {
@@ -250,8 +250,8 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
 
 #[test]
 fn rejected_inputs_are_counted_and_ignored() {
-    let (_, store) = idle_follower();
-    let good = TestEnv::message(2, 1, 6, append((5, 5), vec![], 5));
+    let (_, mut store) = idle_follower();
+    let good = TestEnv::store_message(2, 1, 6, append((5, 5), vec![], 5));
     let change = |change: fn(&mut StoreMessage)| {
         let mut message = good.clone();
         change(&mut message);
@@ -259,7 +259,7 @@ fn rejected_inputs_are_counted_and_ignored() {
     };
     let with = |entry: Entry| {
         let body = append((5, 5), vec![entry], 5);
-        Input::Message(TestEnv::message(2, 1, 6, body))
+        Input::Message(TestEnv::store_message(2, 1, 6, body))
     };
     let campaign = AdminRequest {
         region: R1,
@@ -274,18 +274,21 @@ fn rejected_inputs_are_counted_and_ignored() {
             Refused::UnknownRegion,
         ),
         (change(|m| m.to.id = peer(9).id), Refused::WrongPeer),
-        (change(|m| raft_mut(m).to = peer(2).id), Refused::WrongPeer),
+        (
+            change(|m| unwrap_raft_mut(m).to = peer(2).id),
+            Refused::WrongPeer,
+        ),
         (change(|m| m.from = peer(9)), Refused::UnknownSender),
         (
             change(|m| m.from.store = StoreId::new(3)),
             Refused::UnknownSender,
         ),
         (
-            change(|m| raft_mut(m).from = peer(3).id),
+            change(|m| unwrap_raft_mut(m).from = peer(3).id),
             Refused::UnknownSender,
         ),
         (
-            change(|m| raft_mut(m).term = Term::ZERO),
+            change(|m| unwrap_raft_mut(m).term = Term::ZERO),
             Refused::ImpossibleMessage,
         ),
         (
@@ -314,7 +317,6 @@ fn rejected_inputs_are_counted_and_ignored() {
     for (input, refused) in cases {
         assert_refused(store.clone(), &input, refused);
     }
-    let mut store = store;
     let output = handle(&mut store, Input::Message(good));
     assert!(output.write.is_some() && store.refused().is_empty());
 }
@@ -322,13 +324,13 @@ fn rejected_inputs_are_counted_and_ignored() {
 #[test]
 fn store_stops_if_committed_entry_is_overwritten() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     env.call(leader, put("a", "1"));
     env.run_ms(300);
     let [follower, faulty] = followers_of(leader);
     let mut store = env.node(follower).store.clone().expect("store is down");
     let bad = append((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
-    let message = TestEnv::message(faulty, follower, 9, bad);
+    let message = TestEnv::store_message(faulty, follower, 9, bad);
     let output = handle(&mut store, Input::Message(message.clone()));
     let stop = Stop::CommittedOverwritten {
         region: R1,

@@ -1,6 +1,6 @@
-//! Four crashes that show why certain rows must be written atomically. Each test also runs with a
-//! bug that writes them separately, and expects corruption. (`mutants` crashes stores at every
-//! write.)
+//! Crash tests that show why certain rows must be written atomically. Each test also runs with a
+//! bug that writes the rows separately, and expects corruption. The `mutants` crate tests a crash
+//! at every write.
 
 use raftstore::{CORRECT, RuleRegistry, Rules, rules::Flush};
 use types::{
@@ -20,7 +20,7 @@ fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {
     env.settle();
     env.rules = rules.map(|name| (RuleRegistry::new(rules_with_bug), name));
     env.restart(1);
-    env.elect_in(R1);
+    env.wait_for_leader_of(R1);
     env
 }
 
@@ -32,7 +32,8 @@ static REPLAYS_COMMANDS: Rules = Rules {
     ..CORRECT
 };
 
-/// The same bug for membership changes.
+/// An injected bug: barriers omit the applied index, so membership changes are reapplied after a
+/// restart, with no epoch check.
 static REPLAYS_CHANGES: Rules = Rules {
     writes_applied_index: |by| by != Flush::Barrier,
     is_current: |_, _| true,
@@ -48,7 +49,7 @@ fn rules_with_bug(name: &str) -> Option<&'static Rules> {
     }
 }
 
-fn puts_row(write: &DiskWrite, is_match: fn(&RowKey) -> bool) -> bool {
+fn has_matching_put(write: &DiskWrite, is_match: fn(&RowKey) -> bool) -> bool {
     let puts = |op: &RowOp| matches!(op, RowOp::Put(row) if is_match(&row.key));
     write.ops.iter().any(puts)
 }
@@ -61,17 +62,17 @@ fn run_until_write(env: &mut TestEnv, is_match: fn(&RowKey) -> bool) {
         if env
             .node(1)
             .pending_write()
-            .is_some_and(|write| puts_row(write, is_match))
+            .is_some_and(|write| has_matching_put(write, is_match))
         {
             env.node(1).disk_stalls = false;
             return;
         }
-        env.complete(1);
+        env.complete_write(1);
     }
     panic!("no matching write within 1 s");
 }
 
-/// Writes a value to the upper half and immediately splits the region. Both are applied before the
+/// Writes a key above the split key and immediately splits the region. Both are applied before the
 /// value is flushed, so only its log entry is on disk.
 fn put_and_split(env: &mut TestEnv, value: &str) {
     let command = AdminCommand::Split {
@@ -134,7 +135,7 @@ fn conf_ver_delta_after_restart(rules: Option<&'static str>) -> u64 {
         id: PeerId::new(7),
         store: StoreId::new(2),
     };
-    env.step(R1, OperatorStep::AddLearner { peer });
+    env.run_step(R1, OperatorStep::AddLearner { peer });
     env.restart(1);
     env.run_ms(500);
     env.region_on(1, R1).epoch.conf_ver - 1

@@ -14,12 +14,12 @@ use crate::harness::{R1, TestEnv, config, edit_row, put};
 
 pub(crate) fn healthy_disks() -> Vec<(StoreId, DiskImage)> {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     for n in 0..6 {
         env.call(leader, put(&format!("k{n}"), "v"));
     }
     env.run_ms(500);
-    env.images()
+    env.disk_images()
 }
 
 fn boot(image: &DiskImage) -> Result<Store, Stop> {
@@ -27,13 +27,13 @@ fn boot(image: &DiskImage) -> Result<Store, Stop> {
     Store::boot(&config(1, 3, 5), image, now, event, &mut Output::default())
 }
 
-fn image() -> DiskImage {
+fn healthy_image() -> DiskImage {
     healthy_disks().swap_remove(0).1
 }
 
 #[test]
 fn boot_rejects_any_corrupt_row() {
-    let image = image();
+    let image = healthy_image();
     assert!(boot(&image).is_ok());
     for at in 0..image.rows.len() {
         let mut bad = image.clone();
@@ -45,7 +45,7 @@ fn boot_rejects_any_corrupt_row() {
 
 #[test]
 fn boot_rejects_missing_non_data_row() {
-    let image = image();
+    let image = healthy_image();
     for at in 0..image.rows.len() {
         let mut bad = image.clone();
         let removed = bad.rows.remove(at);
@@ -55,7 +55,7 @@ fn boot_rejects_missing_non_data_row() {
 }
 
 #[test]
-fn boot_rejects_foreign_disk() {
+fn boot_rejects_disk_of_another_store() {
     let mut images = healthy_disks();
     let foreign = Stop::ForeignDisk {
         found: StoreId::new(2),
@@ -66,7 +66,7 @@ fn boot_rejects_foreign_disk() {
 
 #[test]
 fn boot_rejects_newer_format() {
-    let mut image = image();
+    let mut image = healthy_image();
     edit_row(&mut image, &RowKey::StoreIdent, |content| {
         let Content::StoreIdent(ident) = content else {
             panic!("{content:?}");
@@ -83,7 +83,7 @@ fn boot_rejects_newer_format() {
 
 #[test]
 fn boot_rejects_log_end_mismatch() {
-    let mut image = image();
+    let mut image = healthy_image();
     let key = RowKey::RaftState { region: R1 };
     edit_row(&mut image, &key, |content| {
         let Content::RaftState(state) = content else {
@@ -99,7 +99,7 @@ fn boot_rejects_log_end_mismatch() {
 
 #[test]
 fn boot_rejects_applied_above_commit() {
-    let mut image = image();
+    let mut image = healthy_image();
     let key = RowKey::RaftState { region: R1 };
     edit_row(&mut image, &key, |content| {
         let Content::RaftState(state) = content else {

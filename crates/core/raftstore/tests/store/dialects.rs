@@ -7,11 +7,11 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode, ReplyError, Request},
 };
 
-use crate::harness::{R1, TestEnv, b, config, put, raft_mut, request};
+use crate::harness::{R1, TestEnv, b, config, put, request, unwrap_raft_mut};
 
 const R2: RegionId = RegionId::new(2);
 
-fn options() -> StoreOptions {
+fn mit6824_options() -> StoreOptions {
     StoreOptions {
         dialect: Preset::Mit6824.dialect(),
         ..config(1, 1, 1).options
@@ -23,11 +23,11 @@ fn leader_without_no_op_serves_first_read() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
         let options = StoreOptions {
             read_mode,
-            ..options()
+            ..mit6824_options()
         };
         let mut env = TestEnv::with_options(3, 3, options);
         env.write(R1, "a", "1");
-        let leader = env.elect_in(R1);
+        let leader = env.wait_for_leader_of(R1);
         env.crash(leader, false);
         env.run_ms(5_000);
         assert_eq!(env.read(R1, "a").as_deref(), Some("1"), "{read_mode:?}");
@@ -38,17 +38,17 @@ fn leader_without_no_op_serves_first_read() {
 /// appends no no-op to commit the split, and all clients already use the new epoch.
 #[test]
 fn newer_epoch_request_makes_leader_commit_split() {
-    let mut env = TestEnv::with_options(3, 3, options());
+    let mut env = TestEnv::with_options(3, 3, mit6824_options());
     env.write(R1, "a", "1");
     env.run_ms(300);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let (late, third) = (leader % 3 + 1, (leader + 1) % 3 + 1);
     let before = env.node(late).view().hard_state.commit;
     env.intercept = Some(Box::new(move |message| {
         if message.to.store != StoreId::new(late) {
             return true;
         }
-        match &mut raft_mut(message).body {
+        match &mut unwrap_raft_mut(message).body {
             MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
                 *commit <= before
             }
@@ -60,7 +60,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
             _ => true,
         }
     }));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     env.crash(leader, false);
     let campaign = AdminRequest {
         region: R1,
@@ -73,7 +73,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
             break;
         }
     }
-    assert_eq!(env.elect_in(R1), late);
+    assert_eq!(env.wait_for_leader_of(R1), late);
     let (known, old) = (env.region_on(third, R1), env.region_on(late, R1));
     assert_eq!((known.end, old.end.clone()), (b("m"), b("")));
     let write = Request {
@@ -96,20 +96,20 @@ fn newer_epoch_request_makes_leader_commit_split() {
 fn heartbeat_append_creates_peer_after_missed_split() {
     let options = StoreOptions {
         max_raft_state_bytes: 300,
-        ..options()
+        ..mit6824_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
-    let lagging = env.elect_in(R1) % 3 + 1;
+    let lagging = env.wait_for_leader_of(R1) % 3 + 1;
     env.isolated.insert(StoreId::new(lagging));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     for _ in 0..20 {
         env.write(R1, "a", "a value of some bytes");
     }
     env.write(R2, "z", "2");
     env.isolated.clear();
     env.run_ms(5_000);
-    assert_eq!(env.keys(lagging, R1), ["a"]);
-    assert_eq!(env.keys(lagging, R2), ["z"]);
+    assert_eq!(env.keys_on(lagging, R1), ["a"]);
+    assert_eq!(env.keys_on(lagging, R2), ["z"]);
     env.assert_consistent();
 }

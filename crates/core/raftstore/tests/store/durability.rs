@@ -14,7 +14,7 @@ use types::{
 
 use crate::harness::{R1, TICK_US, TestEnv, get, put, request};
 
-fn keys(write: &DiskWrite) -> Vec<RowKey> {
+fn written_keys(write: &DiskWrite) -> Vec<RowKey> {
     let keys = write.ops.iter().map(|op| match op {
         RowOp::Put(row) => row.key.clone(),
         RowOp::Delete(key) | RowOp::DeleteRange { from: key, .. } => key.clone(),
@@ -22,7 +22,7 @@ fn keys(write: &DiskWrite) -> Vec<RowKey> {
     keys.collect()
 }
 
-fn log_row(first: u64) -> RowKey {
+fn log_row_key(first: u64) -> RowKey {
     RowKey::RaftLog {
         region: R1,
         first: LogIndex::new(first),
@@ -46,7 +46,8 @@ fn append(prev: (u64, u64), entries: &[(u64, u64)], commit: u64) -> MessageBody 
     }
 }
 
-/// One store of three. The test completes its disk writes and sees every output.
+/// Drives one store of a three-store cluster directly, so that the test controls when its disk
+/// writes complete and can inspect every output.
 struct SingleStore {
     env: TestEnv,
     outputs: Vec<Output>,
@@ -56,7 +57,7 @@ struct SingleStore {
 impl SingleStore {
     fn new() -> Self {
         let mut env = TestEnv::new(3);
-        env.complete(1);
+        env.complete_write(1);
         Self {
             env,
             outputs: Vec::new(),
@@ -79,8 +80,8 @@ impl SingleStore {
         self.outputs.last().expect("just pushed")
     }
 
-    fn message(&mut self, from: u64, term: u64, body: MessageBody) -> &Output {
-        self.handle(Input::Message(TestEnv::message(from, 1, term, body)))
+    fn deliver_message(&mut self, from: u64, term: u64, body: MessageBody) -> &Output {
+        self.handle(Input::Message(TestEnv::store_message(from, 1, term, body)))
     }
 
     fn complete_write(&mut self) -> &Output {
@@ -99,7 +100,7 @@ fn matched_indexes(output: &Output) -> Vec<u64> {
     let bodies = output
         .messages
         .iter()
-        .map(|message| &crate::harness::raft(message).body);
+        .map(|message| &crate::harness::unwrap_raft(message).body);
     bodies
         .filter_map(|body| match body {
             MessageBody::AppendResponse {
@@ -116,7 +117,7 @@ fn new_store_writes_identity_first() {
     env.settle();
     let write = &env.node(2).writes[0];
     assert_eq!(
-        keys(write),
+        written_keys(write),
         [
             RowKey::StoreIdent,
             RowKey::RaftState { region: R1 },
@@ -138,7 +139,7 @@ fn nothing_is_sent_before_bootstrap_is_durable() {
     };
     let inputs = vec![Delivered {
         event: EventId { segment: 1, seq: 9 },
-        input: Input::Message(TestEnv::message(2, 1, 5, heartbeat)),
+        input: Input::Message(TestEnv::store_message(2, 1, 5, heartbeat)),
     }];
     let now = StoreTime::new(2);
     let mut output = Output::default();
@@ -179,7 +180,7 @@ fn vote_response_waits_for_durable_vote() {
         index: LogIndex::new(5),
         term: Term::new(5),
     };
-    let output = single.message(
+    let output = single.deliver_message(
         2,
         6,
         MessageBody::RequestVote {
@@ -191,7 +192,7 @@ fn vote_response_waits_for_durable_vote() {
     assert!(output.messages.is_empty() && output.write.is_some());
     let output = single.complete_write();
     assert_eq!(
-        crate::harness::raft(&output.messages[0]).body,
+        crate::harness::unwrap_raft(&output.messages[0]).body,
         MessageBody::RequestVoteResponse {
             granted: true,
             commit: last,
@@ -202,19 +203,19 @@ fn vote_response_waits_for_durable_vote() {
 #[test]
 fn entries_are_batched_behind_in_flight_write() {
     let mut single = SingleStore::new();
-    let output = single.message(2, 6, append((5, 5), &[(6, 6)], 5));
+    let output = single.deliver_message(2, 6, append((5, 5), &[(6, 6)], 5));
     let first = output.write.clone().expect("expected a write");
     assert_eq!(
-        keys(&first),
+        written_keys(&first),
         [
-            log_row(6),
+            log_row_key(6),
             RowKey::RaftState { region: R1 },
             RowKey::LastCycle
         ]
     );
     for index in 7..10 {
         let body = append((index - 1, 6), &[(index, 6)], 5);
-        let output = single.message(2, 6, body);
+        let output = single.deliver_message(2, 6, body);
         assert!(output.write.is_none() && output.messages.is_empty());
     }
     let output = single.complete_write();
@@ -222,9 +223,9 @@ fn entries_are_batched_behind_in_flight_write() {
     let second = output.write.clone().expect("expected a second write");
     assert_eq!(second.cycle, first.cycle.next());
     assert_eq!(
-        keys(&second),
+        written_keys(&second),
         [
-            log_row(7),
+            log_row_key(7),
             RowKey::RaftState { region: R1 },
             RowKey::LastCycle
         ]
@@ -235,10 +236,10 @@ fn entries_are_batched_behind_in_flight_write() {
 #[test]
 fn responses_from_superseded_term_are_dropped() {
     let mut single = SingleStore::new();
-    single.message(2, 6, append((5, 5), &[(6, 6)], 5));
+    single.deliver_message(2, 6, append((5, 5), &[(6, 6)], 5));
     // During an in-flight write, an entry is accepted in term 7 and overwritten in term 8.
-    single.message(3, 7, append((6, 6), &[(7, 7), (8, 7)], 5));
-    single.message(2, 8, append((6, 6), &[(7, 8)], 5));
+    single.deliver_message(3, 7, append((6, 6), &[(7, 7), (8, 7)], 5));
+    single.deliver_message(2, 8, append((6, 6), &[(7, 8)], 5));
     assert_eq!(matched_indexes(single.complete_write()), [6]);
     let output = single.complete_write();
     assert_eq!(
@@ -257,17 +258,17 @@ fn responses_from_superseded_term_are_dropped() {
 #[test]
 fn empty_append_waits_only_for_in_flight_write() {
     let mut single = SingleStore::new();
-    single.message(2, 6, append((5, 5), &[(6, 6)], 5));
-    let output = single.message(2, 6, append((6, 6), &[], 5));
+    single.deliver_message(2, 6, append((5, 5), &[(6, 6)], 5));
+    let output = single.deliver_message(2, 6, append((6, 6), &[], 5));
     assert!(output.messages.is_empty(), "should wait for the write");
     assert_eq!(matched_indexes(single.complete_write()), [6, 6]);
-    let output = single.message(2, 6, append((6, 6), &[], 5));
+    let output = single.deliver_message(2, 6, append((6, 6), &[], 5));
     assert_eq!(matched_indexes(output), [6]);
     assert!(output.write.is_none());
 }
 
 #[test]
-fn small_flush_joins_next_write_or_follows_delay() {
+fn small_flush_is_batched_with_next_write_or_delayed() {
     let mut env = TestEnv::new(1);
     env.settle();
     let requests = |from: u64| {
@@ -276,7 +277,7 @@ fn small_flush_joins_next_write_or_follows_delay() {
     };
     env.deliver_all(1, requests(100));
     env.deliver_all(1, requests(200));
-    env.complete(1);
+    env.complete_write(1);
     let view = env.node(1).view();
     assert!(view.applied > view.flushed);
     env.settle();
@@ -286,7 +287,7 @@ fn small_flush_joins_next_write_or_follows_delay() {
         data.count()
     };
     let node = env.node(1);
-    let last = keys(node.writes.last().expect("expected a write"));
+    let last = written_keys(node.writes.last().expect("expected a write"));
     assert!(last.iter().any(|key| matches!(key, RowKey::RaftLog { .. })));
     assert_eq!(data(&last), 3, "the first three keys should be flushed");
     assert!(node.view().flushed < node.view().applied);
@@ -301,7 +302,7 @@ fn small_flush_joins_next_write_or_follows_delay() {
     let node = env.node(1);
     assert_eq!(node.view().flushed, node.view().applied);
     assert_eq!(node.writes.len(), count + 1);
-    let flush = keys(node.writes.last().expect("expected a write"));
+    let flush = written_keys(node.writes.last().expect("expected a write"));
     assert_eq!(
         flush[0],
         RowKey::RaftState { region: R1 },
@@ -312,33 +313,33 @@ fn small_flush_joins_next_write_or_follows_delay() {
 }
 
 #[test]
-fn medium_flush_yields_to_urgent_write() {
+fn medium_flush_waits_until_after_log_write() {
     let mut env = TestEnv::new(1);
     env.settle();
     let puts = (0..100).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
     env.deliver_all(1, puts.map(Input::Request).collect());
     env.submit(1, put("behind", "v"));
-    env.complete(1);
+    env.complete_write(1);
     env.settle();
     let node = env.node(1);
     let is_log = |key: &RowKey| matches!(key, RowKey::RaftLog { .. });
     let is_data = |key: &RowKey| matches!(key, RowKey::Data { .. });
     let writes = &node.writes[node.writes.len() - 2..];
-    let (log, flush) = (keys(&writes[0]), keys(&writes[1]));
+    let (log, flush) = (written_keys(&writes[0]), written_keys(&writes[1]));
     assert!(log.iter().any(is_log) && !log.iter().any(is_data));
     assert!(flush.iter().filter(|key| is_data(key)).count() >= 100);
 }
 
 #[test]
-fn large_flush_joins_urgent_write() {
+fn large_flush_is_batched_with_log_write() {
     let mut env = TestEnv::new(1);
     env.settle();
     let puts = (0..raftstore::FLUSH_KEYS).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
     env.deliver_all(1, puts.map(Input::Request).collect());
     env.submit(1, put("behind", "v"));
-    env.complete(1);
+    env.complete_write(1);
     env.node(1).persist_write();
-    let keys = keys(env.node(1).writes.last().expect("expected a write"));
+    let keys = written_keys(env.node(1).writes.last().expect("expected a write"));
     assert!(matches!(keys[0], RowKey::RaftLog { .. }));
     let data = keys.iter().filter(|key| matches!(key, RowKey::Data { .. }));
     assert_eq!(data.count() as u64, raftstore::FLUSH_KEYS);
@@ -347,7 +348,7 @@ fn large_flush_joins_urgent_write() {
 #[test]
 fn idle_cluster_writes_nothing() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     env.call(leader, put("a", "1"));
     env.run_ms(2_000);
     let cycles = [1, 2, 3].map(|n| env.node(n).disk.cycle());
@@ -361,7 +362,7 @@ fn log_read_waits_for_durable_entry() {
     env.settle();
     let id = env.submit(1, get("a"));
     assert!(env.replies_to(id).is_empty() && env.node(1).pending_write().is_some());
-    env.complete(1);
+    env.complete_write(1);
     assert_eq!(
         env.replies_to(id)[0].result,
         Ok(CommandResult::Get { value: None })
@@ -374,7 +375,7 @@ fn facts_record_cause_and_awaited_write() {
     env.settle();
     env.facts.clear();
     env.submit(1, put("a", "1"));
-    env.complete(1);
+    env.complete_write(1);
     let find = |is_match: fn(&FactBody) -> bool| {
         let fact = env.facts.iter().find(|(_, fact)| is_match(&fact.body));
         fact.expect("fact should be reported").1.clone()
@@ -417,7 +418,7 @@ fn timer_tolerates_early_and_late_wakeups() {
 #[test]
 fn new_leader_stops_election_timer() {
     let mut env = TestEnv::new(3);
-    let leader = env.elect();
+    let leader = env.wait_for_leader();
     let reported = env
         .facts
         .iter()

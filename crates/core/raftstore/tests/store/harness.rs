@@ -87,7 +87,7 @@ pub(crate) fn put(key: &str, value: &str) -> Command {
     Command::put(b(key), b(value))
 }
 
-/// Builds a key-value pair in the format used by views.
+/// Builds a (column family, key, value) tuple in the default column family, as in `PeerView::data`.
 pub(crate) fn pair(key: &str, value: &str) -> (ColumnFamily, Bytes, Bytes) {
     (ColumnFamily::Default, b(key), b(value))
 }
@@ -119,7 +119,8 @@ pub(crate) struct Node {
     in_flight: Option<Arc<DiskWrite>>,
     /// Whether the disk is stalled and completes no writes.
     pub(crate) disk_stalls: bool,
-    /// Selects rows that a faulty disk drops from every write. By default, none are dropped.
+    /// Returns `true` for the row operations that a faulty disk drops from every write. By default,
+    /// no operation is dropped.
     pub(crate) drops_op: fn(&RowOp) -> bool,
     wake_at: StoreTime,
     incarnation: u64,
@@ -172,7 +173,8 @@ impl Node {
         Some(rows::decode(&Row { key, value }).expect("row should decode"))
     }
 
-    /// The peer of a region, if there is one.
+    /// Returns a view of this store's peer of `region`, or `None` if the store is down or has no
+    /// such peer.
     pub(crate) fn peer(&self, region: RegionId) -> Option<PeerView> {
         let view = self.store.as_ref()?.view();
         view.peers.into_iter().find(|peer| peer.region.id == region)
@@ -188,7 +190,7 @@ pub(crate) struct TestEnv {
     pub(crate) isolated: BTreeSet<StoreId>,
     pub(crate) replies: Vec<(StoreId, Reply)>,
     pub(crate) facts: Vec<(StoreId, Fact)>,
-    /// Every output, encoded as bytes.
+    /// The encoded outputs of all stores, in order.
     pub(crate) trace: Vec<Vec<u8>>,
     next_request: u64,
     /// The number of stores with a peer of the first region.
@@ -202,7 +204,8 @@ pub(crate) struct TestEnv {
     observer: Option<Observer>,
     /// The number of completed writes.
     pub(crate) writes_done: u64,
-    /// The sequence numbers of the writes after which a store sent something.
+    /// The sequence numbers of the writes whose completion caused a store to send a message or
+    /// reply.
     pub(crate) writes_with_messages: BTreeSet<u64>,
     /// The planned crash, if any.
     pub(crate) crash: Option<CrashPlan>,
@@ -478,7 +481,7 @@ impl TestEnv {
     }
 
     /// Completes a store's in-flight write, or crashes the store if a crash is planned for it.
-    pub(crate) fn complete(&mut self, n: u64) {
+    pub(crate) fn complete_write(&mut self, n: u64) {
         if self.node(n).pending_write().is_some() {
             self.writes_done += 1;
             if let Some(plan) = self.crash.filter(|plan| plan.nth == self.writes_done) {
@@ -533,7 +536,7 @@ impl TestEnv {
             let n = to.get();
             match input {
                 Input::Durable(_) if self.node(n).disk_stalls => stalled.push_back((to, input)),
-                Input::Durable(_) => self.complete(n),
+                Input::Durable(_) => self.complete_write(n),
                 _ if self.isolated.contains(&to) => {}
                 input => self.deliver(n, input),
             }
@@ -559,7 +562,7 @@ impl TestEnv {
         self.now = end;
     }
 
-    /// The store that leads in the highest term.
+    /// Returns the ID of the store whose peer is the leader with the highest term.
     pub(crate) fn leader(&self) -> Option<u64> {
         let views = self.nodes.iter().filter(|node| node.store.is_some());
         let views = views.map(|node| (node.id, node.view()));
@@ -568,7 +571,7 @@ impl TestEnv {
         newest.map(|(id, _)| id.get())
     }
 
-    pub(crate) fn elect(&mut self) -> u64 {
+    pub(crate) fn wait_for_leader(&mut self) -> u64 {
         for _ in 0..100 {
             self.run_ms(100);
             if let Some(leader) = self.leader() {
@@ -601,14 +604,15 @@ impl TestEnv {
         responses[0].clone()
     }
 
-    pub(crate) fn images(&self) -> Vec<(StoreId, DiskImage)> {
+    pub(crate) fn disk_images(&self) -> Vec<(StoreId, DiskImage)> {
         let images = self.nodes.iter();
         images.map(|node| (node.id, node.disk.image())).collect()
     }
 
-    /// The heartbeat with which the leader of R1 creates a peer.
+    /// Builds the first heartbeat from the leader of R1 to `to`, which makes the receiving store
+    /// create that peer.
     pub(crate) fn first_heartbeat(&mut self, to: PeerMeta) -> StoreMessage {
-        let leader = self.elect_in(R1);
+        let leader = self.wait_for_leader_of(R1);
         let region = self.region_on(leader, R1);
         let body = MessageBody::Heartbeat {
             commit: LogIndex::ZERO,
@@ -619,11 +623,11 @@ impl TestEnv {
             epoch: region.epoch,
             range: Some((region.start, region.end)),
             to,
-            ..Self::message(leader, to.id.get(), term, body)
+            ..Self::store_message(leader, to.id.get(), term, body)
         }
     }
 
-    pub(crate) fn message(from: u64, to: u64, term: u64, body: MessageBody) -> StoreMessage {
+    pub(crate) fn store_message(from: u64, to: u64, term: u64, body: MessageBody) -> StoreMessage {
         StoreMessage {
             region: R1,
             epoch: region(1).epoch,
@@ -641,12 +645,12 @@ impl TestEnv {
 }
 
 /// Unwraps the Raft message in a store message.
-pub(crate) fn raft(message: &StoreMessage) -> &types::raft::Message {
+pub(crate) fn unwrap_raft(message: &StoreMessage) -> &types::raft::Message {
     message.body.raft().expect("expected a Raft message")
 }
 
-/// Like `raft`, but returns a mutable reference.
-pub(crate) fn raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
+/// Like `unwrap_raft`, but returns a mutable reference.
+pub(crate) fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
     match &mut message.body {
         PeerMessage::Raft(inner) => inner,
         other => panic!("{other:?}"),

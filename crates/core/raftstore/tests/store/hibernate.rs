@@ -22,23 +22,23 @@ fn options() -> StoreOptions {
 
 /// Builds a cluster of `regions` three-peer regions, each with one key and all led by one store.
 fn hibernating_cluster(regions: u64) -> (TestEnv, u64) {
-    hibernating_cluster_on(3, regions)
+    hibernating_cluster_with_stores(3, regions)
 }
 
 /// Like `hibernating_cluster`, but with `stores` stores, of which only the first three have peers.
-fn hibernating_cluster_on(stores: u64, regions: u64) -> (TestEnv, u64) {
+fn hibernating_cluster_with_stores(stores: u64, regions: u64) -> (TestEnv, u64) {
     let mut env = TestEnv::with_options(stores, 3, options());
     env.write(R1, "a", "1");
     for n in 1..regions {
         let command = AdminCommand::Split {
-            key: b(&key(n)),
+            key: b(&key_in_region(n)),
             new_region: RegionId::new(n + 1),
             new_peers: (1..=3).map(|store| PeerId::new(100 * n + store)).collect(),
         };
-        env.admin(RegionId::new(n), command);
-        env.write(RegionId::new(n + 1), &key(n), "1");
+        env.run_admin(RegionId::new(n), command);
+        env.write(RegionId::new(n + 1), &key_in_region(n), "1");
     }
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     for n in 2..=regions {
         env.transfer_leader_to(leader, RegionId::new(n));
     }
@@ -49,20 +49,20 @@ fn hibernating_cluster_on(stores: u64, regions: u64) -> (TestEnv, u64) {
 impl TestEnv {
     /// Transfers the leadership of a region to a store.
     fn transfer_leader_to(&mut self, store: u64, region: RegionId) {
-        let leader = self.elect_in(region);
+        let leader = self.wait_for_leader_of(region);
         if leader != store {
             let view = self.node(leader).peer(region).expect("peer should exist");
             let to = view
                 .region
                 .peer_on(StoreId::new(store))
                 .expect("peer should exist");
-            self.admin(region, AdminCommand::TransferLeader { to: to.id });
+            self.run_admin(region, AdminCommand::TransferLeader { to: to.id });
             self.run_ms(500);
-            assert_eq!(self.elect_in(region), store, "{region}");
+            assert_eq!(self.wait_for_leader_of(region), store, "{region}");
         }
     }
 
-    fn terms(&self) -> BTreeMap<(StoreId, RegionId), Term> {
+    fn peer_terms(&self) -> BTreeMap<(StoreId, RegionId), Term> {
         let mut terms = BTreeMap::new();
         for node in &self.nodes {
             let Some(store) = &node.store else { continue };
@@ -74,7 +74,7 @@ impl TestEnv {
     }
 }
 
-fn key(region: u64) -> String {
+fn key_in_region(region: u64) -> String {
     format!("k{region:02}")
 }
 
@@ -98,11 +98,11 @@ fn idle_regions_hibernate_except_keepalive_region() {
             assert!(asleep.contains(&(store, RegionId::new(n))), "{asleep:?}");
         }
     }
-    // One region continues its heartbeats, which show that the store is alive.
+    // One region keeps sending heartbeats so that the followers know that the leader's store is up.
     assert!(!asleep.contains(&(leader, R1)), "{asleep:?}");
-    let terms = env.terms();
+    let terms = env.peer_terms();
     env.run_ms(60_000);
-    assert_eq!(env.terms(), terms, "unexpected election");
+    assert_eq!(env.peer_terms(), terms, "unexpected election");
     assert_eq!(hibernating_peers(&env), asleep);
 }
 
@@ -110,8 +110,8 @@ fn idle_regions_hibernate_except_keepalive_region() {
 fn command_wakes_only_its_region() {
     let (mut env, leader) = hibernating_cluster(4);
     let region = RegionId::new(3);
-    env.write(region, &key(2), "2");
-    assert_eq!(env.read(region, &key(2)).as_deref(), Some("2"));
+    env.write(region, &key_in_region(2), "2");
+    assert_eq!(env.read(region, &key_in_region(2)).as_deref(), Some("2"));
     let asleep = hibernating_peers(&env);
     assert!(!asleep.contains(&(leader, region)), "{asleep:?}");
     assert!(asleep.contains(&(leader, RegionId::new(4))), "{asleep:?}");
@@ -127,11 +127,11 @@ fn leader_store_crash_wakes_followers() {
     env.run_ms(10_000);
     for n in 1..=5 {
         let region = RegionId::new(n);
-        assert_ne!(env.elect_in(region), leader, "{region}");
+        assert_ne!(env.wait_for_leader_of(region), leader, "{region}");
     }
-    env.write(RegionId::new(5), &key(4), "after");
+    env.write(RegionId::new(5), &key_in_region(4), "after");
     assert_eq!(
-        env.read(RegionId::new(5), &key(4)).as_deref(),
+        env.read(RegionId::new(5), &key_in_region(4)).as_deref(),
         Some("after")
     );
 }
@@ -141,9 +141,9 @@ fn another_region_takes_over_keepalive() {
     let (mut env, leader) = hibernating_cluster(5);
     let other = leader % 3 + 1;
     env.transfer_leader_to(other, R1);
-    let terms = env.terms();
+    let terms = env.peer_terms();
     env.run_ms(20_000);
-    assert_eq!(env.terms(), terms, "unexpected election");
+    assert_eq!(env.peer_terms(), terms, "unexpected election");
     let asleep = hibernating_peers(&env);
     assert!(!asleep.contains(&(leader, RegionId::new(2))), "{asleep:?}");
     assert!(asleep.contains(&(leader, RegionId::new(3))), "{asleep:?}");
@@ -153,13 +153,13 @@ fn another_region_takes_over_keepalive() {
 fn short_partition_keeps_hibernating_leader() {
     let (mut env, leader) = hibernating_cluster(4);
     let other = leader % 3 + 1;
-    let terms = env.terms();
-    // This is long enough to wake the region, but too short for an election to start afterward.
+    let terms = env.peer_terms();
+    // The partition lasts long enough to wake the region, but ends before an election starts.
     env.isolated.insert(StoreId::new(other));
     env.run_ms(700);
     env.isolated.clear();
     env.run_ms(20_000);
-    assert_eq!(env.terms(), terms, "unexpected election");
+    assert_eq!(env.peer_terms(), terms, "unexpected election");
     assert!(hibernating_peers(&env).contains(&(leader, RegionId::new(4))));
 }
 
@@ -172,11 +172,11 @@ fn regions_hibernate_again_after_restart() {
     env.start(other);
     env.run_ms(20_000);
     for n in 1..=4 {
-        env.elect_in(RegionId::new(n));
+        env.wait_for_leader_of(RegionId::new(n));
     }
     let asleep = hibernating_peers(&env);
     assert!(asleep.len() >= 3 * 3, "{asleep:?}");
-    env.write(RegionId::new(4), &key(3), "after");
+    env.write(RegionId::new(4), &key_in_region(3), "after");
     env.run_ms(1_000);
     env.assert_consistent();
 }
@@ -189,7 +189,7 @@ fn no_hibernation_below_peer_threshold() {
 
 #[test]
 fn follower_below_threshold_hibernates_with_leader() {
-    let (mut env, leader) = hibernating_cluster_on(4, 4);
+    let (mut env, leader) = hibernating_cluster_with_stores(4, 4);
     let region = RegionId::new(3);
     let removed_store = if leader == 3 { 2 } else { 3 };
     let added = PeerMeta {
@@ -208,7 +208,7 @@ fn follower_below_threshold_hibernates_with_leader() {
         OperatorStep::AddPeer { peer: added },
         OperatorStep::RemovePeer { peer: removed },
     ] {
-        env.admin(region, AdminCommand::Step(step));
+        env.run_admin(region, AdminCommand::Step(step));
     }
     env.run_ms(10_000);
     for _ in 0..100 {
@@ -229,11 +229,11 @@ fn disabling_hibernation_wakes_all_regions() {
         };
         env.deliver(store, Input::Options(awake));
     }
-    let terms = env.terms();
+    let terms = env.peer_terms();
     env.run_ms(1_000);
     for _ in 0..100 {
         env.run_ms(100);
         assert_eq!(hibernating_peers(&env), []);
     }
-    assert_eq!(env.terms(), terms, "unexpected election");
+    assert_eq!(env.peer_terms(), terms, "unexpected election");
 }

@@ -14,7 +14,7 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, R2, TestEnv, b, config, get, peer, put, raft, request};
+use crate::harness::{R1, R2, TestEnv, b, config, get, peer, put, request, unwrap_raft};
 
 fn options() -> StoreOptions {
     config(1, 1, 1).options
@@ -28,29 +28,29 @@ fn peer_at(id: u64, store: u64) -> PeerMeta {
     }
 }
 
-fn four_stores(replicas: u64) -> TestEnv {
+fn four_store_env(replicas: u64) -> TestEnv {
     TestEnv::with_options(4, replicas, options())
 }
 
 #[test]
 fn new_peer_gets_snapshot_and_joins_quorum() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddPeer {
             peer: peer_at(7, 4),
         },
     );
     env.run_ms(1_000);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
     let region = env.region_on(4, R1);
     assert_eq!(region.peers.last(), Some(&peer_at(7, 4)));
     assert_eq!(region.epoch.conf_ver, 2);
     let row = env.node(4).region_state(R1).expect("row should exist");
     assert_eq!((row.state, row.region), (PeerState::Normal, region));
     // Three of four peers are a quorum. With two of them down, nothing is acknowledged.
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).take(2).collect();
     for n in &others {
         env.crash(*n, false);
@@ -67,10 +67,10 @@ fn new_peer_gets_snapshot_and_joins_quorum() {
 
 #[test]
 fn repeated_scheduler_step_adds_no_entry() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.isolated.insert(StoreId::new(4));
-    let leader = env.elect_in(R1);
-    env.step(
+    let leader = env.wait_for_leader_of(R1);
+    env.run_step(
         R1,
         OperatorStep::AddPeer {
             peer: peer_at(7, 4),
@@ -80,7 +80,7 @@ fn repeated_scheduler_step_adds_no_entry() {
     let last = |env: &mut TestEnv| env.node(leader).peer(R1).map(|peer| peer.last);
     let before = last(&mut env);
     for _ in 0..10 {
-        env.step(
+        env.run_step(
             R1,
             OperatorStep::AddPeer {
                 peer: peer_at(7, 4),
@@ -88,7 +88,7 @@ fn repeated_scheduler_step_adds_no_entry() {
         );
     }
     assert_eq!(last(&mut env), before);
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::RemovePeer {
             peer: peer_at(7, 4),
@@ -99,11 +99,11 @@ fn repeated_scheduler_step_adds_no_entry() {
 
 #[test]
 fn removed_peer_leaves_only_tombstone() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
-    env.step(R1, OperatorStep::RemovePeer { peer: peer(target) });
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(target) });
     env.run_ms(500);
     assert!(env.node(target).peer(R1).is_none());
     let row = env
@@ -121,21 +121,21 @@ fn removed_peer_leaves_only_tombstone() {
     env.run_ms(2_000);
     assert!(env.node(target).peer(R1).is_none());
     // The same peer ID can be added again, as TinyKV's tests do.
-    env.step(R1, OperatorStep::AddPeer { peer: peer(target) });
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer(target) });
     env.run_ms(1_000);
-    assert_eq!(env.keys(target, R1), ["a"]);
+    assert_eq!(env.keys_on(target, R1), ["a"]);
     assert_eq!(env.region_on(target, R1).epoch.conf_ver, 3);
     env.assert_consistent();
 }
 
 #[test]
 fn partitioned_leader_detects_removal_on_heartbeat() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let old = env.elect_in(R1);
+    let old = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(old));
     env.run_ms(3_000);
-    env.step(R1, OperatorStep::RemovePeer { peer: peer(old) });
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(old) });
     assert_eq!(env.node(old).view().role, Role::Leader);
     env.isolated.clear();
     env.run_ms(1_000);
@@ -150,12 +150,12 @@ fn partitioned_leader_detects_removal_on_heartbeat() {
 
 #[test]
 fn partitioned_voter_detects_removal_on_campaign() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
     env.isolated.insert(StoreId::new(target));
-    env.step(R1, OperatorStep::RemovePeer { peer: peer(target) });
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(target) });
     env.run_ms(2_000);
     assert!(env.node(target).peer(R1).is_some());
     env.isolated.clear();
@@ -169,9 +169,9 @@ fn partitioned_voter_detects_removal_on_campaign() {
 
 #[test]
 fn partitioned_learner_detects_removal() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddLearner {
             peer: peer_at(7, 4),
@@ -179,7 +179,7 @@ fn partitioned_learner_detects_removal() {
     );
     env.run_ms(1_000);
     env.isolated.insert(StoreId::new(4));
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::RemovePeer {
             peer: peer_at(7, 4),
@@ -201,9 +201,9 @@ fn partitioned_learner_detects_removal() {
 
 #[test]
 fn uninitialized_peer_expires_and_can_be_recreated() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let heartbeat = env.first_heartbeat(peer_at(9, 4));
     env.deliver(4, Input::Message(heartbeat));
     env.run_ms(500);
@@ -212,14 +212,14 @@ fn uninitialized_peer_expires_and_can_be_recreated() {
     assert!(env.node(4).peer(R1).is_none());
     assert_eq!(env.leader_of(R1), Some(leader), "leader should not change");
     env.assert_consistent();
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddPeer {
             peer: peer_at(9, 4),
         },
     );
     env.run_ms(1_000);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
     env.assert_consistent();
 }
 
@@ -227,9 +227,9 @@ fn uninitialized_peer_expires_and_can_be_recreated() {
 fn two_peer_leader_transfers_before_removal() {
     let mut env = TestEnv::new(2);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let remove = OperatorStep::RemovePeer { peer: peer(leader) };
-    env.step(R1, remove.clone());
+    env.run_step(R1, remove.clone());
     env.run_ms(500);
     let other = 3 - leader;
     assert_eq!(env.leader_of(R1), Some(other));
@@ -238,7 +238,7 @@ fn two_peer_leader_transfers_before_removal() {
         2,
         "the first attempt should only transfer leadership"
     );
-    env.step(R1, remove);
+    env.run_step(R1, remove);
     env.run_ms(500);
     assert_eq!(env.region_on(other, R1).peers, [peer(other)]);
     env.write(R1, "b", "2");
@@ -247,10 +247,10 @@ fn two_peer_leader_transfers_before_removal() {
 
 #[test]
 fn region_survives_leader_self_removal() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
-    env.step(R1, OperatorStep::RemovePeer { peer: peer(leader) });
+    let leader = env.wait_for_leader_of(R1);
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(leader) });
     env.run_ms(3_000);
     assert!(env.node(leader).peer(R1).is_none());
     env.write(R1, "b", "2");
@@ -260,15 +260,15 @@ fn region_survives_leader_self_removal() {
 
 #[test]
 fn change_that_breaks_quorum_is_rejected() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=3).filter(|n| *n != leader).collect();
     let (dead, alive) = (others[0], others[1]);
     env.crash(dead, false);
     env.run_ms(3_000);
     for target in [alive, leader] {
-        env.step(R1, OperatorStep::RemovePeer { peer: peer(target) });
+        env.run_step(R1, OperatorStep::RemovePeer { peer: peer(target) });
         env.run_ms(1_000);
         let peers = env.region_on(leader, R1).peers;
         assert_eq!(peers.len(), 3, "removed S{target} while S{dead} is down");
@@ -276,7 +276,7 @@ fn change_that_breaks_quorum_is_rejected() {
     let store = env.nodes[leader as usize - 1].store.as_ref();
     let refused = store.expect("leader should exist").refused();
     assert_eq!(refused.get(&Refused::UnsafeChange), Some(&2));
-    env.step(R1, OperatorStep::RemovePeer { peer: peer(dead) });
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(dead) });
     env.run_ms(1_000);
     assert_eq!(
         env.region_on(leader, R1).peers.len(),
@@ -291,7 +291,7 @@ fn change_that_breaks_quorum_is_rejected() {
 fn joint_change_replaces_multiple_peers() {
     let mut env = TestEnv::with_options(5, 3, options());
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
     let steps = vec![
         OperatorStep::AddPeer {
@@ -302,9 +302,9 @@ fn joint_change_replaces_multiple_peers() {
         },
         OperatorStep::RemovePeer { peer: peer(target) },
     ];
-    env.admin(R1, AdminCommand::ChangeJointly(steps));
+    env.run_admin(R1, AdminCommand::ChangeJointly(steps));
     env.run_ms(3_000);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let stores: Vec<u64> = env
         .region_on(leader, R1)
         .peers
@@ -325,19 +325,19 @@ fn joint_change_replaces_multiple_peers() {
 
 #[test]
 fn learner_replicates_and_can_be_promoted() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddLearner {
             peer: peer_at(7, 4),
         },
     );
     env.run_ms(1_000);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
     let row = env.node(4).region_state(R1).expect("row should exist");
     assert_eq!(row.conf_state.learners, [PeerId::new(7)]);
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::PromoteLearner {
             peer: peer_at(7, 4),
@@ -348,7 +348,7 @@ fn learner_replicates_and_can_be_promoted() {
     assert!(row.conf_state.learners.is_empty() && row.conf_state.is_voter(PeerId::new(7)));
     env.restart(4);
     env.run_ms(1_000);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
     env.assert_consistent();
 }
 
@@ -361,7 +361,7 @@ fn lagging_store_gets_snapshot_after_compaction() {
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "k1", "v");
     env.write(R1, "k2", "v");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let lagging = if leader == 3 { 2 } else { 3 };
     env.isolated.insert(StoreId::new(lagging));
     for n in 100..130 {
@@ -370,27 +370,27 @@ fn lagging_store_gets_snapshot_after_compaction() {
     let deleted = env.call_in(R1, Command::delete(b("k2")));
     assert_eq!(deleted, Ok(CommandResult::Delete));
     env.run_ms(500);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let view = env.node(leader).view();
     assert!(view.applied.since(view.truncated.index) <= 20, "{view:?}");
-    assert!(!env.keys(lagging, R1).contains(&"k100".to_owned()));
+    assert!(!env.keys_on(lagging, R1).contains(&"k100".to_owned()));
     env.isolated.clear();
     env.run_ms(3_000);
-    let keys = env.keys(lagging, R1);
+    let keys = env.keys_on(lagging, R1);
     assert!(keys.contains(&"k100".to_owned()) && !keys.contains(&"k2".to_owned()));
     env.restart(lagging);
     env.run_ms(1_000);
-    assert_eq!(env.keys(lagging, R1), keys);
+    assert_eq!(env.keys_on(lagging, R1), keys);
     env.assert_consistent();
 }
 
 #[test]
 fn split_creates_independent_regions() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     for key in ["a", "b", "m", "x"] {
         env.write(R1, key, key);
     }
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
     assert_eq!(env.read(R1, "b").as_deref(), Some("b"));
     assert_eq!(env.read(R2, "x").as_deref(), Some("x"));
@@ -398,8 +398,8 @@ fn split_creates_independent_regions() {
         let log = env.node(n).peer(R1).expect("peer should exist").log;
         let is_split = |entry: &LogEntryView| matches!(entry.proposal, Some(Proposal::Split(_)));
         assert_eq!(log.iter().filter(|entry| is_split(entry)).count(), 1);
-        assert_eq!(env.keys(n, R1), ["a", "b"]);
-        assert_eq!(env.keys(n, R2), ["m", "x"]);
+        assert_eq!(env.keys_on(n, R1), ["a", "b"]);
+        assert_eq!(env.keys_on(n, R2), ["m", "x"]);
         let (left, right) = (env.region_on(n, R1), env.region_on(n, R2));
         assert_eq!((left.end, right.start), (b("m"), b("m")));
         assert_eq!((left.epoch.version, right.epoch.version), (2, 2));
@@ -418,7 +418,7 @@ fn split_creates_independent_regions() {
 
 #[test]
 fn heartbeat_reports_applied_split() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
     env.run_ms(5_000);
     let versions = |env: &TestEnv| -> Vec<u64> {
@@ -435,7 +435,7 @@ fn heartbeat_reports_applied_split() {
     };
     let before = versions(&env);
     assert!(!before.is_empty() && before.iter().all(|version| *version == 1));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     env.run_ms(5_000);
     let after = versions(&env);
     assert!(
@@ -460,13 +460,13 @@ fn put_in_all_cfs(keys: &[&str], value: &str) -> Command {
 
 #[test]
 fn split_and_snapshot_keep_all_column_families() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     let batch = put_in_all_cfs(&["a", "x"], "1");
     assert_eq!(env.call_in(R1, batch), Ok(CommandResult::Batch));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
-    env.admin(R2, AdminCommand::CompactLog { keep: 0 });
-    env.step(
+    env.run_admin(R2, AdminCommand::CompactLog { keep: 0 });
+    env.run_step(
         R2,
         OperatorStep::AddPeer {
             peer: peer_at(14, 4),
@@ -485,10 +485,10 @@ fn split_and_snapshot_keep_all_column_families() {
 
 #[test]
 fn cross_region_batch_is_rejected_before_proposal() {
-    let mut env = four_stores(3);
-    env.split("m", &[11, 12, 13]);
+    let mut env = four_store_env(3);
+    env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let last = env.node(leader).peer(R1).expect("leader should exist").last;
     let refused = env.call_in(R1, put_in_all_cfs(&["a", "x"], "1"));
     assert_eq!(refused, Err(ReplyError::KeyNotInRegion { region: R1 }));
@@ -498,10 +498,10 @@ fn cross_region_batch_is_rejected_before_proposal() {
 
 #[test]
 fn epoch_not_match_includes_region_of_key() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    env.split("m", &[11, 12, 13]);
-    let leader = env.elect_in(R1);
+    env.split_region("m", &[11, 12, 13]);
+    let leader = env.wait_for_leader_of(R1);
     let old = env.submit(leader, get("x"));
     env.settle();
     let responses = env.replies_to(old);
@@ -522,21 +522,21 @@ fn store_catches_up_after_missed_split() {
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let lagging = if leader == 3 { 2 } else { 3 };
     env.isolated.insert(StoreId::new(lagging));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     for n in 0..20 {
         env.write(R1, &format!("b{n}"), "v");
         env.write(R2, &format!("n{n}"), "v");
     }
     env.isolated.clear();
     env.run_ms(5_000);
-    assert!(env.keys(lagging, R2).contains(&"n7".to_owned()));
-    assert!(env.keys(lagging, R1).contains(&"b7".to_owned()));
+    assert!(env.keys_on(lagging, R2).contains(&"n7".to_owned()));
+    assert!(env.keys_on(lagging, R1).contains(&"b7".to_owned()));
     env.restart(lagging);
     env.run_ms(1_000);
-    assert!(env.keys(lagging, R2).contains(&"n7".to_owned()));
+    assert!(env.keys_on(lagging, R2).contains(&"n7".to_owned()));
     env.assert_consistent();
 }
 
@@ -544,15 +544,15 @@ fn store_catches_up_after_missed_split() {
 /// The store buffers the request until the split, so the candidate does not need another term.
 #[test]
 fn early_vote_request_is_answered_after_split() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let [late, target] = [leader % 3 + 1, (leader + 1) % 3 + 1];
     env.crash(target, false);
     let split = env.node(leader).view().last.index.next();
     let mut saw_vote_request = false;
     env.intercept = Some(Box::new(move |message| {
-        let inner = raft(message);
+        let inner = unwrap_raft(message);
         saw_vote_request |=
             message.region == R2 && matches!(inner.body, MessageBody::RequestVote { .. });
         let commits_split = match &inner.body {
@@ -563,7 +563,7 @@ fn early_vote_request_is_answered_after_split() {
         };
         message.region != R1 || saw_vote_request || !commits_split
     }));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     env.run_ms(200);
     let store = env.node(late).store.as_ref().expect("store should be up");
     assert_eq!(store.refused().get(&Refused::Overlap), Some(&1));
@@ -593,9 +593,9 @@ fn region_requests_split_at_size_limit() {
         .iter()
         .find_map(split_request)
         .expect("no AskSplit sent");
-    // The limit is 500 bytes: 41 pairs of 12 bytes are below it, and 42 are above.
+    // The size limit is 500 bytes and each pair has 12, so the 42nd pair exceeds it.
     assert_eq!(key, b("k141"));
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let message = FromScheduler::SplitIds {
         region: R1,
         epoch: region.epoch,
@@ -624,11 +624,11 @@ fn session_dedup_survives_split_snapshot_and_restart() {
         key: b("x"),
         value: b("once"),
     };
-    let first = env.call_session(R1, append(), Some((5, 1)));
+    let first = env.call_with_session(R1, append(), Some((5, 1)));
     assert_eq!(first, Ok(CommandResult::Append));
-    let lagging = if env.elect_in(R1) == 3 { 2 } else { 3 };
+    let lagging = if env.leader_of(R1) == Some(3) { 2 } else { 3 };
     env.isolated.insert(StoreId::new(lagging));
-    env.split("m", &[11, 12, 13]);
+    env.split_region("m", &[11, 12, 13]);
     for n in 0..20 {
         env.write(R2, &format!("n{n}"), "v");
         env.write(R1, &format!("b{n}"), "v");
@@ -643,15 +643,15 @@ fn session_dedup_survives_split_snapshot_and_restart() {
         .region_on(lagging, R2)
         .peer_on(StoreId::new(lagging))
         .expect("peer should exist");
-    env.admin(R2, AdminCommand::TransferLeader { to: to.id });
+    env.run_admin(R2, AdminCommand::TransferLeader { to: to.id });
     env.run_ms(500);
     assert_eq!(env.leader_of(R2), Some(lagging));
-    let again = env.call_session(R2, append(), Some((5, 1)));
+    let again = env.call_with_session(R2, append(), Some((5, 1)));
     assert_eq!(again, Ok(CommandResult::Append));
     assert_eq!(env.read(R2, "x").as_deref(), Some("once"));
-    let older = env.call_session(R2, append(), Some((5, 2)));
+    let older = env.call_with_session(R2, append(), Some((5, 2)));
     assert_eq!(older, Ok(CommandResult::Append));
-    let late = env.call_session(R2, append(), Some((5, 1)));
+    let late = env.call_with_session(R2, append(), Some((5, 1)));
     assert_eq!(late, Err(ReplyError::SessionAhead { seq: 2 }));
     env.assert_consistent();
 }
@@ -664,9 +664,9 @@ fn read_index_and_lease_reads_bypass_log() {
             ..options()
         };
         let mut env = TestEnv::with_options(3, 3, options);
-        env.elect_in(R1);
+        env.wait_for_leader_of(R1);
         env.write(R1, "a", "1");
-        let leader = env.elect_in(R1);
+        let leader = env.wait_for_leader_of(R1);
         let last = env.node(leader).view().last.index;
         assert_eq!(env.read(R1, "a").as_deref(), Some("1"));
         assert_eq!(env.node(leader).view().last.index, last, "{read_mode:?}");
@@ -681,14 +681,14 @@ fn read_index_and_lease_reads_bypass_log() {
 }
 
 #[test]
-fn raft_facts_are_not_delayed_by_barrier() {
+fn raft_facts_are_emitted_while_split_write_is_pending() {
     let options = StoreOptions {
         read_mode: ReadMode::Lease,
         ..options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let command = AdminCommand::Split {
         key: b("m"),
         new_region: R2,
@@ -745,13 +745,13 @@ fn raft_state_limit_triggers_local_compaction() {
     env.assert_consistent();
 }
 
-/// A store first gets a newer peer of R2, and then R1 from before the split. By the time it applies
-/// the split, the R2 peer that the split specifies is stale.
+/// A store creates a newer peer of R2, and then receives a snapshot of R1 from before the split.
+/// When the store applies the split, the R2 peer listed in the split command is already stale.
 #[test]
 fn split_with_stale_child_peer_deletes_child_data() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    env.elect_in(R1);
+    env.wait_for_leader_of(R1);
     let later = StoreMessage {
         region: R2,
         epoch: RegionEpoch {
@@ -772,7 +772,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
         }),
     };
     env.deliver(4, Input::Message(later));
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddPeer {
             peer: peer_at(7, 4),
@@ -782,31 +782,31 @@ fn split_with_stale_child_peer_deletes_child_data() {
     // Both entries arrive together, so the key is not flushed yet when the split is applied.
     env.isolated.insert(StoreId::new(4));
     env.write(R1, "x", "2");
-    env.split("m", &[11, 12, 13, 14]);
+    env.split_region("m", &[11, 12, 13, 14]);
     env.isolated.clear();
     env.run_ms(1_000);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
     assert_eq!(env.region_on(4, R1).end, b("m"));
     let rows = env.node(4).disk.rows().keys();
     let data = rows.filter(|key| key.table() == types::disk::Table::Data);
     assert_eq!(data.count(), 1, "the child region's data should be deleted");
     env.restart(4);
     env.run_ms(500);
-    assert_eq!(env.keys(4, R1), ["a"]);
+    assert_eq!(env.keys_on(4, R1), ["a"]);
 }
 
 #[test]
 fn deposed_leader_fails_all_overwritten_requests() {
-    let mut env = four_stores(3);
+    let mut env = four_store_env(3);
     env.write(R1, "a", "1");
-    let deposed = env.elect_in(R1);
+    let deposed = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(deposed));
     let lost: Vec<RequestId> = (0..5)
         .map(|n| env.submit(deposed, put(&format!("lost {n}"), "v")))
         .collect();
     env.run_ms(3_000);
     assert!(lost.iter().all(|id| env.replies_to(*id).is_empty()));
-    // The new leader has one entry where the old leader has five.
+    // A single entry of the new leader overwrites all five entries of the old leader.
     env.isolated.clear();
     env.run_ms(1_000);
     for id in lost {

@@ -10,9 +10,9 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, TestEnv, b, config, peer, raft};
+use crate::harness::{R1, TestEnv, b, config, peer, unwrap_raft};
 
-/// Long enough for every leaderless peer to run its stale peer check.
+/// How long to wait so that every peer without a leader runs its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
 
 fn options() -> StoreOptions {
@@ -33,7 +33,7 @@ fn removal_notice(region: &Region, id: u64) -> Input {
 
 impl TestEnv {
     /// The last `ValidatePeer` request that store `n` sent.
-    fn last_validate_peer(&self, n: u64) -> Option<ToScheduler> {
+    fn last_validation_request(&self, n: u64) -> Option<ToScheduler> {
         let is_from_store = |(from, message): &&(StoreId, ToScheduler)| {
             *from == StoreId::new(n) && matches!(message, ToScheduler::ValidatePeer { .. })
         };
@@ -42,16 +42,16 @@ impl TestEnv {
     }
 
     /// Replaces a member of the region with a peer on an empty store.
-    fn replace(&mut self, old: u64, new: PeerMeta) {
-        self.step(R1, OperatorStep::AddPeer { peer: new });
+    fn replace_peer(&mut self, old: u64, new: PeerMeta) {
+        self.run_step(R1, OperatorStep::AddPeer { peer: new });
         self.run_ms(1_000);
         // A leader transfers leadership before it is removed, so retry the request.
         for _ in 0..20 {
-            let leader = self.elect_in(R1);
+            let leader = self.wait_for_leader_of(R1);
             if self.region_on(leader, R1).peer(PeerId::new(old)).is_none() {
                 return;
             }
-            self.step(R1, OperatorStep::RemovePeer { peer: peer(old) });
+            self.run_step(R1, OperatorStep::RemovePeer { peer: peer(old) });
             self.run_ms(500);
         }
         panic!("peer {old} was not removed");
@@ -88,20 +88,20 @@ impl TestEnv {
 fn cluster_with_orphaned_voter() -> (TestEnv, u64, Region) {
     let mut env = TestEnv::with_options(5, 3, options());
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let removed_id = if leader == 2 { 3 } else { 2 };
     env.isolated.insert(StoreId::new(removed_id));
     let others: Vec<u64> = (1..=3).filter(|n| *n != removed_id).collect();
-    env.replace(others[0], peer_at(7, 4));
-    env.replace(others[1], peer_at(8, 5));
-    env.step(
+    env.replace_peer(others[0], peer_at(7, 4));
+    env.replace_peer(others[1], peer_at(8, 5));
+    env.run_step(
         R1,
         OperatorStep::RemovePeer {
             peer: peer(removed_id),
         },
     );
     env.run_ms(500);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let latest = env.region_on(leader, R1);
     assert_eq!(latest.peers, [peer_at(7, 4), peer_at(8, 5)]);
     env.isolated.clear();
@@ -119,7 +119,7 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
     let (region, epoch) = (R1, view.region.epoch);
     let peer = peer(removed_id);
     assert_eq!(
-        env.last_validate_peer(removed_id),
+        env.last_validation_request(removed_id),
         Some(ToScheduler::ValidatePeer {
             region,
             epoch,
@@ -133,20 +133,20 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
     env.run_ms(2_000);
     env.assert_tombstone(removed_id);
     env.write(R1, "b", "2");
-    // The same store may hold a later peer of the region.
-    env.step(
+    // A new peer of the same region can later be added to the same store.
+    env.run_step(
         R1,
         OperatorStep::AddPeer {
             peer: peer_at(9, removed_id),
         },
     );
     env.run_ms(1_000);
-    assert_eq!(env.keys(removed_id, R1), ["a", "b"]);
+    assert_eq!(env.keys_on(removed_id, R1), ["a", "b"]);
     env.assert_consistent();
 }
 
 #[test]
-fn removal_notice_needs_newer_config_without_peer() {
+fn removal_notice_requires_newer_config_excluding_peer() {
     let (mut env, removed_id, latest) = cluster_with_orphaned_voter();
     let own = env
         .node(removed_id)
@@ -177,10 +177,10 @@ fn removal_notice_needs_newer_config_without_peer() {
 }
 
 #[test]
-fn removed_peer_votes_until_member_sees_commit() {
+fn removed_peer_votes_until_removal_commit_is_known() {
     let mut env = TestEnv::with_options(4, 4, options());
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
     let (removed_id, cut_off) = (others[0], others[1]);
     env.isolated.insert(StoreId::new(cut_off));
@@ -191,8 +191,8 @@ fn removed_peer_votes_until_member_sees_commit() {
         }),
     };
     let change = env.node(leader).view().last.index.next();
-    // Only the scheduler is notified that the change committed.
-    env.intercept = Some(Box::new(move |message| match raft(message).body {
+    // Drop the messages that would let the followers learn that the change is committed.
+    env.intercept = Some(Box::new(move |message| match unwrap_raft(message).body {
         MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
             commit < change
         }
@@ -205,7 +205,7 @@ fn removed_peer_votes_until_member_sees_commit() {
     env.crash(leader, false);
     env.intercept = None;
     env.run_ms(STALE_CHECK_MS);
-    assert!(env.last_validate_peer(removed_id).is_some());
+    assert!(env.last_validation_request(removed_id).is_some());
     env.deliver(removed_id, removal_notice(&latest, removed_id));
     env.run_ms(500);
     env.isolated.clear();
@@ -224,7 +224,7 @@ fn peer_with_leader_ignores_removal_notice() {
     };
     let mut env = TestEnv::with_options(4, 3, options);
     env.write(R1, "a", "1");
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddLearner {
             peer: peer_at(7, 4),
@@ -232,12 +232,12 @@ fn peer_with_leader_ignores_removal_notice() {
     );
     env.to_scheduler.clear();
     env.run_ms(STALE_CHECK_MS);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let mut latest = env.region_on(leader, R1);
     latest.epoch.conf_ver += 1;
     latest.peers = vec![peer(leader)];
     for n in (1..=4).filter(|n| *n != leader) {
-        assert_eq!(env.last_validate_peer(n), None);
+        assert_eq!(env.last_validation_request(n), None);
         let id = if n == 4 { 7 } else { n };
         env.deliver(n, removal_notice(&latest, id));
         assert!(env.node(n).peer(R1).is_some());
@@ -246,7 +246,7 @@ fn peer_with_leader_ignores_removal_notice() {
     let late = if leader == 2 { 3 } else { 2 };
     env.isolated.insert(StoreId::new(late));
     env.run_ms(STALE_CHECK_MS);
-    assert!(env.last_validate_peer(late).is_some());
+    assert!(env.last_validation_request(late).is_some());
     env.isolated.clear();
     env.run_ms(STALE_CHECK_MS);
     env.deliver(late, removal_notice(&latest, late));
@@ -259,7 +259,7 @@ fn peer_with_leader_ignores_removal_notice() {
 fn isolated_learner_is_destroyed_via_scheduler() {
     let mut env = TestEnv::with_options(4, 3, options());
     env.write(R1, "a", "1");
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::AddLearner {
             peer: peer_at(7, 4),
@@ -267,15 +267,15 @@ fn isolated_learner_is_destroyed_via_scheduler() {
     );
     env.run_ms(1_000);
     env.isolated.insert(StoreId::new(4));
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::RemovePeer {
             peer: peer_at(7, 4),
         },
     );
     env.run_ms(STALE_CHECK_MS);
-    assert!(env.last_validate_peer(4).is_some());
-    let leader = env.elect_in(R1);
+    assert!(env.last_validation_request(4).is_some());
+    let leader = env.wait_for_leader_of(R1);
     let latest = env.region_on(leader, R1);
     env.isolated.clear();
     env.deliver(4, removal_notice(&latest, 7));
@@ -287,10 +287,10 @@ fn isolated_learner_is_destroyed_via_scheduler() {
 fn removed_leader_is_destroyed_via_scheduler() {
     let mut env = TestEnv::with_options(4, 3, options());
     env.write(R1, "a", "1");
-    let removed_id = env.elect_in(R1);
+    let removed_id = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(removed_id));
     env.run_ms(3_000);
-    env.step(
+    env.run_step(
         R1,
         OperatorStep::RemovePeer {
             peer: peer(removed_id),
@@ -306,7 +306,7 @@ fn removed_leader_is_destroyed_via_scheduler() {
         Role::Leader,
         "isolated leader should not step down"
     );
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let latest = env.region_on(leader, R1);
     env.isolated.clear();
     env.deliver(removed_id, removal_notice(&latest, removed_id));
@@ -318,14 +318,14 @@ fn removed_leader_is_destroyed_via_scheduler() {
 fn uninitialized_peer_ignores_older_membership() {
     let mut env = TestEnv::with_options(4, 3, options());
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let before = env.region_on(leader, R1);
     let heartbeat = env.first_heartbeat(peer_at(9, 4));
     env.deliver(4, Input::Message(heartbeat));
     env.run_ms(500);
     env.deliver(4, removal_notice(&before, 9));
     assert!(env.node(4).peer(R1).is_some());
-    assert_eq!(env.last_validate_peer(4), None);
+    assert_eq!(env.last_validation_request(4), None);
     assert_eq!(env.stale_notice_count(4), 1);
 }
 
@@ -363,12 +363,12 @@ fn pre_vote() -> MessageBody {
 fn store_with_unknown_members_sends_no_tombstone() {
     let mut env = TestEnv::with_options(6, 4, options());
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
     let (member, old, empty) = (peer(others[0]), peer(others[1]), peer_at(9, 6));
     let newest = peer_at(7, 5);
     env.isolated.insert(old.store);
-    env.step(R1, OperatorStep::AddPeer { peer: newest });
+    env.run_step(R1, OperatorStep::AddPeer { peer: newest });
     env.run_ms(1_000);
     env.isolated.clear();
     let now = env.region_on(leader, R1).epoch;
@@ -422,7 +422,7 @@ fn last_peer_gets_commit_index_from_removed_peer() {
 fn assert_last_peer_recovers(options: StoreOptions) {
     let mut env = TestEnv::with_options(2, 2, options);
     env.write(R1, "a", "1");
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let removed_id = 3 - leader;
     let step = OperatorStep::RemovePeer {
         peer: peer(removed_id),
@@ -444,6 +444,6 @@ fn assert_last_peer_recovers(options: StoreOptions) {
     assert_eq!(env.region_on(leader, R1).peers.len(), 2);
     env.write(R1, "b", "2");
     assert_eq!(env.region_on(leader, R1).peers, [peer(leader)]);
-    assert_eq!(env.keys(leader, R1), ["a", "b"]);
+    assert_eq!(env.keys_on(leader, R1), ["a", "b"]);
     env.assert_consistent();
 }

@@ -46,8 +46,8 @@ fn timeouts_and_tick_length_change_at_runtime() {
     assert!((40..80).contains(&view.election.1), "{view:?}");
     env.write(R1, "a", "2");
     assert_eq!(env.read(R1, "a").as_deref(), Some("2"));
-    // The last running peer campaigns every 280 to 553 ms.
-    let leader = env.elect_in(R1);
+    // Crash all peers but one. The remaining peer starts an election every 280 to 553 ms.
+    let leader = env.wait_for_leader_of(R1);
     let last = if leader == 1 { 2 } else { 1 };
     for n in (1..=3).filter(|n| *n != last) {
         env.crash(n, false);

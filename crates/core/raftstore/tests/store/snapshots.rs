@@ -17,7 +17,7 @@ use types::{
     view::SnapshotState,
 };
 
-use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, put, raft};
+use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, put, unwrap_raft};
 
 mod crashes;
 mod generation;
@@ -42,7 +42,7 @@ struct Sent {
 
 type ChunkCounts = Rc<RefCell<Sent>>;
 
-fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes)> {
+fn as_chunk(message: &StoreMessage) -> Option<(u32, &Bytes)> {
     match &message.body {
         PeerMessage::Transfer {
             message: TransferMessage::Chunk { nth, bytes, .. },
@@ -60,7 +60,7 @@ fn lagging_cluster(keys: u64) -> TestEnv {
 }
 
 fn make_store_lag(env: &mut TestEnv, keys: u64) {
-    if env.elect_in(R1) == LAGGING {
+    if env.wait_for_leader_of(R1) == LAGGING {
         env.isolated.insert(StoreId::new(LAGGING));
         env.run_ms(3_000);
         env.isolated.clear();
@@ -71,7 +71,7 @@ fn make_store_lag(env: &mut TestEnv, keys: u64) {
     for n in 0..keys {
         env.write(R1, &format!("k{n:03}"), "a value of some bytes");
     }
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     assert_ne!(leader, LAGGING);
     assert!(env.node(leader).view().truncated.index > env.node(LAGGING).view().last.index);
 }
@@ -87,7 +87,7 @@ impl TestEnv {
         let inner = Rc::clone(&counts);
         let mut before = 0;
         self.intercept = Some(Box::new(move |message| {
-            let Some((nth, bytes)) = chunk(message) else {
+            let Some((nth, bytes)) = as_chunk(message) else {
                 return true;
             };
             let mut sent = inner.borrow_mut();
@@ -99,57 +99,60 @@ impl TestEnv {
         counts
     }
 
-    fn snapshot(&mut self, n: u64) -> SnapshotState {
+    fn snapshot_state(&mut self, n: u64) -> SnapshotState {
         self.node(n).view().snapshot
     }
 
-    fn snapshot_rows(&self, n: u64) -> usize {
+    fn snapshot_row_count(&self, n: u64) -> usize {
         let rows = self.nodes[n as usize - 1].disk.rows().keys();
         rows.filter(|key| key.table() == Table::Snapshots).count()
     }
 
-    fn refused(&self, n: u64, refused: Refused) -> u64 {
+    fn refused_count(&self, n: u64, refused: Refused) -> u64 {
         let store = self.nodes[n as usize - 1].store.as_ref();
         let counts = store.expect("store should be up").refused();
         counts.get(&refused).copied().unwrap_or_default()
     }
 
-    /// Reconnects the store and waits until it has received `chunks` chunks. Returns the snapshot's
-    /// last entry and total chunk count.
+    /// Reconnects the lagging store and waits until it has received `chunks` chunks. Returns the
+    /// position of the snapshot's last entry and the total number of chunks.
     fn receive_chunks(&mut self, chunks: u32) -> (LogPosition, u32) {
         self.isolated.clear();
         for _ in 0..100 {
             self.run_ms(50);
-            if let SnapshotState::Receiving { last, got, of } = self.snapshot(LAGGING)
+            if let SnapshotState::Receiving { last, got, of } = self.snapshot_state(LAGGING)
                 && got == chunks
             {
                 return (last, of);
             }
         }
-        panic!("{:?}", self.snapshot(LAGGING));
+        panic!("{:?}", self.snapshot_state(LAGGING));
     }
 
-    /// Reconnects the store and waits until it has all data.
-    fn reconnect(&mut self) {
+    /// Reconnects the lagging store and waits until it has the same keys as the leader.
+    fn reconnect_and_catch_up(&mut self) {
         self.isolated.clear();
         for _ in 0..100 {
             self.run_ms(200);
-            let leader = self.elect_in(R1);
-            if self.keys(LAGGING, R1) == self.keys(leader, R1) {
+            let leader = self.wait_for_leader_of(R1);
+            if self.keys_on(LAGGING, R1) == self.keys_on(leader, R1) {
                 self.run_ms(500);
                 return;
             }
         }
-        panic!("S{LAGGING} did not catch up: {:?}", self.snapshot(LAGGING));
+        panic!(
+            "S{LAGGING} did not catch up: {:?}",
+            self.snapshot_state(LAGGING)
+        );
     }
 
-    fn assert_installed(&mut self) {
+    fn assert_snapshot_installed(&mut self) {
         for n in 1..=3 {
-            assert_eq!(self.snapshot_rows(n), 0, "S{n}");
+            assert_eq!(self.snapshot_row_count(n), 0, "S{n}");
             let row = self.node(n).region_state(R1).expect("peer should exist");
             assert_eq!(row.state, PeerState::Normal, "S{n}");
         }
-        assert_eq!(self.snapshot(LAGGING), SnapshotState::Idle);
+        assert_eq!(self.snapshot_state(LAGGING), SnapshotState::Idle);
         self.assert_consistent();
     }
 }
@@ -160,36 +163,40 @@ fn chunks_are_persisted_until_installed() {
     let seen = env.count_chunks(|before, _| before < 3);
     let (last, of) = env.receive_chunks(3);
     assert!(of > 10, "{of} chunks");
-    assert_eq!(env.snapshot_rows(LAGGING), 4, "expected header + 3 chunks");
-    let leader = env.elect_in(R1);
+    assert_eq!(
+        env.snapshot_row_count(LAGGING),
+        4,
+        "expected header + 3 chunks"
+    );
+    let leader = env.wait_for_leader_of(R1);
     let sending = SnapshotState::Sending {
         last,
         chunks: of,
         receivers: 1,
     };
-    assert_eq!(env.snapshot(leader), sending);
-    assert_eq!(env.keys(LAGGING, R1), ["k000"], "old data should remain");
+    assert_eq!(env.snapshot_state(leader), sending);
+    assert_eq!(env.keys_on(LAGGING, R1), ["k000"], "old data should remain");
     env.intercept = None;
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert!(seen.borrow().chunks.keys().all(|nth| *nth <= 3));
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
-fn state_stays_applying_until_last_batch() {
+fn snapshot_stays_in_applying_state_until_last_batch() {
     let mut env = lagging_cluster(40);
     let mut states = Vec::new();
     env.node(LAGGING).disk_stalls = true;
     env.isolated.clear();
     for _ in 0..400 {
         env.run_ms(10);
-        env.complete(LAGGING);
+        env.complete_write(LAGGING);
         let state = env
             .node(LAGGING)
             .region_state(R1)
             .expect("peer should exist")
             .state;
-        let moved = match env.snapshot(LAGGING) {
+        let moved = match env.snapshot_state(LAGGING) {
             SnapshotState::Applying { moved, .. } => Some(moved),
             _ => None,
         };
@@ -204,37 +211,37 @@ fn state_stays_applying_until_last_batch() {
         .collect();
     assert!(moved.len() > 5, "{moved:?}");
     assert!(moved.is_sorted() && moved.last() == Some(&40), "{moved:?}");
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
-fn small_payload_is_sent_inline() {
+fn small_snapshot_is_sent_inline() {
     let mut env = lagging_cluster(20);
     let unchunked = StoreOptions {
         snapshot_chunk_bytes: 1 << 20,
         ..options()
     };
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     env.deliver(leader, Input::Options(unchunked));
     let seen = env.count_chunks(|_, _| true);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert!(seen.borrow().chunks.is_empty());
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
 fn ten_percent_chunk_loss_resends_at_most_a_quarter() {
     let mut env = lagging_cluster(300);
     let seen = env.count_chunks(|before, _| before % 10 != 7);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     let sent = seen.borrow();
     assert!(sent.chunks.len() > 60, "{} chunks", sent.chunks.len());
     let once: u64 = 100 * sent.chunks.len() as u64;
     assert!(sent.bytes > once, "no chunk was resent");
     assert!(sent.bytes * 4 <= once * 5, "{} of {once} bytes", sent.bytes);
     drop(sent);
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -257,13 +264,13 @@ fn in_flight_chunk_is_not_resent() {
     let (last, _) = env.receive_chunks(5);
     env.run_ms(20_000);
     assert_eq!(*sent.borrow(), 1);
-    let leader = env.elect_in(R1);
-    let state = env.snapshot(leader);
+    let leader = env.wait_for_leader_of(R1);
+    let state = env.snapshot_state(leader);
     let is_kept = matches!(state, SnapshotState::Sending { last: kept, .. } if kept == last);
     assert!(is_kept, "{state:?}");
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -275,8 +282,8 @@ fn unstarted_transfer_switches_to_newer_snapshot() {
     let (second, _) = env.receive_chunks(1);
     assert!(second.index > first.index, "{first:?} {second:?}");
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -285,16 +292,16 @@ fn receiver_resumes_after_restart() {
     let seen = env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
     env.restart(LAGGING);
-    let state = env.snapshot(LAGGING);
+    let state = env.snapshot_state(LAGGING);
     assert!(
         matches!(state, SnapshotState::Receiving { got: 5, .. }),
         "{state:?}"
     );
     let after = env.count_chunks(|_, _| true);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert_eq!(seen.borrow().chunks.keys().max(), Some(&5));
     assert_eq!(after.borrow().chunks.keys().min(), Some(&5));
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -311,9 +318,9 @@ fn corrupt_chunk_is_rejected_and_refetched() {
         }
         true
     });
-    env.reconnect();
-    assert_eq!(env.refused(LAGGING, Refused::BadChunk), 1);
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    assert_eq!(env.refused_count(LAGGING, Refused::BadChunk), 1);
+    env.assert_snapshot_installed();
 }
 
 fn flip_bit(bytes: &Bytes) -> Bytes {
@@ -337,9 +344,9 @@ fn payload_checksum_catches_chunk_with_valid_crc() {
         }
         true
     });
-    env.reconnect();
-    assert_eq!(env.refused(LAGGING, Refused::BadSnapshot), 1);
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    assert_eq!(env.refused_count(LAGGING, Refused::BadSnapshot), 1);
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -347,7 +354,7 @@ fn log_is_retained_only_during_active_transfer() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     for n in 0..30 {
         let id = env.submit(leader, put(&format!("m{n}"), "v"));
         env.run_ms(10);
@@ -358,10 +365,10 @@ fn log_is_retained_only_during_active_transfer() {
     env.isolated.insert(StoreId::new(LAGGING));
     env.run_ms(6_000);
     assert!(env.node(leader).view().truncated > last);
-    assert_eq!(env.snapshot(leader), SnapshotState::Idle);
+    assert_eq!(env.snapshot_state(leader), SnapshotState::Idle);
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -370,10 +377,10 @@ fn former_leader_compacts_after_transfer_expires() {
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
     env.isolated.insert(StoreId::new(LAGGING));
-    let former = env.elect_in(R1);
+    let former = env.wait_for_leader_of(R1);
     let leader = 3 - former;
     let to = PeerId::new(leader);
-    env.admin(R1, AdminCommand::TransferLeader { to });
+    env.run_admin(R1, AdminCommand::TransferLeader { to });
     for n in 0..30 {
         env.call(leader, put(&format!("m{n}"), "v"));
     }
@@ -386,7 +393,7 @@ fn former_leader_compacts_after_transfer_expires() {
         "compacted too early"
     );
     let (term, last) = (view.hard_state.term, view.last);
-    let mut message = TestEnv::message(leader, former, 1, MessageBody::TimeoutNow);
+    let mut message = TestEnv::store_message(leader, former, 1, MessageBody::TimeoutNow);
     message.body = PeerMessage::Hibernate(HibernateMessage::Ask { term, last });
     env.deliver(former, Input::Message(message));
     assert!(
@@ -404,14 +411,14 @@ fn compaction_ignores_receiver_that_never_fetches() {
         !matches!(message.body, PeerMessage::Transfer { .. })
     }));
     let (first, _) = env.receive_chunks(0);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     for n in 0..40 {
         env.write(R1, &format!("m{n}"), "v");
     }
     assert!(env.node(leader).view().truncated > first);
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -419,7 +426,7 @@ fn receiver_discards_chunks_when_snapshot_is_gone() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(LAGGING));
     env.restart(leader);
     env.isolated.clear();
@@ -435,9 +442,9 @@ fn receiver_discards_chunks_when_snapshot_is_gone() {
         }
         true
     }));
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert!(*gone.borrow() > 0);
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -445,8 +452,8 @@ fn unrelated_transfer_messages_are_ignored() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
-    let leader = env.elect_in(R1);
-    let state = env.snapshot(LAGGING);
+    let leader = env.wait_for_leader_of(R1);
+    let state = env.snapshot_state(LAGGING);
     let other = LogPosition {
         index: last.index.next(),
         term: last.term,
@@ -465,17 +472,17 @@ fn unrelated_transfer_messages_are_ignored() {
         (other, TransferMessage::Gone),
         (last, TransferMessage::Want { nth: 0, lost: 0 }),
     ] {
-        let mut message = TestEnv::message(leader, LAGGING, 6, MessageBody::TimeoutNow);
+        let mut message = TestEnv::store_message(leader, LAGGING, 6, MessageBody::TimeoutNow);
         message.body = PeerMessage::Transfer {
             last,
             message: body,
         };
         env.deliver(LAGGING, Input::Message(message));
-        assert_eq!(env.snapshot(LAGGING), state);
+        assert_eq!(env.snapshot_state(LAGGING), state);
     }
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -483,21 +490,21 @@ fn new_leader_sends_snapshot_after_sender_crash() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
-    let dead = env.elect_in(R1);
+    let dead = env.wait_for_leader_of(R1);
     env.crash(dead, false);
     env.intercept = None;
     for _ in 0..50 {
         env.run_ms(200);
         if env.leader_of(R1).is_some_and(|leader| leader != dead)
-            && env.keys(LAGGING, R1).len() == 40
+            && env.keys_on(LAGGING, R1).len() == 40
         {
             break;
         }
     }
-    assert_eq!(env.keys(LAGGING, R1).len(), 40);
+    assert_eq!(env.keys_on(LAGGING, R1).len(), 40);
     env.start(dead);
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -505,11 +512,11 @@ fn reelected_leader_resumes_same_snapshot() {
     let mut env = lagging_cluster(40);
     let seen = env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let term = env.node(leader).view().hard_state.term;
     // The leader is deposed by a later term, and elected again.
     let other = 3 - leader;
-    let vote_request = TestEnv::message(
+    let vote_request = TestEnv::store_message(
         other,
         leader,
         term.get() + 1,
@@ -530,10 +537,10 @@ fn reelected_leader_resumes_same_snapshot() {
     assert_eq!(env.leader_of(R1), Some(leader));
     assert!(env.node(leader).view().hard_state.term > term);
     let after = env.count_chunks(|_, _| true);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert_eq!(seen.borrow().chunks.keys().max(), Some(&5));
     assert_eq!(after.borrow().chunks.keys().min(), Some(&5));
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -541,9 +548,9 @@ fn completed_snapshot_from_stale_term_is_dropped() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let term = env.node(leader).view().hard_state.term;
-    let later = TestEnv::message(
+    let later = TestEnv::store_message(
         3 - leader,
         LAGGING,
         term.get() + 9,
@@ -558,14 +565,17 @@ fn completed_snapshot_from_stale_term_is_dropped() {
     }));
     env.deliver(LAGGING, Input::Message(later));
     env.run_ms(1_500);
-    assert_eq!(env.snapshot(LAGGING), SnapshotState::Idle);
+    assert_eq!(env.snapshot_state(LAGGING), SnapshotState::Idle);
     assert_eq!(
-        (env.snapshot_rows(LAGGING), env.keys(LAGGING, R1).len()),
+        (
+            env.snapshot_row_count(LAGGING),
+            env.keys_on(LAGGING, R1).len()
+        ),
         (0, 1)
     );
     env.intercept = None;
-    env.reconnect();
-    env.assert_installed();
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -577,23 +587,23 @@ fn post_split_snapshot_replaces_partial_one() {
     env.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Transfer { .. })
     }));
-    env.split("k020", &[11, 12, 13]);
+    env.split_region("k020", &[11, 12, 13]);
     env.run_ms(4_500);
-    let second = match env.snapshot(LAGGING) {
+    let second = match env.snapshot_state(LAGGING) {
         SnapshotState::Receiving { last, .. } => last,
         other => panic!("{other:?}"),
     };
     assert!(second.index > first.index);
     assert!(
-        env.snapshot_rows(LAGGING) <= 6,
+        env.snapshot_row_count(LAGGING) <= 6,
         "the first snapshot's rows should be deleted"
     );
     env.intercept = None;
-    env.reconnect();
+    env.reconnect_and_catch_up();
     env.run_ms(3_000);
-    assert_eq!(env.keys(LAGGING, R1).len(), 20);
-    assert_eq!(env.keys(LAGGING, R2).len(), 20);
-    env.assert_installed();
+    assert_eq!(env.keys_on(LAGGING, R1).len(), 20);
+    assert_eq!(env.keys_on(LAGGING, R2).len(), 20);
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -603,90 +613,93 @@ fn two_stores_fetch_same_snapshot_concurrently() {
         id: PeerId::new(7),
         store: StoreId::new(4),
     };
-    env.intercept = Some(Box::new(|message| chunk(message).is_none()));
-    env.step(R1, OperatorStep::AddPeer { peer: new_peer });
+    env.intercept = Some(Box::new(|message| as_chunk(message).is_none()));
+    env.run_step(R1, OperatorStep::AddPeer { peer: new_peer });
     let (last, of) = env.receive_chunks(0);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     let sending = SnapshotState::Sending {
         last,
         chunks: of,
         receivers: 2,
     };
-    assert_eq!(env.snapshot(leader), sending);
+    assert_eq!(env.snapshot_state(leader), sending);
     let seen = env.count_chunks(|before, _| before % 5 != 0);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     env.run_ms(3_000);
-    assert_eq!(env.keys(4, R1).len(), 40);
+    assert_eq!(env.keys_on(4, R1).len(), 40);
     assert!(seen.borrow().chunks.values().all(|times| *times >= 2));
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
 fn stale_parent_snapshot_keeps_child_range_intact() {
     let mut env = lagging_cluster(40);
-    env.split("k020", &[11, 12, 13]);
+    env.split_region("k020", &[11, 12, 13]);
     // The old snapshot, from before the split, is no longer available. The new region's snapshot
     // arrives first.
     let hold_parent = |message: &mut StoreMessage| {
-        message.region != R1 || chunk(message).is_none_or(|(nth, _)| nth < 2)
+        message.region != R1 || as_chunk(message).is_none_or(|(nth, _)| nth < 2)
     };
     env.intercept = Some(Box::new(hold_parent));
     env.isolated.clear();
     env.run_ms(3_000);
     assert!(matches!(
-        env.snapshot(LAGGING),
+        env.snapshot_state(LAGGING),
         SnapshotState::Receiving { got: 2, .. }
     ));
     env.intercept = None;
-    env.reconnect();
+    env.reconnect_and_catch_up();
     env.run_ms(2_000);
-    assert_eq!(env.keys(LAGGING, R1).len(), 20);
-    assert_eq!(env.keys(LAGGING, R2).len(), 20);
-    env.assert_installed();
+    assert_eq!(env.keys_on(LAGGING, R1).len(), 20);
+    assert_eq!(env.keys_on(LAGGING, R2).len(), 20);
+    env.assert_snapshot_installed();
 }
 
 #[test]
 fn overlapping_stale_snapshot_is_rejected_and_resent() {
     let mut env = lagging_cluster(40);
-    env.reconnect();
+    env.reconnect_and_catch_up();
     let new_peer = PeerMeta {
         id: PeerId::new(7),
         store: StoreId::new(4),
     };
     // The region splits while a snapshot of all its keys is being sent.
     let hold_parent = |message: &mut StoreMessage| {
-        message.region != R1 || chunk(message).is_none_or(|(nth, _)| nth < 2)
+        message.region != R1 || as_chunk(message).is_none_or(|(nth, _)| nth < 2)
     };
     env.intercept = Some(Box::new(hold_parent));
-    env.step(R1, OperatorStep::AddPeer { peer: new_peer });
+    env.run_step(R1, OperatorStep::AddPeer { peer: new_peer });
     assert!(matches!(
-        env.snapshot(4),
+        env.snapshot_state(4),
         SnapshotState::Receiving { got: 2, .. }
     ));
-    env.split("k020", &[11, 12, 13, 14]);
+    env.split_region("k020", &[11, 12, 13, 14]);
     for _ in 0..100 {
         if env.node(4).peer(R2).is_none_or(|child| child.data_len < 20) {
             env.run_ms(10);
         }
     }
-    assert_eq!(env.keys(4, R2).len(), 20, "child should install first");
-    assert_eq!(env.refused(4, Refused::Overlap), 0);
+    assert_eq!(env.keys_on(4, R2).len(), 20, "child should install first");
+    assert_eq!(env.refused_count(4, Refused::Overlap), 0);
     env.intercept = None;
     env.run_ms(5_000);
     assert!(
-        env.refused(4, Refused::Overlap) > 0,
+        env.refused_count(4, Refused::Overlap) > 0,
         "stale snapshot not rejected"
     );
-    assert_eq!((env.keys(4, R1).len(), env.keys(4, R2).len()), (20, 20));
+    assert_eq!(
+        (env.keys_on(4, R1).len(), env.keys_on(4, R2).len()),
+        (20, 20)
+    );
     assert_eq!(&env.region_on(4, R1).end[..], b"k020");
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
 fn manual_snapshot_replaces_up_to_date_log() {
     let mut env = lagging_cluster(12);
-    env.reconnect();
-    let leader = env.elect_in(R1);
+    env.reconnect_and_catch_up();
+    let leader = env.wait_for_leader_of(R1);
     let peers = env.region_on(leader, R1).peers;
     let follower = peers.iter().find(|peer| peer.store.get() != leader);
     let PeerMeta { id: to, store } = *follower.expect("region should have a follower");
@@ -694,13 +707,13 @@ fn manual_snapshot_replaces_up_to_date_log() {
     env.run_ms(200);
     let before = env.node(store.get()).view().last;
     assert_eq!(before, env.node(leader).view().last);
-    env.admin(R1, AdminCommand::SendSnapshot { to });
+    env.run_admin(R1, AdminCommand::SendSnapshot { to });
     env.run_ms(1_000);
     let after = env.node(store.get()).view();
     assert!(after.truncated.index > before.index, "{after:?}");
     assert_eq!(after.snapshot, SnapshotState::Idle);
-    assert_eq!(env.keys(store.get(), R1), env.keys(leader, R1));
-    env.assert_installed();
+    assert_eq!(env.keys_on(store.get(), R1), env.keys_on(leader, R1));
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -727,13 +740,13 @@ fn raft_message_carries_only_snapshot_header() {
     let inner = Rc::clone(&sizes);
     env.intercept = Some(Box::new(move |message| {
         if message.body.raft().is_some()
-            && let MessageBody::Snapshot { snapshot } = &raft(message).body
+            && let MessageBody::Snapshot { snapshot } = &unwrap_raft(message).body
         {
             inner.borrow_mut().push(snapshot.data.len());
         }
         true
     }));
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert!(!sizes.borrow().is_empty());
     assert!(sizes.borrow().iter().all(|size| *size < 100), "{sizes:?}");
     assert_eq!(

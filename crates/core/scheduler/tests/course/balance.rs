@@ -1,4 +1,4 @@
-//! The four course tests for region balancing.
+//! Ports of the four TinyKV tests for region balancing.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use types::{
 };
 
 use crate::{
-    support::{epoch, passive, peer, region, store},
+    support::{epoch, passive_options, peer, region, store},
     variant::Variant,
 };
 
@@ -40,7 +40,7 @@ impl MockCluster {
             cluster: Cluster::default(),
             options: SchedulerOptions {
                 max_replicas,
-                ..passive()
+                ..passive_options()
             },
             sizes: BTreeMap::new(),
         };
@@ -74,7 +74,7 @@ impl MockCluster {
         self.cluster.stores_mut().put(info);
     }
 
-    fn set_down(&mut self, id: u64) {
+    fn set_store_down(&mut self, id: u64) {
         self.change_store(id, |it| it.last_seen_at = StoreTime::ZERO);
     }
 
@@ -94,7 +94,7 @@ impl MockCluster {
             ..RegionInfo::without_heartbeat(region(id, (&range.0, &range.1), epoch(1, 1), &peers))
         };
         let saved: Vec<StoreInfo> = self.cluster.stores().iter().cloned().collect();
-        assert_eq!(self.variant.report(&mut self.cluster, &info), Ok(()));
+        assert_eq!(self.variant.report_region(&mut self.cluster, &info), Ok(()));
         for known in saved {
             self.cluster.stores_mut().put(known);
         }
@@ -111,7 +111,7 @@ impl MockCluster {
         let operators = Operators::default();
         let plan = |seed| {
             let mut rng = Rng::new(seed);
-            balance_region::plan(&ctx, self.variant.rules, &operators, &mut rng)
+            balance_region::plan_move(&ctx, self.variant.rules, &operators, &mut rng)
         };
         let planned = plan(0);
         assert!((1..20).all(|seed| plan(seed) == planned));
@@ -153,7 +153,7 @@ pub(crate) fn replicas1(variant: Variant) {
     mock.change_store(1, |it| it.state = StoreState::Offline);
     mock.set_store(2, 60);
     assert_eq!(mock.schedule(), Some((1, 4, 2)));
-    // Regions with too few replicas are left to repair.
+    // The balancer skips under-replicated regions, because replica repair handles them.
     mock.options.max_replicas = 3;
     assert_eq!(mock.schedule(), None);
     mock.options.max_replicas = 1;
@@ -170,10 +170,10 @@ pub(crate) fn replicas3(variant: Variant) {
     assert_eq!(mock.schedule(), Some((1, 1, 5)));
     mock.set_store(6, 0);
     assert_eq!(mock.schedule(), Some((1, 1, 6)));
-    mock.set_down(6);
+    mock.set_store_down(6);
     assert_eq!(mock.schedule(), Some((1, 1, 5)));
-    mock.set_down(4);
-    mock.set_down(5);
+    mock.set_store_down(4);
+    mock.set_store_down(5);
     mock.set_store(7, 200);
     assert_eq!(mock.schedule(), None);
 }

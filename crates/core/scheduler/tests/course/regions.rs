@@ -1,4 +1,4 @@
-//! The 18 course tests for region heartbeats.
+//! Ports of the 18 TinyKV tests for region heartbeats.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +15,8 @@ use types::{
 
 use crate::{
     support::{
-        Harness, config, epoch, heartbeat, heartbeat_input, only_step, options, peer, region, store,
+        Harness, config, epoch, expect_single_step, heartbeat, heartbeat_input, options, peer,
+        region, store,
     },
     variant::Variant,
 };
@@ -82,7 +83,7 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
         let found = store_regions.map_or_else(StoreTotals::default, |it| StoreTotals {
             leaders: it.leaders().collect(),
             followers: it.followers().collect(),
-            pending: it.pending().collect(),
+            pending: it.pending_regions().collect(),
             status: known.status,
         });
         assert_eq!(found, expected, "{}", known.id);
@@ -95,7 +96,10 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
 fn cluster_with_regions(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, regions) = (Cluster::default(), three_regions());
     for count in 1..=regions.len() {
-        assert_eq!(variant.report(&mut cluster, &regions[count - 1]), Ok(()));
+        assert_eq!(
+            variant.report_region(&mut cluster, &regions[count - 1]),
+            Ok(())
+        );
         assert_cluster_matches(&cluster, &regions[..count]);
     }
     (cluster, regions)
@@ -107,11 +111,11 @@ fn assert_each_accepted(
     change: impl Fn(&mut RegionInfo),
 ) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, mut regions) = cluster_with_regions(variant);
-    change_all(variant, &mut cluster, &mut regions, change);
+    change_and_report_regions(variant, &mut cluster, &mut regions, change);
     (cluster, regions)
 }
 
-fn change_all(
+fn change_and_report_regions(
     variant: Variant,
     cluster: &mut Cluster,
     regions: &mut [RegionInfo],
@@ -119,7 +123,7 @@ fn change_all(
 ) {
     for at in 0..regions.len() {
         change(&mut regions[at]);
-        assert_eq!(variant.report(cluster, &regions[at]), Ok(()));
+        assert_eq!(variant.report_region(cluster, &regions[at]), Ok(()));
         assert_cluster_matches(cluster, regions);
     }
 }
@@ -127,7 +131,7 @@ fn change_all(
 /// Checks that a stale heartbeat is rejected and leaves the cluster unchanged.
 fn assert_stale(variant: Variant, cluster: &mut Cluster, old: &RegionInfo, regions: &[RegionInfo]) {
     let before = cluster.clone();
-    let Err(Stale::Epoch { region, found, .. }) = variant.report(cluster, old) else {
+    let Err(Stale::Epoch { region, found, .. }) = variant.report_region(cluster, old) else {
         panic!("expected a stale epoch error");
     };
     assert_eq!((region, found), (old.id(), old.epoch()));
@@ -184,7 +188,7 @@ pub(crate) fn region_add_pending_peer(variant: Variant) {
 
 pub(crate) fn region_remove_pending_peer(variant: Variant) {
     let (mut cluster, mut regions) = assert_each_accepted(variant, mark_last_peer_pending);
-    change_all(variant, &mut cluster, &mut regions, |info| {
+    change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
         info.pending.clear();
     });
     assert!(cluster.stores().iter().all(|it| it.status.pending == 0));
@@ -206,7 +210,7 @@ pub(crate) fn region_add_back_peers(variant: Variant) {
     let (mut cluster, mut regions) =
         assert_each_accepted(variant, |info| info.region.peers.truncate(1));
     let original = |id: RegionId| originals.iter().find(|it| it.id() == id);
-    change_all(variant, &mut cluster, &mut regions, |info| {
+    change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
         info.region.peers = original(info.id())
             .expect("region should exist")
             .region
@@ -304,28 +308,28 @@ pub(crate) fn heartbeat_split(variant: Variant) {
         info.map(|info| info.id().get())
     };
     let whole = region_info(1, ("", ""), epoch(1, 1));
-    assert_eq!(variant.report(&mut cluster, &whole), Ok(()));
+    assert_eq!(variant.report_region(&mut cluster, &whole), Ok(()));
     assert_eq!(at(&cluster, "foo"), Some(1));
-    // The new half reports first, with the epoch from before the split.
+    // The new region sends its heartbeat first, with the epoch from before the split.
     let left = region_info(2, ("", "m"), epoch(1, 1));
-    assert_eq!(variant.report(&mut cluster, &left), Ok(()));
+    assert_eq!(variant.report_region(&mut cluster, &left), Ok(()));
     assert_eq!((at(&cluster, "a"), at(&cluster, "z")), (Some(2), None));
     let right = region_info(1, ("m", ""), epoch(1, 2));
-    assert_eq!(variant.report(&mut cluster, &right), Ok(()));
+    assert_eq!(variant.report_region(&mut cluster, &right), Ok(()));
     assert_eq!((at(&cluster, "a"), at(&cluster, "z")), (Some(2), Some(1)));
-    // The old half reports first.
+    // In the second split, the original region sends its heartbeat first.
     let right = region_info(1, ("q", ""), epoch(1, 3));
-    assert_eq!(variant.report(&mut cluster, &right), Ok(()));
+    assert_eq!(variant.report_region(&mut cluster, &right), Ok(()));
     assert_eq!((at(&cluster, "z"), at(&cluster, "n")), (Some(1), None));
     let middle = region_info(3, ("m", "q"), epoch(1, 3));
-    assert_eq!(variant.report(&mut cluster, &middle), Ok(()));
+    assert_eq!(variant.report_region(&mut cluster, &middle), Ok(()));
     let found = ["a", "m", "n", "q"].map(|key| at(&cluster, key));
     assert_eq!(found, [Some(2), Some(3), Some(3), Some(1)]);
     assert_stale(variant, &mut cluster, &whole, &[right, left, middle]);
 }
 
 /// Splits each region in the middle. Both halves get new IDs.
-fn split(regions: &[Region], next: &mut u64) -> Vec<Region> {
+fn split_regions(regions: &[Region], next: &mut u64) -> Vec<Region> {
     let middle = |region: &Region| {
         let start = region.start.first().copied().map_or(0, u16::from);
         let end = region.end.first().copied().map_or(256, u16::from);
@@ -349,7 +353,7 @@ fn split(regions: &[Region], next: &mut u64) -> Vec<Region> {
 }
 
 /// Merges adjacent pairs of regions. The merged regions get new IDs.
-fn merge(regions: &[Region], next: &mut u64) -> Vec<Region> {
+fn merge_regions(regions: &[Region], next: &mut u64) -> Vec<Region> {
     let joined = regions.chunks(2).map(|pair| {
         *next += 1;
         let last = pair.last().unwrap_or(&pair[0]);
@@ -365,7 +369,7 @@ fn merge(regions: &[Region], next: &mut u64) -> Vec<Region> {
     joined.collect()
 }
 
-fn report_all(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
+fn report_and_check_regions(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
     let assert_found = |cluster: &Cluster, region: &Region| {
         let found = |key: &[u8]| cluster.map().find(key).map(RegionInfo::id);
         assert_eq!(
@@ -379,7 +383,7 @@ fn report_all(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
     };
     for (at, region) in regions.iter().enumerate() {
         let info = RegionInfo::without_heartbeat(region.clone());
-        assert_eq!(variant.report(cluster, &info), Ok(()));
+        assert_eq!(variant.report_region(cluster, &info), Ok(()));
         for earlier in &regions[..=at] {
             assert_found(cluster, earlier);
         }
@@ -391,21 +395,21 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
     let mut cluster = Cluster::default();
     let mut next = 1;
     let mut regions = vec![region(1, ("", ""), epoch(1, 1), &[])];
-    report_all(variant, &mut cluster, &regions);
+    report_and_check_regions(variant, &mut cluster, &regions);
     for _ in 0..7 {
-        regions = split(&regions, &mut next);
-        report_all(variant, &mut cluster, &regions);
+        regions = split_regions(&regions, &mut next);
+        report_and_check_regions(variant, &mut cluster, &regions);
     }
     assert_eq!(regions.len(), 128);
     for _ in 0..7 {
-        regions = merge(&regions, &mut next);
-        report_all(variant, &mut cluster, &regions);
+        regions = merge_regions(&regions, &mut next);
+        report_and_check_regions(variant, &mut cluster, &regions);
     }
     assert_eq!(regions.len(), 1);
     for round in 0..14 {
         let transform = if round % 2 == 0 { split } else { merge };
         regions = transform(&regions, &mut next);
-        report_all(variant, &mut cluster, &regions);
+        report_and_check_regions(variant, &mut cluster, &regions);
     }
     assert_eq!(regions.len(), 1);
 }
@@ -416,15 +420,15 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
     // The first heartbeats have a zero epoch, so the bootstrap region needs one too.
     config.first_region.epoch = RegionEpoch::default();
     let mut rig = Harness::with_rules(config, variant.rules);
-    rig.store_heartbeats(&[1, 2, 3]);
+    rig.send_store_heartbeats(&[1, 2, 3]);
     let mut responses = Vec::new();
     for id in 1..=3 {
         let peers = [peer(10 + id, id)];
         let zero_epoch = region(20 + id, ("", ""), RegionEpoch::default(), &peers);
-        responses.push(rig.region_heartbeat(&heartbeat(&zero_epoch)));
+        responses.push(rig.send_heartbeat(&heartbeat(&zero_epoch)));
     }
     // This region has one replica instead of three, so the scheduler adds one.
-    let (to, step) = only_step(&responses[0]);
+    let (to, step) = expect_single_step(&responses[0]);
     assert_eq!(to, store(1));
     assert!(matches!(step, OperatorStep::AddPeer { .. }), "{step:?}");
     let key = |at: u64| match at {

@@ -113,7 +113,7 @@ rows! {
 
 impl Row {
     /// Runs this test with the named bug and returns its failure message, or `None` if it passes.
-    fn failure_with(&self, bug: &str) -> Option<String> {
+    fn failure_with_bug(&self, bug: &str) -> Option<String> {
         let variant = BUGS.iter().find(|(name, _)| *name == bug);
         let (_, variant) = variant.expect("unknown bug name");
         let failure = panic::catch_unwind(AssertUnwindSafe(|| (self.script)(*variant))).err()?;
@@ -122,15 +122,16 @@ impl Row {
         Some(message.unwrap_or_default().replace('\n', " "))
     }
 
-    /// The row for `docs/reference/course-tests.md`.
-    fn line(&self) -> String {
+    /// Formats this test as a table row for `docs/reference/course-tests.md`.
+    fn markdown_row(&self) -> String {
         let (course, name, description) = (self.course, self.name, self.description);
         let bugs = self.fails_with.join("; ");
         format!("| {course} | `tinykv::{name}` | {description} | {bugs} |")
     }
 }
 
-/// Also writes a table of the failure messages to `target/`.
+/// Checks that each test fails with every bug listed for it, and writes a table of the failure
+/// messages to `target/`.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "writes a report for developers")]
 fn each_test_detects_its_listed_bugs() {
@@ -139,7 +140,7 @@ fn each_test_detects_its_listed_bugs() {
     let mut undetected = Vec::new();
     for row in ROWS {
         for bug in row.fails_with {
-            let symptom = row.failure_with(bug);
+            let symptom = row.failure_with_bug(bug);
             let (course, name) = (row.course, row.name);
             let message = symptom.as_deref().unwrap_or("nothing");
             table += &format!("| Test{course} | `tinykv::{name}` | {bug} | {message} |\n");
@@ -164,6 +165,6 @@ fn course_tests_doc_matches_table() {
         .lines()
         .filter(|line| line.starts_with('|') && line.contains("`tinykv::"))
         .collect();
-    let lines: Vec<String> = ROWS.iter().map(Row::line).collect();
+    let lines: Vec<String> = ROWS.iter().map(Row::markdown_row).collect();
     assert_eq!(written, lines);
 }

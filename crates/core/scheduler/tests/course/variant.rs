@@ -42,7 +42,11 @@ impl Variant {
     }
 
     /// Reports a region to the scheduler.
-    pub(crate) fn report(self, cluster: &mut Cluster, info: &RegionInfo) -> Result<(), Stale> {
+    pub(crate) fn report_region(
+        self,
+        cluster: &mut Cluster,
+        info: &RegionInfo,
+    ) -> Result<(), Stale> {
         let mut info = info.clone();
         match self.delivery {
             Delivery::Intact | Delivery::WithoutStats => {}
@@ -85,7 +89,7 @@ macro_rules! bugs {
     };
 }
 
-/// The correct rules with one of them replaced.
+/// Builds a variant that uses the correct rules except for one replaced rule.
 macro_rules! with_rule {
     ($rule:ident: $wrong:expr) => {
         Variant::with_rules({

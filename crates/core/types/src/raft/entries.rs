@@ -12,14 +12,15 @@ use super::Entry;
 /// all share one allocation. Dereferences to a slice and is encoded like a `Vec<Entry>`.
 #[derive(Clone, Default)]
 pub struct Entries {
-    /// `None` when empty, so that an empty append does not allocate.
+    /// The shared allocation, or `None` if there are no entries, so that an empty append does not
+    /// allocate.
     shared: Option<Arc<[Entry]>>,
     start: u32,
     end: u32,
 }
 
 impl Entries {
-    /// The number of entries. This does not access the slice.
+    /// Returns the number of entries, without dereferencing the shared allocation.
     #[must_use]
     pub fn len(&self) -> usize {
         (self.end - self.start) as usize
@@ -41,7 +42,7 @@ impl Entries {
         if range.is_empty() {
             return Self::default();
         }
-        // The length fits in a `u32`, so both positions do.
+        // The cast cannot truncate: the length fits in a `u32`, and both positions are within it.
         let at = |position: usize| self.start + position as u32;
         Self {
             shared: self.shared.clone(),

@@ -1,12 +1,13 @@
-//! Facts: records of what a peer did and why, used by the checkers, the page and *Why?*.
+//! Facts: records of what a peer did and why. They feed the invariant checkers, the UI and its
+//! *Why?* explanations.
 
 use serde::{Deserialize, Serialize};
 
 use super::{ConfState, EntryBrief, LogIndex, LogPosition, ReadId, Role, Term};
 use crate::id::PeerId;
 
-/// During joint consensus: (voters that agreed, all voters) for the old and the new configuration.
-/// A voter agrees by granting its vote or by storing an entry.
+/// The quorum counts during joint consensus. Each of the old and new configurations has a pair of
+/// (voters that agreed, all voters). A voter agrees by granting its vote or by storing an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JointCount {
     pub old: (u32, u32),
@@ -44,7 +45,7 @@ pub enum RaftFact {
         term: Term,
         reason: RoleReason,
     },
-    /// The peer decided on a vote request.
+    /// The peer decided whether to grant a vote request.
     VoteDecided {
         candidate: PeerId,
         term: Term,
@@ -127,7 +128,7 @@ pub enum RaftFact {
     },
     /// A leader received a read (thesis, section 6.4).
     ReadAsked {
-        /// This peer, or the follower that forwarded the read.
+        /// The origin of the read request: the leader itself, or the follower that forwarded it.
         from: PeerId,
         id: ReadId,
         /// The commit index when the read arrived. The read must reflect at least this index.
@@ -137,7 +138,7 @@ pub enum RaftFact {
     ReadConfirmed {
         from: PeerId,
         id: ReadId,
-        /// The reader must apply this index first.
+        /// The read index. The peer that serves the read must first apply the log up to this index.
         index: LogIndex,
         evidence: ReadEvidence,
     },
@@ -191,7 +192,7 @@ pub enum TransferEnd {
 pub enum ReadEvidence {
     /// A quorum acknowledged a heartbeat round that was sent after the read arrived.
     Round {
-        /// The number of the first such round.
+        /// The first heartbeat round that was sent after the read arrived.
         needed: u64,
         /// The latest round that each voter acknowledged.
         answered: Vec<(PeerId, u64)>,
@@ -230,7 +231,7 @@ pub enum RoleReason {
     QuorumLost,
     /// A leader or candidate is no longer a voter.
     Removed,
-    /// The candidate discovered a committed membership change that it has not applied yet.
+    /// The candidate learned of a committed membership change that it has not applied yet.
     ChangeLearned,
     /// The user cleared the peer's known leader.
     LeaderForgotten,

@@ -21,7 +21,7 @@ pub struct ConfState {
 }
 
 impl ConfState {
-    /// A membership without learners.
+    /// Creates a membership with the given voters and no learners.
     #[must_use]
     pub fn from_voters(mut voters: Vec<PeerId>) -> Self {
         sort::ascending(&mut voters);

@@ -17,7 +17,8 @@ pub struct Message {
     pub body: MessageBody,
 }
 
-/// Identifies a read. Chosen by the caller; two requests with the same ID are the same read.
+/// Identifies a read request. The caller chooses the ID, and requests with the same ID are treated
+/// as the same read.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -73,9 +74,11 @@ pub enum MessageBody {
     },
     /// Replicates entries (paper, section 5.3).
     Append {
-        /// The entry before `entries`. The receiver must have it.
+        /// The position of the entry before `entries`. The receiver rejects the append unless its
+        /// log contains that entry.
         prev: LogPosition,
-        /// May be empty, in which case the message only checks `prev` and updates the commit index.
+        /// The entries to append. If empty, the message only checks `prev` and updates the commit
+        /// index.
         entries: Entries,
         /// The leader's commit index.
         commit: LogIndex,
@@ -91,7 +94,8 @@ pub enum MessageBody {
     },
     /// The response to [`MessageBody::Heartbeat`].
     HeartbeatResponse {
-        /// The follower's commit index. If it is behind, the leader resends its own.
+        /// The follower's commit index. If it is lower than the leader's, the leader sends its
+        /// commit index again.
         commit: LogIndex,
         /// The follower's last index.
         last: LogIndex,
@@ -101,7 +105,7 @@ pub enum MessageBody {
     /// Replaces entries that the leader has already compacted (paper, section 7). The follower
     /// responds with [`MessageBody::AppendResponse`].
     Snapshot {
-        /// Boxed, so that other messages stay small.
+        /// The snapshot, boxed to keep the size of the enum small.
         snapshot: Box<Snapshot>,
     },
     /// Asks a follower to start an election immediately (thesis, section 3.10).
@@ -120,7 +124,7 @@ pub enum AppendResult {
     /// The follower's log matches the leader's up to this index: the last entry of the message. The
     /// follower's last index can be higher, but later entries may conflict.
     Matched { index: LogIndex },
-    /// The follower does not have the entry `prev`.
+    /// The follower's log does not contain the entry at the append's `prev` position.
     Rejected {
         /// The `prev.index` of the rejected append, used to detect stale responses.
         refused: LogIndex,

@@ -19,7 +19,7 @@ const MAX_FAILURE_PPM: u64 = 50;
 /// A reason why electing a leader may take a long time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum ElectionWarning {
-    /// Votes take longer than the election timeout.
+    /// Collecting votes takes longer than the election timeout.
     #[error("a vote takes up to {vote_ms} ms, but the election timeout is only {timeout_ms} ms")]
     TooSlow {
         /// The worst-case time for a candidate to collect its votes, in milliseconds.
@@ -28,7 +28,7 @@ pub enum ElectionWarning {
         timeout_ms: u64,
     },
     /// Too many votes are lost.
-    #[error("{loss_permille} of 1000 messages are lost, so candidates rarely get enough votes")]
+    #[error("{loss_permille} in 1000 messages are lost, so candidates rarely get enough votes")]
     TooLossy {
         /// The message loss rate, in thousandths.
         loss_permille: u64,
@@ -55,7 +55,7 @@ impl Settings {
         if self.reorder_permille > 0 {
             one_way_ms += REORDER_FACTOR * self.latency_ms_max;
         }
-        // A vote must wait for the disk write in progress, and then for its own write.
+        // Persisting a vote can take two disk writes: the one in progress, and then the vote's own.
         let request_ms = 2 * self.disk_ms_max + one_way_ms;
         let rounds = 1 + u32::from(self.dialect().pre_vote);
         let vote_ms = 2 * request_ms + 2 * one_way_ms * u64::from(rounds - 1);
@@ -70,14 +70,14 @@ impl Settings {
         }
         let others = self.stores.min(self.replicas).saturating_sub(1);
         // The probability that no other store becomes a candidate before the vote request arrives.
-        let uncontested = power(PPM_ONE - request_ms * PPM_ONE / timeout_ms, others);
-        let round_trip_ok = power(PPM_ONE - self.loss_permille * 1_000, 2);
-        let quorum_responds = power(
+        let uncontested = probability_pow(PPM_ONE - request_ms * PPM_ONE / timeout_ms, others);
+        let round_trip_ok = probability_pow(PPM_ONE - self.loss_permille * 1_000, 2);
+        let quorum_responds = probability_pow(
             probability_at_least(others.div_ceil(2), others, round_trip_ok),
             rounds.into(),
         );
         let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
-        let fails = |p_win: u64| power(PPM_ONE - p_win, attempts) > MAX_FAILURE_PPM;
+        let fails = |p_win: u64| probability_pow(PPM_ONE - p_win, attempts) > MAX_FAILURE_PPM;
         if fails(PPM_ONE * 9 / 10) {
             let timeout_ms = 2 * timeout_ms;
             Some(ElectionWarning::TimeoutTooLong { timeout_ms })
@@ -93,7 +93,7 @@ impl Settings {
 }
 
 /// Raises `probability` to the power of `exponent`.
-fn power(probability: u64, exponent: u64) -> u64 {
+fn probability_pow(probability: u64, exponent: u64) -> u64 {
     let mut power = PPM_ONE;
     for _ in 0..exponent {
         power = power * probability / PPM_ONE;
@@ -111,7 +111,10 @@ fn probability_at_least(needed: u64, count: u64, each: u64) -> u64 {
         let combinations = (0..successes).fold(1, |combinations, nth| {
             combinations * (count - nth) / (nth + 1)
         });
-        combinations * (power(each, successes) * power(PPM_ONE - each, count - successes) / PPM_ONE)
+        combinations
+            * (probability_pow(each, successes)
+                * probability_pow(PPM_ONE - each, count - successes)
+                / PPM_ONE)
     };
     (needed..=count).map(exactly).sum::<u64>().min(PPM_ONE)
 }
@@ -120,7 +123,7 @@ fn probability_at_least(needed: u64, count: u64, each: u64) -> u64 {
 mod tests {
     use super::*;
 
-    fn warning(overrides: &[(&str, &str)]) -> Option<ElectionWarning> {
+    fn warning_for(overrides: &[(&str, &str)]) -> Option<ElectionWarning> {
         let mut settings = Settings::default();
         for (name, value) in overrides {
             settings.set(name, value).expect("invalid setting");
@@ -140,27 +143,33 @@ mod tests {
             &[("bytes_per_ms", "10")],
             &[("tick_ms", "200")],
         ] {
-            assert_eq!(warning(overrides), None, "{overrides:?}");
+            assert_eq!(warning_for(overrides), None, "{overrides:?}");
         }
     }
 
     #[test]
     fn unworkable_settings_produce_matching_warning() {
         use ElectionWarning::{TimeoutTooLong, TooLossy, TooSlow};
-        assert!(matches!(warning(&[("tick_ms", "1")]), Some(TooSlow { .. })));
+        assert!(matches!(
+            warning_for(&[("tick_ms", "1")]),
+            Some(TooSlow { .. })
+        ));
         for name in ["latency_ms_max", "disk_ms_max"] {
-            assert!(matches!(warning(&[(name, "600")]), Some(TooSlow { .. })));
+            assert!(matches!(
+                warning_for(&[(name, "600")]),
+                Some(TooSlow { .. })
+            ));
         }
-        let link = warning(&[("bytes_per_ms", "1")]);
+        let link = warning_for(&[("bytes_per_ms", "1")]);
         assert!(matches!(link, Some(TooSlow { .. })));
-        let lossy = warning(&[("loss_permille", "1000")]);
+        let lossy = warning_for(&[("loss_permille", "1000")]);
         assert_eq!(
             lossy,
             Some(TooLossy {
                 loss_permille: 1_000
             })
         );
-        let long_timeout = warning(&[("tick_ms", "1000"), ("election_ticks", "60")]);
+        let long_timeout = warning_for(&[("tick_ms", "1000"), ("election_ticks", "60")]);
         assert_eq!(
             long_timeout,
             Some(TimeoutTooLong {

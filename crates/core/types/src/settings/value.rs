@@ -40,7 +40,7 @@ pub(super) struct Domain {
     pub(super) names: &'static [&'static str],
 }
 
-/// The integers from `min` to `max`, inclusive.
+/// Returns the domain of a numeric setting: the integers from `min` to `max`, inclusive.
 pub(super) const fn range(min: u64, max: u64, unit: &'static str) -> Domain {
     let names = &[];
     Domain {
@@ -51,7 +51,7 @@ pub(super) const fn range(min: u64, max: u64, unit: &'static str) -> Domain {
     }
 }
 
-/// One of the values of `T`.
+/// Returns the domain of a setting whose options are the values of `T`.
 pub(super) const fn choice<T: Choice>() -> Domain {
     Domain {
         unit: "",
@@ -63,14 +63,14 @@ pub(super) const fn choice<T: Choice>() -> Domain {
 
 /// A type that can be used as a setting's value.
 pub(super) trait Value: Sized {
-    fn number(self) -> u64;
+    fn to_number(self) -> u64;
 
     /// Converts from the numeric representation, or returns `None` if `number` is invalid.
     fn from_number(number: u64) -> Option<Self>;
 }
 
 impl Value for u64 {
-    fn number(self) -> u64 {
+    fn to_number(self) -> u64 {
         self
     }
 
@@ -88,7 +88,7 @@ pub(super) trait Choice: Copy + PartialEq + 'static {
 }
 
 impl<T: Choice> Value for T {
-    fn number(self) -> u64 {
+    fn to_number(self) -> u64 {
         let numbers = (0..).zip(Self::VALUES);
         let mut found = numbers.filter(|(_, value)| **value == self);
         found.next().map_or(0, |(number, _)| number)

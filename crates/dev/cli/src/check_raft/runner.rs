@@ -11,7 +11,7 @@ use anyhow::{Context, Result, bail};
 use lab::{FromRunner, Program, Refusal, RunResult, ToRunner, limit_memory};
 use types::codec;
 
-const LAUNCHER: &str = include_str!("launcher.mjs");
+const LAUNCHER_SCRIPT: &str = include_str!("launcher.mjs");
 /// A runner that sends nothing for this long is considered hung. A heavily loaded machine can take
 /// 30 seconds between messages.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -33,7 +33,7 @@ impl Runner {
         let bytes = std::fs::read(program);
         let bytes = bytes.with_context(|| format!("cannot read {}", program.display()))?;
         let mut command = Command::new("node");
-        command.args(["--input-type=module", "--eval", LAUNCHER, "--"]);
+        command.args(["--input-type=module", "--eval", LAUNCHER_SCRIPT, "--"]);
         command.arg(dir).arg(program);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = command
@@ -44,9 +44,9 @@ impl Runner {
             bail!("cannot connect to Node's stdin or stdout");
         };
         let (sender, responses) = channel();
-        send(&mut stdin, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
+        send_request(&mut stdin, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
         thread::spawn(move || {
-            while let Some(response) = receive(&mut output) {
+            while let Some(response) = read_response(&mut output) {
                 if sender.send(response).is_err() {
                     break;
                 }
@@ -65,9 +65,10 @@ impl Runner {
         })
     }
 
-    /// Executes a run. Returns `None` if the process timed out or exited, which counts as a hang.
+    /// Runs one test under one schedule. Returns `None` if the process timed out or exited, which
+    /// counts as a hang.
     pub(super) fn run(&mut self, request: ToRunner) -> Option<RunResult> {
-        send(&mut self.stdin, &codec::encode(&request)).ok()?;
+        send_request(&mut self.stdin, &codec::encode(&request)).ok()?;
         loop {
             match self.responses.recv_timeout(RESPONSE_TIMEOUT) {
                 Ok(FromRunner::Done(result)) => return Some(*result),
@@ -86,13 +87,13 @@ impl Drop for Runner {
     }
 }
 
-fn send(stdin: &mut impl Write, bytes: &[u8]) -> Result<()> {
+fn send_request(stdin: &mut impl Write, bytes: &[u8]) -> Result<()> {
     let length = u32::try_from(bytes.len())?;
     stdin.write_all(&length.to_le_bytes())?;
     Ok(stdin.write_all(bytes)?)
 }
 
-fn receive(output: &mut impl Read) -> Option<FromRunner> {
+fn read_response(output: &mut impl Read) -> Option<FromRunner> {
     let mut length = [0; 4];
     output.read_exact(&mut length).ok()?;
     let mut bytes = vec![0; usize::try_from(u32::from_le_bytes(length)).ok()?];

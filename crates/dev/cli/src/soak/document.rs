@@ -19,7 +19,7 @@ pub(super) fn to_json(totals: &Totals, options: &Soak) -> Result<Value> {
     value["virtual_seconds"] = json!(totals.virtual_us / 1_000_000);
     value["violations"] = json!(totals.failures.len());
     for (index, failure) in totals.failures.iter().enumerate() {
-        value["failures"][index]["command"] = json!(failure.command(options.rule));
+        value["failures"][index]["command"] = json!(failure.repro_command(options.rule));
     }
     Ok(value)
 }
@@ -46,10 +46,10 @@ pub(super) fn format_table(totals: &Totals) -> String {
     let unknown = &totals.unknown;
     text += &format_row(
         unknown.len(),
-        format!("histories without a verdict, in seeds {unknown:?}"),
+        format!("inconclusive history checks, in seeds {unknown:?}"),
     );
-    text += &format_row(totals.excused_seeds, "excused seeds");
-    text += &format_section("reasons for excused seeds", &totals.excused);
+    text += &format_row(totals.excused_seeds, "seeds with expected unavailability");
+    text += &format_section("causes of unavailability", &totals.excused);
     text += &format_section("faults that had an effect", &totals.faults);
     text + &format_section("rare events", &totals.rare)
 }

@@ -1,9 +1,8 @@
 //! The `page` soak profile: a random user operates the page's logic on a simulated cluster.
 //!
-//! Actions are built by the same commands and forms as in the browser, from the same frames. A run
-//! has three phases:
+//! The user goes through the same commands and forms as in the browser. A run has three phases:
 //!
-//! 1. The [`user`] does anything, including reloading the page.
+//! 1. The [`user`] performs random actions, including page reloads.
 //! 2. All faults are healed. Every request must have ended, and every region with a quorum must
 //!    accept a write and bring its voters up to date.
 //! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
@@ -27,14 +26,14 @@ const RANDOM_STEPS: u32 = 40;
 /// The number of rounds of requests in the last phase.
 const HEALTHY_ROUNDS: u32 = 3;
 
-/// Runs one seed.
+/// Runs the `page` profile with one seed and reports the result.
 pub(super) fn run(seed: u64) -> SeedReport {
     let mut user = User::new(seed);
-    let mut session = Session::open(user.settings(seed));
+    let mut session = Session::open(user.random_settings(seed));
     let result = run_phases(&mut user, &mut session);
     let conductor = session.sim.conductor();
     let mut report = SeedReport::new(seed);
-    report.events = session.events();
+    report.events = session.event_count();
     report.run_hash = conductor.run_hash();
     let activity = Activity {
         virtual_us: conductor.now().get(),
@@ -54,13 +53,13 @@ pub(super) fn run(seed: u64) -> SeedReport {
 fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.run_ms(1_500)?;
     for _ in 0..RANDOM_STEPS {
-        user.step(session);
-        session.run_ms(user.pause_ms())?;
+        user.take_random_step(session);
+        session.run_ms(user.random_pause_ms())?;
     }
-    session.heal();
+    session.heal_faults();
     checks::check_no_pending_requests(session)?;
     checks::check_regions_recover(session)?;
-    // After data loss, a request can legitimately cost a region its quorum.
+    // After data loss, a valid request can cause a region to lose its quorum.
     if checks::has_lost_store(session) {
         return Ok(());
     }

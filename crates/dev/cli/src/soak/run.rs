@@ -46,17 +46,21 @@ pub(super) fn run_seeds(options: &Soak) -> Totals {
             waiting.insert(report.seed, report);
             while let Some(report) = waiting.remove(&next_seed) {
                 for failure in &report.failures {
-                    progress.println(&format!("{failure}\n  {}", failure.command(options.rule)));
+                    progress.println(&format!(
+                        "{failure}\n  {}",
+                        failure.repro_command(options.rule)
+                    ));
                     for step in failure.trace.iter().filter(|_| options.trace) {
                         progress.println(&format!("    {step}"));
                     }
                     if options.shrink {
-                        progress.println(&shrink::report(failure, options.rule.map(injected_bug)));
+                        let bug = options.rule.map(injected_bug);
+                        progress.println(&shrink::shrink_and_describe(failure, bug));
                     }
                 }
                 if options.trace {
                     for reason in &report.excused {
-                        progress.println(&format!("seed {} is excused: {reason}", report.seed));
+                        progress.println(&format!("seed {}: {reason} (expected)", report.seed));
                     }
                 }
                 totals.add(&report);

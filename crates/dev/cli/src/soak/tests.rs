@@ -8,7 +8,7 @@ fn seed_range_must_be_valid_and_nonempty() {
     }
 }
 
-fn options(jobs: usize) -> Soak {
+fn options_with_jobs(jobs: usize) -> Soak {
     Soak {
         seeds: 0..12,
         profile: Profile::Raft,
@@ -22,10 +22,10 @@ fn options(jobs: usize) -> Soak {
 
 #[test]
 fn totals_do_not_depend_on_the_number_of_threads() {
-    let serial = run::run_seeds(&options(1));
-    assert_eq!(run::run_seeds(&options(4)), serial);
+    let serial = run::run_seeds(&options_with_jobs(1));
+    assert_eq!(run::run_seeds(&options_with_jobs(4)), serial);
     assert_eq!(serial.seeds, 12);
-    let value = document::to_json(&serial, &options(1)).expect("totals should serialize");
+    let value = document::to_json(&serial, &options_with_jobs(1)).expect("totals should serialize");
     assert_eq!(value["seeds"], 12);
     assert_eq!(value["violations"], 0);
     assert!(value["virtual_seconds"].as_u64() > Some(0));

@@ -25,7 +25,7 @@ const PROTOC: SystemPackage = SystemPackage {
 };
 
 /// The table rows as `(name, case, reference, operation)`.
-const ROWS: [(&str, &str, &str, &str); 6] = [
+const BENCHMARK_ROWS: [(&str, &str, &str, &str); 6] = [
     ("singles3", "singles3", "raft_rs", "proposal"),
     ("batch3", "batch3", "raft_rs", "proposal"),
     ("batch5", "batch5", "raft_rs", "proposal"),
@@ -38,7 +38,7 @@ const ROWS: [(&str, &str, &str, &str); 6] = [
 /// One run of one case with one core, as printed by the benchmark program.
 #[derive(Clone, Debug, Deserialize)]
 struct Sample {
-    /// `ours`, or the name of the reference.
+    /// The Raft implementation that was measured: `ours`, or the name of the reference.
     #[serde(rename = "who")]
     core: String,
     operations: u64,
@@ -57,9 +57,9 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
         let measure = |cargo_args: &[&str], rounds: u32, steps: &mut Steps| {
             let program = Program::build(platform, cargo_args, &tools, steps)?;
             steps.run(platform.name(), |progress| {
-                let samples = ROWS.iter().map(|(name, case, reference, _)| {
-                    progress.detail(name);
-                    program.samples::<Sample>(&[case, reference, &rounds.to_string()])
+                let samples = BENCHMARK_ROWS.iter().map(|(name, case, reference, _)| {
+                    progress.set_detail(name);
+                    program.collect_samples::<Sample>(&[case, reference, &rounds.to_string()])
                 });
                 samples.collect::<Result<Vec<_>>>()
             })
@@ -67,7 +67,9 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
         let timed = measure(&[], options.rounds, steps)?;
         // Allocation counts are deterministic, so one round is enough.
         let counted = measure(&["--features=count"], 1, steps)?;
-        for (((name, .., operation), timed), counted) in ROWS.iter().zip(&timed).zip(&counted) {
+        for (((name, .., operation), timed), counted) in
+            BENCHMARK_ROWS.iter().zip(&timed).zip(&counted)
+        {
             let name = format!("{name}.{}", platform.name());
             let comparisons = [
                 compare_speed(&name, operation, timed),

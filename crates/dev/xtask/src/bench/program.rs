@@ -98,7 +98,10 @@ impl Program {
     }
 
     /// Runs a case and reads its samples.
-    pub(super) fn samples<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<Vec<T>> {
+    pub(super) fn collect_samples<T: DeserializeOwned>(
+        &self,
+        arguments: &[&str],
+    ) -> Result<Vec<T>> {
         let mut command = match self.platform {
             Platform::Native => exec::command(&self.path),
             Platform::Wasm => {

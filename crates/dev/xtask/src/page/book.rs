@@ -14,7 +14,7 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     let mut sources = Files::default();
     for (name, bytes) in Files::from_dir(&exec::root().join("docs"))?.iter() {
         let bytes = match Path::new(name).extension() {
-            Some(md) if md == "md" => unlink_sources(name, str::from_utf8(bytes)?).into(),
+            Some(md) if md == "md" => replace_source_links(name, str::from_utf8(bytes)?).into(),
             _ => bytes.to_vec(),
         };
         sources.add(name, bytes);
@@ -34,8 +34,9 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     page.write(dist)
 }
 
-/// Replaces links that leave `docs/` with the target's path, because the site has no source files.
-fn unlink_sources(name: &str, markdown: &str) -> String {
+/// Replaces each link to a file outside `docs/` with that file's path as plain text, because the
+/// site has no source files.
+fn replace_source_links(name: &str, markdown: &str) -> String {
     let to_root = "../".repeat(name.split('/').count());
     let (mut result, mut copied) = (String::new(), 0);
     for link in links::relative_links(markdown) {
@@ -60,6 +61,6 @@ mod tests {
     fn source_links_become_code_spans() {
         let page = "[Votes](../../src/a.rs), [`a.rs`](../../src/a.rs), [CLI](../cli.md).";
         let expected = "Votes (`src/a.rs`), `src/a.rs`, [CLI](../cli.md).";
-        assert_eq!(unlink_sources("guide/tour.md", page), expected);
+        assert_eq!(replace_source_links("guide/tour.md", page), expected);
     }
 }

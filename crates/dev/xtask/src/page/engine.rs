@@ -10,16 +10,16 @@ const ENGINE_ATTRIBUTE: &str = "data-engine=\"";
 
 impl Files {
     /// The `ENGINE_VERSION` of this page.
-    pub(crate) fn engine(&self) -> Result<u32> {
+    pub(crate) fn engine_version(&self) -> Result<u32> {
         let page = self.index_html()?;
         let rest = page.split_once(ENGINE_ATTRIBUTE).map(|(_, rest)| rest);
         let engine = rest.and_then(|rest| rest.split('"').next()?.parse().ok());
         engine.context("index.html has no engine version: build it with `cargo xtask build`")
     }
 
-    pub(super) fn set_engine(&mut self, engine: u32) -> Result<()> {
+    pub(super) fn set_engine_version(&mut self, engine: u32) -> Result<()> {
         let [old, new] =
-            [self.engine()?, engine].map(|engine| format!("{ENGINE_ATTRIBUTE}{engine}"));
+            [self.engine_version()?, engine].map(|engine| format!("{ENGINE_ATTRIBUTE}{engine}"));
         self.add(
             INDEX_HTML,
             self.index_html()?.replacen(&old, &new, 1).into_bytes(),
@@ -41,7 +41,7 @@ mod tests {
     #[test]
     fn page_engine_version_matches_golden_hashes() {
         let mut page = Files::default();
-        page.copy_file(&exec::root().join(INDEX_HTML))
+        page.add_by_base_name(&exec::root().join(INDEX_HTML))
             .expect("failed to read index.html");
         let golden = exec::root().join("tests/golden/run-hashes.txt");
         let golden = std::fs::read_to_string(golden).expect("failed to read the golden hashes");
@@ -49,7 +49,7 @@ mod tests {
             golden.lines().next(),
             Some(&*format!(
                 "engine version {}",
-                page.engine().expect("missing engine version")
+                page.engine_version().expect("missing engine version")
             )),
             "update `data-engine` in index.html to match ENGINE_VERSION"
         );

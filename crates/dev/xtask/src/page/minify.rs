@@ -13,7 +13,7 @@ use crate::files::{Files, hex_digest};
 
 /// The length of a hash in a name, in hexadecimal digits.
 const HASH_LEN: usize = 16;
-/// Number of those digits used for the counter.
+/// The number of hash digits that are replaced by the counter.
 const COUNTER_LEN: usize = 6;
 /// The ID of the WebAssembly code section. All import and export names precede it.
 const CODE_SECTION_ID: u8 = 10;

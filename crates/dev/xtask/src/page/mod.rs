@@ -20,16 +20,17 @@ use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 /// The file name suffix of a WebAssembly module. Its script has the suffix `.js` instead.
 const MODULE_SUFFIX: &str = "_bg.wasm";
 
-/// Selects the page's programs and the WebAssembly tests. The tests then reuse the crates that
-/// Trunk has compiled, because Cargo resolves the same features.
-pub(crate) const PROGRAMS_AND_TESTS: [&str; 4] = ["--package", "programs", "--package", "tests"];
+/// Cargo arguments that select the page's programs and the WebAssembly tests. The tests then reuse
+/// the crates that Trunk has compiled, because Cargo resolves the same features.
+pub(crate) const PROGRAM_AND_TEST_PACKAGE_ARGS: [&str; 4] =
+    ["--package", "programs", "--package", "tests"];
 
 /// The Cargo profile of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// Fast to build. `trunk serve` uses it.
+    /// Optimized for build time. Used by `trunk serve`.
     Quick,
-    /// Small and fast. `trunk build --release` uses it.
+    /// Optimized for size and speed. Used by `trunk build --release`.
     Release,
 }
 
@@ -48,7 +49,7 @@ impl Trunk {
             Profile::Release => &[TRUNK, BINARYEN],
         };
         let (compiled, tools) = steps.run_concurrently(
-            |steps| compile(profile, steps),
+            |steps| compile_programs(profile, steps),
             |steps| tools::prepare(needed, steps)?.with_wasm_bindgen(steps),
         )?;
         compiled?;
@@ -59,7 +60,7 @@ impl Trunk {
     /// Creates a `trunk build` or `trunk serve` command.
     pub(crate) fn command(&self, subcommand: &str) -> Result<Command> {
         let mut command = exec::command(self.tools.program("trunk")?);
-        command.arg(subcommand).env("PATH", self.path()?);
+        command.arg(subcommand).env("PATH", self.search_path()?);
         command.args((self.profile == Profile::Release).then_some("--release"));
         command.env("TRUNK_SKIP_VERSION_CHECK", "true");
         // By convention NO_COLOR may have any value, but Trunk accepts only `true` and `false`.
@@ -70,8 +71,8 @@ impl Trunk {
     }
 
     /// Returns `PATH` with Trunk and its tools prepended.
-    pub(crate) fn path(&self) -> Result<OsString> {
-        self.tools.path()
+    pub(crate) fn search_path(&self) -> Result<OsString> {
+        self.tools.search_path()
     }
 
     /// Builds the page into `dir`.
@@ -79,14 +80,14 @@ impl Trunk {
         steps.run_command("trunk", self.command("build")?.arg("--dist").arg(dir))
     }
 
-    /// Builds a page with the next engine version, for the tests of releases.
+    /// Builds a page with the next engine version, for the release tests.
     pub(crate) fn build_next_engine(&self, steps: &mut Steps) -> Result<Files> {
         let dir = exec::report_dir("page/next-engine")?;
         let mut command = self.command("build")?;
         command.args(["--features", "next-engine", "--dist"]);
         steps.run_command("next-engine", command.arg(&dir))?;
         let mut page = Files::from_dir(&dir)?;
-        page.set_engine(page.engine()? + 1)?;
+        page.set_engine_version(page.engine_version()? + 1)?;
         page.add_offline_manifest()?;
         Ok(page)
     }
@@ -94,10 +95,12 @@ impl Trunk {
     /// Builds `hooks`, which end-to-end tests use to control the conductor, into
     /// `target/page/hooks`. It is served only by the test server and is not part of the page.
     pub(crate) fn build_hooks(&self, steps: &mut Steps) -> Result<()> {
-        let mut compile = cargo_build("quick");
+        let mut compile = cargo_build_command("quick");
         steps.run_command(
             "hooks",
-            compile.args(PROGRAMS_AND_TESTS).args(["--bin", "hooks"]),
+            compile
+                .args(PROGRAM_AND_TEST_PACKAGE_ARGS)
+                .args(["--bin", "hooks"]),
         )?;
         let dir = exec::report_dir("page/hooks")?;
         let module = exec::target_dir()
@@ -110,37 +113,37 @@ impl Trunk {
 }
 
 /// Compiles the page's programs ahead of Trunk, which would link them one at a time.
-pub(crate) fn compile(profile: Profile, steps: &mut Steps) -> Result<()> {
+pub(crate) fn compile_programs(profile: Profile, steps: &mut Steps) -> Result<()> {
     let name = match profile {
         Profile::Quick => "quick",
         Profile::Release => "release",
     };
-    let mut cargo = cargo_build(name);
+    let mut cargo = cargo_build_command(name);
     steps.run_command(
         &format!("compile-{name}"),
         cargo.args(["--package", "programs"]),
     )
 }
 
-fn cargo_build(profile: &str) -> Command {
+fn cargo_build_command(profile: &str) -> Command {
     let mut command = exec::cargo();
     command.args(["build", "--target", WASM_TARGET, "--profile", profile]);
     command
 }
 
 /// Returns the output directory of the release build.
-pub(crate) fn dist() -> PathBuf {
+pub(crate) fn dist_dir() -> PathBuf {
     exec::root().join("dist")
 }
 
 /// `cargo xtask build`: installs the missing tools, runs `trunk build --release` and adds the book.
 pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
-    Trunk::prepare(Profile::Release, steps)?.build(&dist(), steps)?;
-    book::build(&dist(), steps)
+    Trunk::prepare(Profile::Release, steps)?.build(&dist_dir(), steps)?;
+    book::build(&dist_dir(), steps)
 }
 
 /// Trunk's `post_build` hook. Post-processes the page in Trunk's staging directory.
-pub(crate) fn finish() -> Result<()> {
+pub(crate) fn post_process() -> Result<()> {
     let dir = std::env::var_os("TRUNK_STAGING_DIR").context("this command must be run by Trunk")?;
     let dir = PathBuf::from(dir);
     let mut files = Files::from_dir(&dir)?;

@@ -13,7 +13,8 @@ const BUNDLE_FILE: &str = "raftkit.go";
 const BUILDER_DIR: &str = "builder/";
 /// The builder's main file. Its leading comment becomes the bundle's header.
 const MAIN_FILE: &str = "builder/main.go";
-/// Loads the other packages from disk. Excluded from the bundle, which embeds them instead.
+/// The file that loads raftkit's packages from disk. It is excluded from the bundle, which embeds
+/// the packages instead.
 const DISK_LOADER_FILE: &str = "builder/kit_files_from_source.go";
 
 /// A parsed source file of the builder.
@@ -27,25 +28,25 @@ impl Files {
     /// Adds the program that builds a student's Raft for the page.
     pub(super) fn add_raftkit(&mut self) -> Result<()> {
         let sources = Self::from_dir(&exec::root().join("crates/lab/raftkit"))?;
-        self.add(BUNDLE_FILE, sources.bundle()?.into_bytes());
+        self.add(BUNDLE_FILE, sources.bundle_go_sources()?.into_bytes());
         Ok(())
     }
 
-    /// Merges the Go files of `crates/lab/raftkit`.
-    fn bundle(&self) -> Result<String> {
+    /// Merges the Go files of `crates/lab/raftkit` into a single source file.
+    fn bundle_go_sources(&self) -> Result<String> {
         let is_code = |name: &&str| name.ends_with(".go") && !name.ends_with("_test.go");
         let (builder, packages): (Vec<&str>, Vec<&str>) = self
             .names()
             .filter(is_code)
             .partition(|name| name.starts_with(BUILDER_DIR));
         let main =
-            Source::parse(self.text(MAIN_FILE)?).context("main.go is not in package main")?;
+            Source::parse(self.file_text(MAIN_FILE)?).context("main.go is not in package main")?;
         let mut imports = BTreeSet::from_iter(main.imports);
         let mut code = main.code.to_owned();
         for name in builder {
             let is_top_level = name.matches('/').count() == 1;
             if is_top_level && ![MAIN_FILE, DISK_LOADER_FILE].contains(&name) {
-                let source = Source::parse(self.text(name)?);
+                let source = Source::parse(self.file_text(name)?);
                 let source = source.with_context(|| format!("{name} is not in package main"))?;
                 imports.extend(source.imports);
                 code += &format!("\n{}", source.code);
@@ -53,7 +54,7 @@ impl Files {
         }
         let mut embedded = String::new();
         for name in packages {
-            let text = self.text(name)?;
+            let text = self.file_text(name)?;
             ensure!(!text.contains('`'), "{name} must not contain a backquote");
             embedded += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
         }
@@ -66,7 +67,7 @@ impl Files {
         ))
     }
 
-    fn text(&self, name: &str) -> Result<&str> {
+    fn file_text(&self, name: &str) -> Result<&str> {
         let bytes = self
             .get(name)
             .with_context(|| format!("{name} is missing"))?;
@@ -124,13 +125,16 @@ mod tests {
             files.add(name, text.into());
         }
         assert_eq!(
-            files.bundle().expect("failed to bundle raftkit"),
+            files.bundle_go_sources().expect("failed to bundle raftkit"),
             "// Usage.\n\n//go:build ignore\n\npackage main\n\n\
              import (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc main() {}\n\nvar a = fmt.Sprint()\n\n\
              func init() {\n\tkitFiles[\"sync/sync.go\"] = `package sync\n`\n}\n"
         );
         files.add("sync/sync.go", "package `sync`\n".into());
-        assert!(files.bundle().is_err(), "backquotes must be rejected");
+        assert!(
+            files.bundle_go_sources().is_err(),
+            "backquotes must be rejected"
+        );
     }
 
     /// Writes the bundle for this working tree and returns its path.
@@ -162,7 +166,7 @@ mod tests {
     #[ignore = "requires Go"]
     fn bundle_is_formatted_and_builds_a_lab() {
         let file = write_bundle();
-        let format = exec::output("gofmt", &["-l", &file.to_string_lossy()]);
+        let format = exec::capture_stdout("gofmt", &["-l", &file.to_string_lossy()]);
         assert_eq!(format.as_deref(), Some(""), "bundle is not gofmt-formatted");
         let program = file.with_file_name("raft.wasm");
         let lab = Path::new("tests/lab/mutex");

@@ -7,26 +7,26 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use anyhow::{Context, Result, ensure};
 
-use super::{NAME, VERSION, checksums};
+use super::{PACKAGE_NAME, VERSION, checksums};
 use crate::files::Files;
 use crate::{exec, tools};
 
-/// Packs the directory [`NAME`] in `dir` and returns the path of the archive.
+/// Packs the directory [`PACKAGE_NAME`] in `dir` and returns the path of the archive.
 pub(super) fn pack(dir: &Path) -> Result<PathBuf> {
-    let archive = format!("{NAME}-{VERSION}.tar.gz");
+    let archive = format!("{PACKAGE_NAME}-{VERSION}.tar.gz");
     let mut tar = exec::command("tar");
     // Prevents macOS from adding an AppleDouble metadata file for each file.
     tar.current_dir(dir).env("COPYFILE_DISABLE", "1");
-    run(tar.args(["-czf", &archive, NAME]))?;
+    run_command(tar.args(["-czf", &archive, PACKAGE_NAME]))?;
     Ok(dir.join(archive))
 }
 
 /// Like [`pack`], but creates an npm package.
 pub(super) fn pack_for_npm(dir: &Path) -> Result<PathBuf> {
-    let mut npm = tools::npm("the npm package")?;
-    npm.current_dir(dir.join(NAME));
-    run(npm.args(["pack", "--pack-destination"]).arg(dir))?;
-    Ok(dir.join(format!("{NAME}-{VERSION}.tgz")))
+    let mut npm = tools::npm_command("the npm package")?;
+    npm.current_dir(dir.join(PACKAGE_NAME));
+    run_command(npm.args(["pack", "--pack-destination"]).arg(dir))?;
+    Ok(dir.join(format!("{PACKAGE_NAME}-{VERSION}.tgz")))
 }
 
 /// Reads the site from an archive or npm package and verifies its checksums.
@@ -37,12 +37,12 @@ pub(super) fn read(archive: &Path) -> Result<Files> {
     let mut tar = exec::command("tar");
     tar.arg("-xzf").arg(std::path::absolute(archive)?);
     tar.args(["--strip-components", "1", "-C"]).arg(&dir);
-    let files = run(&mut tar).and_then(|()| checksums::read_verified(&dir));
+    let files = run_command(&mut tar).and_then(|()| checksums::read_verified(&dir));
     exec::remove_dir(&dir)?;
     files.with_context(|| format!("{} is not a complete release", archive.display()))
 }
 
-fn run(command: &mut Command) -> Result<()> {
+fn run_command(command: &mut Command) -> Result<()> {
     let command_line = exec::format_command(command);
     let output = command.output();
     let output = output.with_context(|| format!("cannot start `{command_line}`"))?;

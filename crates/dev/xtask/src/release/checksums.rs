@@ -25,7 +25,7 @@ pub(super) fn read_verified(dir: &Path) -> Result<Files> {
         let entry = entry.filter(|(_, name)| Path::new(*name).components().all(is_normal));
         let (sum, name) =
             entry.with_context(|| format!("{FILE_NAME} has an invalid line: {line}"))?;
-        files.read(name, &dir.join(name))?;
+        files.add_from_disk(name, &dir.join(name))?;
         ensure!(
             files.get(name).map(hex_digest).as_deref() == Some(sum),
             "{name} does not match its checksum: download the archive again"

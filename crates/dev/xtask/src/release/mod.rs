@@ -19,7 +19,7 @@ use crate::steps::Steps;
 use crate::{exec, page};
 
 /// The npm package name and the prefix of the archive name.
-const NAME: &str = "raft-playground";
+const PACKAGE_NAME: &str = "raft-playground";
 /// The release version shared by all crates, which is separate from the engine version.
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -55,11 +55,16 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     if options.page.is_none() {
         page::build_release(steps)?;
     }
-    let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist))?;
+    let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist_dir))?;
     let site = Site::new(page, &earlier)?;
     let dir = exec::report_dir("release-files")?;
-    steps.run("archive and package", |_| write(&site.files()?, &dir))?;
-    let engines: Vec<String> = site.engines().map(|engine| format!("e{engine}")).collect();
+    steps.run("archive and package", |_| {
+        write_release(&site.files()?, &dir)
+    })?;
+    let engines: Vec<String> = site
+        .engine_versions()
+        .map(|engine| format!("e{engine}"))
+        .collect();
     println!(
         "release {VERSION} with {} is in {}",
         engines.join(", "),
@@ -70,12 +75,12 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
 
 /// Replaces the contents of `dir` with the site, its archive and npm package, and their
 /// checksums.
-fn write(site: &Files, dir: &Path) -> Result<()> {
+fn write_release(site: &Files, dir: &Path) -> Result<()> {
     exec::remove_dir(dir)?;
-    site.write(&dir.join(NAME))?;
+    site.write(&dir.join(PACKAGE_NAME))?;
     let mut packed = Files::default();
-    packed.copy_file(&archive::pack(dir)?)?;
-    packed.copy_file(&archive::pack_for_npm(dir)?)?;
+    packed.add_by_base_name(&archive::pack(dir)?)?;
+    packed.add_by_base_name(&archive::pack_for_npm(dir)?)?;
     std::fs::write(dir.join(checksums::FILE_NAME), checksums::generate(&packed))
         .context("cannot write the checksums")
 }
@@ -88,7 +93,7 @@ pub(crate) fn build_test_sites(page: &Path, trunk: &Trunk, steps: &mut Steps) ->
     steps.run("releases", |_| {
         exec::remove_dir(&dir)?;
         let first = Site::new(Files::from_dir(page)?, &[])?;
-        first.files()?.write(&dir.join(NAME))?;
+        first.files()?.write(&dir.join(PACKAGE_NAME))?;
         let earlier = archive::read(&archive::pack(&dir)?)?;
         let newest = Site::new(next.clone(), &[])?;
         newest.files()?.write(&dir.join("newest"))?;

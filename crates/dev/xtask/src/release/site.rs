@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
-use super::{NAME, VERSION, checksums};
+use super::{PACKAGE_NAME, VERSION, checksums};
 use crate::exec;
 use crate::files::Files;
 
 /// The first engine version with its own directory. No URL refers to an older one.
-const FIRST_ENGINE: u32 = 13;
+const FIRST_ENGINE_VERSION: u32 = 13;
 /// Files of the newest engine that are also copied to the site root.
 const SHARED_FILES: [&str; 8] = [
     "embed.d.ts",
@@ -40,7 +40,7 @@ pub(super) struct Site {
 impl Site {
     /// Combines `page` with the older engines from `earlier`. Later sites take precedence.
     pub(super) fn new(page: Files, earlier: &[Files]) -> Result<Self> {
-        let newest = page.engine()?;
+        let newest = page.engine_version()?;
         let mut pages: BTreeMap<u32, Files> = earlier.iter().flat_map(extract_pages).collect();
         let last = pages.keys().last().copied().unwrap_or(newest);
         ensure!(
@@ -52,7 +52,7 @@ impl Site {
     }
 
     /// Returns the engine versions, oldest first.
-    pub(super) fn engines(&self) -> impl DoubleEndedIterator<Item = u32> {
+    pub(super) fn engine_versions(&self) -> impl DoubleEndedIterator<Item = u32> {
         self.pages.keys().copied()
     }
 
@@ -67,7 +67,9 @@ impl Site {
             }
         }
         // Add placeholders for missing engines, because not every host supports a custom 404 page.
-        for missing in (FIRST_ENGINE..self.newest).filter(|old| !self.pages.contains_key(old)) {
+        for missing in
+            (FIRST_ENGINE_VERSION..self.newest).filter(|old| !self.pages.contains_key(old))
+        {
             for name in self.html_pages() {
                 let name = format!("e{missing}/{name}");
                 let page =
@@ -98,14 +100,14 @@ impl Site {
         }
         let list = self.render_front_page(template, "versions.html", "");
         files.add("versions.html", list);
-        let engines: Vec<u32> = self.engines().collect();
+        let engines: Vec<u32> = self.engine_versions().collect();
         let versions = json!({ "release": VERSION, "newest": self.newest, "engines": engines });
         files.add("versions.json", format!("{versions}\n").into_bytes());
         for name in SHARED_FILES {
             files.add(name, self.read_from_newest(name)?);
         }
         for (name, path) in REPOSITORY_FILES {
-            files.read(name, &exec::root().join(path))?;
+            files.add_from_disk(name, &exec::root().join(path))?;
         }
         files.add_offline_manifest()?;
         Ok(files)
@@ -114,7 +116,7 @@ impl Site {
     /// Renders the template for page `name`. `purpose` is the attribute that controls `front.js`.
     fn render_front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
         let engines: Vec<String> = self
-            .engines()
+            .engine_versions()
             .rev()
             .map(|engine| engine.to_string())
             .collect();
@@ -148,14 +150,14 @@ fn extract_pages(site: &Files) -> BTreeMap<u32, Files> {
             pages.entry(engine).or_default().add(name, bytes.to_vec());
         }
     }
-    pages.retain(|engine, page| page.engine().ok() == Some(*engine));
+    pages.retain(|engine, page| page.engine_version().ok() == Some(*engine));
     pages
 }
 
 /// Returns the contents of `package.json`.
 fn package_json() -> String {
     let package = json!({
-        "name": NAME,
+        "name": PACKAGE_NAME,
         "version": VERSION,
         "description": "A real Raft cluster in a browser tab: static files for a course to host",
         "license": env!("CARGO_PKG_LICENSE"),

@@ -29,7 +29,7 @@ fn clean_dir(test: &str) -> PathBuf {
 }
 
 #[test]
-fn keeps_old_engines_and_redirects_to_newest() {
+fn site_keeps_old_engines_and_redirects_to_newest() {
     let first = build_site(fake_page(13, "first"), &[]);
     let second = build_site(fake_page(14, "second"), &[first]);
     let third = build_site(fake_page(14, "third"), &[second]);
@@ -68,7 +68,7 @@ fn rejects_engine_downgrade() {
 #[test]
 fn archive_and_npm_package_have_same_files() {
     let (site, dir) = (build_site(fake_page(14, ""), &[]), clean_dir("same"));
-    write(&site, &dir).expect("failed to write release");
+    write_release(&site, &dir).expect("failed to write release");
     let packed = checksums::read_verified(&dir).expect("checksums should match");
     assert_eq!(packed.names().count(), 2);
     for name in packed.names() {
@@ -91,7 +91,8 @@ fn corrupt_archive_error_names_the_file() {
     ] {
         let (mut site, dir) = (build_site(fake_page(13, ""), &[]), clean_dir("damaged"));
         site.add(name, content.into());
-        site.write(&dir.join(NAME)).expect("failed to create site");
+        site.write(&dir.join(PACKAGE_NAME))
+            .expect("failed to create site");
         let read = archive::pack(&dir).and_then(|archive| archive::read(&archive));
         let error = format!("{:#}", read.expect_err(reason));
         assert!(error.contains(reason), "{error}");

@@ -31,7 +31,7 @@ struct Workflow {
     scripts: Vec<String>,
 }
 
-fn parse(workflow: &[u8]) -> Workflow {
+fn parse_workflow(workflow: &[u8]) -> Workflow {
     let dir = Steps::new().run("parser", |progress| {
         WORKFLOW_PARSER.ensure_installed(progress)
     });
@@ -51,7 +51,7 @@ fn parse(workflow: &[u8]) -> Workflow {
     serde_json::from_slice(&output.stdout).expect("parser output should be valid JSON")
 }
 
-fn read(name: &str) -> String {
+fn read_repo_file(name: &str) -> String {
     std::fs::read_to_string(exec::root().join(name)).expect(name)
 }
 
@@ -68,7 +68,7 @@ fn check_command(line: &str) -> Result<(), String> {
     let args: Vec<&str> = line.split_whitespace().skip(1).collect();
     Options::try_parse_from(&args).map_err(|error| error.to_string())?;
     let ci_command = format!("\ncargo xtask {} ", args[1]);
-    let is_tested = read(".ci/run").contains(&ci_command);
+    let is_tested = read_repo_file(".ci/run").contains(&ci_command);
     is_tested
         .then_some(())
         .ok_or(format!(".ci/run has no command like `{arguments}`"))
@@ -80,7 +80,7 @@ fn workflows_match_schema_and_use_known_commands() {
     let files = Files::from_dir(&dir).expect("failed to read the workflows");
     let mut lines = Vec::new();
     for (name, text) in files.iter() {
-        let Workflow { errors, scripts } = parse(text);
+        let Workflow { errors, scripts } = parse_workflow(text);
         assert!(errors.is_empty(), "{name}: {errors:#?}");
         assert!(!scripts.is_empty(), "{name} has no `run:` steps");
         for line in scripts.iter().flat_map(|script| script.lines()) {
@@ -93,8 +93,8 @@ fn workflows_match_schema_and_use_known_commands() {
 
 #[test]
 fn detects_misspelled_key_or_command() {
-    let misspelled = read(".github/workflows/pages.yml").replace("runs-on", "run-on");
-    let errors = parse(misspelled.as_bytes()).errors;
+    let misspelled = read_repo_file(".github/workflows/pages.yml").replace("runs-on", "run-on");
+    let errors = parse_workflow(misspelled.as_bytes()).errors;
     assert!(errors.iter().any(|error| error.contains("run-on")));
     for line in [
         ".ci/test",
@@ -110,6 +110,6 @@ fn detects_misspelled_key_or_command() {
 #[test]
 fn workflows_use_workspace_rust_version() {
     let rust = env!("CARGO_PKG_RUST_VERSION");
-    assert!(read(".github/workflows/test.yml").contains(&format!("rust:{rust}-")));
-    assert!(read(".github/workflows/release.yml").contains(&format!("default {rust}\n")));
+    assert!(read_repo_file(".github/workflows/test.yml").contains(&format!("rust:{rust}-")));
+    assert!(read_repo_file(".github/workflows/release.yml").contains(&format!("default {rust}\n")));
 }

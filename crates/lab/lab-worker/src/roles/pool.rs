@@ -12,7 +12,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory};
 
-const ROLE: &str = "runner";
+const RUNNER_ROLE: &str = "runner";
 /// Maximum number of workers. Each one uses up to 150 MB.
 const MAX_WORKERS: usize = 8;
 /// Interval between checks for unresponsive workers, in wall-clock milliseconds.
@@ -29,7 +29,7 @@ pub(super) enum Event {
     Refused(Refusal),
     /// A run or the whole search has finished.
     Progress,
-    /// The run that the page requested.
+    /// The run that the page requested has finished.
     Shown(Box<RunResult>),
     /// A worker did not start, or a message could not be decoded.
     NoWorker(String),
@@ -49,7 +49,7 @@ struct State {
     module: Option<Module>,
     program: Option<Rc<Program>>,
     search: Option<Search>,
-    /// The pool of the previous build. It keeps running until this one has opened.
+    /// The pool of the previous build. It keeps running until the new program has been validated.
     earlier: Option<Pool>,
     /// Whether a worker has died because the browser ran out of memory.
     is_memory_full: bool,
@@ -100,7 +100,7 @@ impl Pool {
             match module.and_then(JsCast::dyn_into).ok() {
                 Some(module) => {
                     opening.state.borrow_mut().module = Some(module);
-                    // The first worker checks the module.
+                    // The first worker validates the module before the search starts.
                     opening.add_worker();
                 }
                 None => (opening.emit)(Event::Refused(Refusal::NoModule)),
@@ -118,7 +118,7 @@ impl Pool {
     }
 
     /// A snapshot of the search.
-    pub(super) fn search(&self) -> crate::Search {
+    pub(super) fn search_status(&self) -> crate::Search {
         let state = self.0.state.borrow();
         let progress = state.search.as_ref().map(Search::progress);
         crate::Search {
@@ -134,7 +134,7 @@ impl Pool {
         {
             let mut state = self.0.state.borrow_mut();
             state.is_stopped = true;
-            // The page is still waiting for the run that it requested.
+            // Keep the run that the page requested, because the page is still waiting for it.
             let is_wanted =
                 |worker: &Worker| worker.run.is_some_and(|run| run.request.include_lines);
             let workers = std::mem::take(&mut state.workers);
@@ -162,7 +162,7 @@ impl Pool {
     }
 
     /// Reruns a schedule for display. The result arrives as [`Event::Shown`].
-    pub(super) fn show(&self, schedule: Schedule) {
+    pub(super) fn rerun_schedule(&self, schedule: Schedule) {
         self.0.state.borrow_mut().wanted = Some(schedule);
         self.0.dispatch();
     }
@@ -182,12 +182,12 @@ impl Inner {
         idle.into_iter().for_each(|id| self.assign_run(id));
     }
 
-    /// Returns whether the worker was started.
+    /// Spawns a worker and returns whether that succeeded.
     fn add_worker(self: &Rc<Self>) -> bool {
         let Some(module) = self.state.borrow().module.clone() else {
             return false;
         };
-        let worker = match port::spawn_child(ROLE, &JsValue::NULL) {
+        let worker = match port::spawn_child(RUNNER_ROLE, &JsValue::NULL) {
             Ok(worker) => worker,
             Err(error) => {
                 (self.emit)(Event::NoWorker(error.to_string()));

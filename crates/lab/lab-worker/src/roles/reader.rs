@@ -5,8 +5,8 @@ use log_check::{Answer, LogCheck, Place};
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 use web_sys::Blob;
 
-/// Files cannot be encoded, so the request is a plain array.
-const PAGE: port::Server<(), Answer> = port::Server::NEW;
+/// The port to the page. Requests arrive as plain arrays, because files cannot be serialized.
+const PAGE_PORT: port::Server<(), Answer> = port::Server::NEW;
 
 /// The example log.
 const EXAMPLE: &str = include_str!("../../../log-check/data/example.log");
@@ -27,7 +27,7 @@ extern "C" {
     fn read(this: &FileReaderSync, blob: &Blob) -> Result<ArrayBuffer, JsValue>;
 }
 
-/// Waits for a list of files.
+/// Checks each list of log files that the page sends. An empty list selects the example log.
 pub(crate) fn run() {
     port::listen(|data| {
         let list = data.dyn_ref::<Array>();
@@ -99,5 +99,5 @@ fn read_line(logs: &[Blob], place: Place) -> Vec<u8> {
 
 fn send_report(percent: u8, check: &LogCheck, mut line: impl FnMut(Place) -> Vec<u8>) {
     let report = check.report(&mut line);
-    PAGE.send(&Answer { percent, report });
+    PAGE_PORT.send(&Answer { percent, report });
 }

@@ -1,12 +1,12 @@
-//! Runs a student's program, one schedule at a time. It is a web worker in the page, and a Node
-//! process in `cargo xtask check-raft`.
+//! Runs a student's program, one schedule at a time. The runner is a web worker in the browser, and
+//! a Node process in `cargo xtask check-raft`.
 
 use js_sys::{Date, WebAssembly::Module};
 use lab::{FromRunner, Observer, Program, RunResult, SLICE_US, ToRunner, open};
 use wasi_host::End;
 use wasm_bindgen::JsCast;
 
-const OWNER: port::Server<ToRunner, FromRunner> = port::Server::NEW;
+const PARENT_PORT: port::Server<ToRunner, FromRunner> = port::Server::NEW;
 /// Heartbeat interval during a run, in wall-clock milliseconds.
 const HEARTBEAT_INTERVAL_MS: f64 = 500.0;
 
@@ -23,11 +23,11 @@ pub(crate) fn run() {
         if let Some(module) = data.dyn_ref::<Module>() {
             let result = open(module)
                 .map(|(module, program)| opened.insert(Opened { module, program }).program.clone());
-            OWNER.send(&FromRunner::Opened(result));
+            PARENT_PORT.send(&FromRunner::Opened(result));
         } else {
-            let request = OWNER.decode(data)?;
+            let request = PARENT_PORT.decode(data)?;
             match &mut opened {
-                Some(opened) => OWNER.send(&FromRunner::Done(Box::new(opened.run(request)))),
+                Some(opened) => PARENT_PORT.send(&FromRunner::Done(Box::new(opened.run(request)))),
                 None => port::fail("no program is open"),
             }
         }
@@ -50,7 +50,7 @@ impl Opened {
             }
             if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
                 last_heartbeat = Date::now();
-                OWNER.send(&FromRunner::Alive(virtual_ms));
+                PARENT_PORT.send(&FromRunner::Alive(virtual_ms));
             }
         }
     }

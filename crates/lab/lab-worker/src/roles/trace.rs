@@ -14,8 +14,8 @@ use web_sys::{Blob, Url};
 use super::pool::{Event as PoolEvent, Pool};
 use crate::{Controller, Event, File, Task, UserProgram, lesson};
 
-const PAGE: port::Server<ToLab, Vec<FromLab>> = port::Server::NEW;
-/// Minimum time between two progress updates, in real milliseconds.
+const PAGE_PORT: port::Server<ToLab, Vec<FromLab>> = port::Server::NEW;
+/// Minimum time between two progress updates, in wall-clock milliseconds.
 const PROGRESS_INTERVAL_MS: u32 = 250;
 
 #[wasm_bindgen]
@@ -31,7 +31,7 @@ extern "C" {
 
 thread_local! {
     static WORKER: RefCell<Worker> = RefCell::new(Worker {
-        controller: Controller::new(|replies| PAGE.send(&replies)),
+        controller: Controller::new(|replies| PAGE_PORT.send(&replies)),
         load: 0,
         opening: None,
         pool: None,
@@ -41,11 +41,11 @@ thread_local! {
 
 struct Worker {
     controller: Controller,
-    /// Numbers the requests to open a program, a run or a log. Only the newest one takes effect.
+    /// The ID of the latest request to open a program, a run or a log. Older requests are ignored.
     load: u32,
-    /// The pool of the newest load, until its program has opened.
+    /// The worker pool for a program that is still being validated.
     opening: Option<Pool>,
-    /// The pool of the shown build, and the load that started it.
+    /// The worker pool of the current build, and the ID of the request that created it.
     pool: Option<(Pool, u32)>,
     is_progress_due: bool,
 }
@@ -59,14 +59,15 @@ pub(crate) fn run() {
             } else if let Some(file) = data.dyn_ref::<Blob>() {
                 worker.open_file(file.clone());
             } else {
-                worker.handle_request(PAGE.decode(data)?);
+                worker.handle_request(PAGE_PORT.decode(data)?);
             }
             Ok(())
         })
     });
 }
 
-/// Reads a body. One that cannot be read counts as empty, and is reported as an invalid file.
+/// Reads a response or a file. Returns no bytes on error, which is later reported as an invalid
+/// file.
 async fn read_body(body: Result<JsValue, JsValue>) -> Vec<u8> {
     let Ok(body) = body else { return Vec::new() };
     let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
@@ -79,20 +80,20 @@ impl Worker {
             self.cancel_load();
         }
         let task = self.controller.handle_request(request);
-        self.perform(task);
+        self.perform_task(task);
     }
 
     fn handle(&mut self, event: Event) {
         let task = self.controller.handle(event);
-        self.perform(task);
+        self.perform_task(task);
     }
 
-    fn perform(&mut self, task: Option<Task>) {
+    fn perform_task(&mut self, task: Option<Task>) {
         match (task, &self.pool) {
-            (Some(Task::Fetch(name)), _) => self.fetch(name),
+            (Some(Task::Fetch(name)), _) => self.fetch_saved_run(name),
             (Some(Task::Stop), Some((pool, _))) => pool.stop(),
             (Some(Task::Resume(more)), Some((pool, _))) => pool.resume(more),
-            (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.show(schedule),
+            (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.rerun_schedule(schedule),
             (None, _) | (_, None) => {}
         }
     }
@@ -111,7 +112,7 @@ impl Worker {
     }
 
     /// Cancels the current load, and passes `bytes` to `then` unless another load has begun.
-    fn load(
+    fn start_load(
         &mut self,
         bytes: impl Future<Output = Vec<u8>> + 'static,
         then: impl FnOnce(&mut Self, Vec<u8>) + 'static,
@@ -124,13 +125,13 @@ impl Worker {
         });
     }
 
-    fn fetch(&mut self, name: &'static str) {
+    fn fetch_saved_run(&mut self, name: &'static str) {
         let bytes = async move {
             let url = Url::new_with_base(name, &port::script_url());
             let url = url.map(|url| url.href()).unwrap_or_default();
             read_body(JsFuture::from(fetch(&url)).await).await
         };
-        self.load(bytes, move |worker, bytes| {
+        self.start_load(bytes, move |worker, bytes| {
             let run = SavedRun::read(&bytes).map(Box::new);
             worker.handle(match name {
                 lesson::RUN_FILE => Event::Lesson(run),
@@ -139,14 +140,14 @@ impl Worker {
         });
     }
 
-    /// Opens a saved run, or else a program.
+    /// Opens a file as a saved run if it starts with the magic number, and otherwise as a program.
     fn open_file(&mut self, file: Blob) {
         let get = |name: &str| Reflect::get(&file, &name.into()).unwrap_or_default();
         let name = get("name").as_string().unwrap_or_default();
         let time = Date::new(&get("lastModified"));
         let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
         self.handle(Event::Chosen(File { name, time }));
-        self.load(read_body(Ok(file.into())), |worker, bytes| {
+        self.start_load(read_body(Ok(file.into())), |worker, bytes| {
             if bytes.starts_with(RUN_MAGIC) {
                 let run = SavedRun::read(&bytes).map(Box::new);
                 drop(bytes);
@@ -159,7 +160,7 @@ impl Worker {
 
     fn open_program(&mut self, bytes: &[u8]) {
         let load = self.load;
-        // The pool also emits events during calls to it, while the worker is borrowed.
+        // Defer each event, because the pool may emit it while `WORKER` is already borrowed.
         let emit = move |event| {
             spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool_event(load, event)) });
         };
@@ -203,7 +204,7 @@ impl Worker {
 
     fn report_progress(&mut self) {
         self.is_progress_due = false;
-        let search = self.pool.as_ref().map(|(pool, _)| pool.search());
+        let search = self.pool.as_ref().map(|(pool, _)| pool.search_status());
         self.handle(Event::Searched(search.unwrap_or_default()));
     }
 }

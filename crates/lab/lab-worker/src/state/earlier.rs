@@ -18,7 +18,7 @@ pub(crate) struct PreviousBuild {
 pub(crate) struct OldBug<'a> {
     /// The bug as originally reported.
     pub bug: &'a Bug,
-    /// Number of its runs that are rerun.
+    /// Number of the bug's failing runs that are rerun with the current build.
     pub runs: usize,
     /// Its status in the current build.
     pub status: BugStatus,

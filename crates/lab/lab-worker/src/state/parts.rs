@@ -13,8 +13,8 @@ pub(crate) struct Part {
     pub tests: Vec<usize>,
 }
 
-/// The first test of the Raft lab. Later labs reuse the same part names.
-const FIRST_TEST: &str = "TestInitialElection";
+/// The first test of the Raft lab. It identifies that lab, since later labs reuse the part names.
+const FIRST_RAFT_TEST: &str = "TestInitialElection";
 
 /// Identifies the snapshot part of a key/value service lab.
 const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
@@ -30,7 +30,7 @@ fn part_suffix(test: &str) -> &str {
     ends(2).or_else(|| ends(3)).unwrap_or_default()
 }
 
-/// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if it names none.
+/// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if the name has no suffix.
 fn part_name(test: &str) -> &str {
     let suffix = part_suffix(test);
     &suffix[..suffix.len().min(2)]
@@ -47,7 +47,7 @@ pub(crate) fn short_name(test: &str) -> &str {
 pub(crate) fn parts(program: &Program) -> Vec<Part> {
     let tests = &program.tests;
     let added = program.added_test().map(usize::from);
-    let is_raft = tests.iter().any(|test| test.starts_with(FIRST_TEST));
+    let is_raft = tests.iter().any(|test| test.starts_with(FIRST_RAFT_TEST));
     let snapshots = tests.iter().find(|test| test.starts_with(SNAPSHOT_TEST));
     let snapshots = snapshots.map(|test| part_name(test));
     let mut parts: Vec<Part> = Vec::new();

@@ -1,4 +1,4 @@
-//! The client of a TinyKV: the user's operations and their results.
+//! The TinyKV client panel, which lists the user's operations and their results.
 
 use i18n::{
     Arg,
@@ -14,10 +14,10 @@ use crate::{rows::format_value, state::ShownRun};
 /// Maximum operations listed, and maximum characters shown per result.
 const MAX_OPERATIONS_SHOWN: usize = 50;
 const MAX_RESULT_CHARS: usize = 2_000;
-/// Go prints at most this many lines after the message of a panic.
+/// Number of trailing output lines that are searched for a panic message.
 const MAX_PANIC_LINES: usize = 300;
 
-/// `None` unless the stage shows stores that the user can control.
+/// Builds the client panel. Returns `None` unless the run has stores that the user can control.
 pub(super) fn client_panel(program: &Program, shown: &ShownRun) -> Option<Panel> {
     let stores = shown.stores.stores();
     let can_act = program.is_interactive && !stores.is_empty();
@@ -42,7 +42,7 @@ fn panic_line(shown: &ShownRun, now: u64) -> Option<String> {
     lines.find_map(|(_, line)| is_end(line).then(|| line.clone()))
 }
 
-/// The state of an operation at a moment.
+/// Builds the view of an operation as of time `now`.
 fn operation_view(op: &Operation, now: u64) -> view::Operation {
     let end = op.end.as_ref().filter(|end| end.us <= now);
     let (state, key) = match end.map(|end| end.outcome) {

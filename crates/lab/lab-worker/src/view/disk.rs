@@ -2,7 +2,7 @@
 
 use i18n::format::seconds;
 use lab::DiskRow;
-use lab_protocol::view::{self, DISK_ROWS, Disk, Panel};
+use lab_protocol::view::{self, Disk, MAX_DISK_ROWS, Panel};
 
 use super::{server_name, tr};
 use crate::{
@@ -15,19 +15,23 @@ type Row<'a> = (&'a DiskRow, bool);
 
 pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     let (store, now) = shown.server.zip(shown.stage_us)?;
-    let rows = shown.disks.at(store, now)?;
+    let rows = shown.disks.rows_at(store, now)?;
     let title = [
         ("store", server_name(store).into()),
         ("time", seconds(now).into()),
     ];
-    let first = (shown.first_row as usize).min(rows.len().saturating_sub(DISK_ROWS));
+    let first = (shown.first_row as usize).min(rows.len().saturating_sub(MAX_DISK_ROWS));
     Some(Panel::Disk(Disk {
         store,
         title: tr("stores-disk", title),
         states: state_rows(&rows),
         count: rows.len() as u32,
         first: first as u32,
-        rows: rows[first..].iter().take(DISK_ROWS).map(row_view).collect(),
+        rows: rows[first..]
+            .iter()
+            .take(MAX_DISK_ROWS)
+            .map(row_view)
+            .collect(),
     }))
 }
 

@@ -8,7 +8,7 @@ use log_check::trace::{
 
 use super::{server_name, t, tr};
 
-/// Number of terms shown for a log. The entries of a message show one more.
+/// Maximum number of terms shown for a log. For the entries in a message, one more is shown.
 const MAX_TERMS_SHOWN: usize = 2;
 /// Messages at least this old, in microseconds, also show when their request was sent.
 const LATE_MESSAGE_US: u64 = 100_000;
@@ -58,7 +58,7 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
         _ => Vec::new(),
     };
     add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
-    let persisted = evidence.saved.iter().map(saved_span);
+    let persisted = evidence.saved.iter().map(persisted_span);
     add("fact-saved", &[], persisted.collect());
     let subjects = [Subject::Effect];
     match &evidence.effect {
@@ -80,12 +80,12 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     facts
 }
 
-/// The message `key`, followed by `text`.
-fn phrase(key: &'static str, text: Text) -> Text {
+/// Prefixes `text` with the localized message `key`.
+fn with_prefix(key: &'static str, text: Text) -> Text {
     Arg::join("pair-space", [t(key), text])
 }
 
-/// The fact that a step is about, in a few words.
+/// Returns a short summary of the step's main fact.
 fn subject_label(evidence: &Evidence) -> Option<Text> {
     let name = |message: &TracedMessage| match message.is_response {
         true => t("fact-answer"),
@@ -106,15 +106,15 @@ fn subject_label(evidence: &Evidence) -> Option<Text> {
                 Some(old) => format!("{} → {last}", old.last()),
                 None => last.to_string(),
             };
-            phrase("fact-last", text.into())
+            with_prefix("fact-last", text.into())
         }
-        Subject::Received => phrase("fact-gets", name(evidence.received.as_ref()?)),
-        Subject::Sent => phrase("fact-sends", name(evidence.sent.as_ref()?)),
+        Subject::Received => with_prefix("fact-gets", name(evidence.received.as_ref()?)),
+        Subject::Sent => with_prefix("fact-sends", name(evidence.sent.as_ref()?)),
         Subject::Effect => effect_label(evidence.effect.as_ref()?),
     })
 }
 
-/// The trace reports only whether a server is the leader.
+/// Returns the label for a role. The trace reports only whether a server is the leader.
 fn role_label(leads: bool) -> Text {
     match leads {
         true => t("fact-leader"),
@@ -136,11 +136,11 @@ fn change_span(change: &Change) -> Span {
 }
 
 /// A persisted value that differs from the one in memory.
-pub(super) fn saved_span(difference: &SavedDifference) -> Span {
+pub(super) fn persisted_span(difference: &SavedDifference) -> Span {
     field_span(&difference.name, None, &difference.value, true)
 }
 
-/// A message with its fields. `direction` is the key of its heading.
+/// Builds the spans for a message and its fields. `direction` is the locale key of the heading.
 fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
     let mut name = Text::from(message.call.as_str());
     if message.is_response {
@@ -167,7 +167,7 @@ fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) 
     spans
 }
 
-/// The entries of the newest `terms` terms.
+/// Builds a span that shows the entries of the last `terms` terms of `log`.
 fn entries_span(log: &TermRuns, terms: usize) -> Span {
     let older = log.runs.len().saturating_sub(terms);
     let before = if older > 0 {
@@ -189,7 +189,7 @@ fn snapshot_label(index: Option<u64>) -> Text {
     tr("fact-snapshot", [("index", index)])
 }
 
-fn applied_name(message: Option<&Applied>) -> Text {
+fn applied_label(message: Option<&Applied>) -> Text {
     match message {
         Some(Applied::Command { index, .. }) => {
             tr("fact-entry", [("index", index.to_string().into())])
@@ -199,15 +199,15 @@ fn applied_name(message: Option<&Applied>) -> Text {
     }
 }
 
-/// What the service receives at this step, and what it received before and after.
+/// Builds the spans for the apply message at index `now` and for those before and after it.
 fn applied_spans(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, some: Option<&[Applied]>| {
         let names = some.filter(|some| !some.is_empty())?.iter();
-        let names = Arg::join("pair-comma", names.map(Some).map(applied_name));
+        let names = Arg::join("pair-comma", names.map(Some).map(applied_label));
         Some(Span::Plain(tr(key, [("messages", names)])))
     };
     let spans = [
-        Some(Span::Strong(applied_name(all.get(now)))),
+        Some(Span::Strong(applied_label(all.get(now)))),
         group("fact-earlier", all.get(..now)),
         group("fact-next", all.get(now + 1..)),
     ];
@@ -227,7 +227,7 @@ fn effect_label(effect: &Effect) -> Text {
                 [("server", server), ("index", number(index))],
             )
         }
-        Effect::Applies(all, nth) => phrase("fact-applies", applied_name(all.get(*nth))),
+        Effect::Applies(all, nth) => with_prefix("fact-applies", applied_label(all.get(*nth))),
         Effect::Writes(Some(index), rows) => tr(
             "fact-writes",
             [("index", number(index)), ("rows", number(rows))],

@@ -13,7 +13,7 @@ use crate::state::ShownRun;
 const MAX_FAULTS_SHOWN: usize = 4;
 
 pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel> {
-    let all = shown.actions.until(shown.stage_us.unwrap_or(0));
+    let all = shown.actions.actions_until(shown.stage_us.unwrap_or(0));
     let step = |action: &TestAction| Step {
         quote: action.code.as_ref().map(|code| quote(program, code, "", 0)),
         ..new_step(describe_fault(&action.fault), Some(action.us), None)
@@ -39,7 +39,8 @@ fn format_servers(servers: impl Iterator<Item = u32>) -> String {
     names.join(" ")
 }
 
-/// Formats links grouped by the server that has the most: `S1 – S0 S2, S3 – S4`.
+/// Formats links compactly, starting with the server that has the most links: `S1 – S0 S2, S3 –
+/// S4`.
 fn format_links(links: &BTreeSet<(u32, u32)>) -> String {
     let (mut links, mut parts) = (links.clone(), Vec::new());
     let has = |link: &(u32, u32), server: u32| link.0 == server || link.1 == server;

@@ -13,7 +13,7 @@ use crate::lesson::{self, Guess, Lesson};
 const GUESSES_BEFORE_REVEAL: usize = 2;
 
 pub(super) fn listing_panel(program: &Program, lesson: &Lesson) -> Panel {
-    let guess = lesson.guess(program);
+    let guess = lesson.last_guess(program);
     let mut functions = lesson::listing(program);
     for lines in &mut functions {
         lines.retain(|line| !line.text.trim().is_empty());
@@ -21,11 +21,11 @@ pub(super) fn listing_panel(program: &Program, lesson: &Lesson) -> Panel {
             line.is_marked = guess.is_some_and(|(number, _)| number == line.number);
         }
     }
-    let guess = guess.map(|(_, guess)| feedback(program, lesson, guess));
+    let guess = guess.map(|(_, guess)| guess_feedback(program, lesson, guess));
     Panel::Listing(Listing { functions, guess })
 }
 
-fn feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Guess {
+fn guess_feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Guess {
     let (style, title, more) = match guess {
         Guess::Found => (("found", "check"), "find-found", "find-found-more"),
         Guess::Near => (("near", "info"), "find-near", "find-near-more"),

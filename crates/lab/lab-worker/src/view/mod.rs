@@ -117,7 +117,7 @@ fn format_location(code: &Code) -> String {
     format!("{}:{}", code.file, code.line)
 }
 
-/// The line of `code`, with `around` lines before and after it.
+/// Quotes the source line at `code`, with `around` lines of context on each side.
 fn quote(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
     Quote {
         location: (code.line > 0).then(|| format_location(code)),

@@ -55,8 +55,13 @@ fn new_card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Car
 
 fn base_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Panel>>) -> Run {
     let unsaved = |server| {
-        let values = shown.fields.saved(server, shown.stage_us?);
-        (!values.is_empty()).then(|| (server, values.iter().map(evidence::saved_span).collect()))
+        let values = shown.fields.saved_differences_at(server, shown.stage_us?);
+        (!values.is_empty()).then(|| {
+            (
+                server,
+                values.iter().map(evidence::persisted_span).collect(),
+            )
+        })
     };
     let can_ask = kind != RunKind::Log && shown.stage_us.is_some();
     Run {
@@ -70,9 +75,12 @@ fn base_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Pan
     }
 }
 
-fn search_state(build: &Build) -> Vec<Text> {
+fn search_status_texts(build: &Build) -> Vec<Text> {
     let search = &build.search;
-    vec![search::title(search).into(), search::time_left(search)]
+    vec![
+        search::search_title(search).into(),
+        search::time_left(search),
+    ]
 }
 
 fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
@@ -86,14 +94,14 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
         disk_panel(shown),
         server::fields_panel(shown),
         faults_panel(shown, program),
-        // A saved run rarely includes output, and the reader cannot rebuild its program.
+        // A saved run rarely includes output, and the user cannot rebuild its program.
         (is_own || !shown.output.is_empty()).then(|| output_panel(shown, at)),
         is_own.then_some(Panel::Reload),
         (shown.bytes_read > Some(0)).then_some(Panel::Save),
     ];
     let build = state.build.as_ref().filter(|_| is_own);
     Run {
-        search: build.map(search_state).unwrap_or_default(),
+        search: build.map(search_status_texts).unwrap_or_default(),
         ..base_view(RunKind::Test, shown, card, panels)
     }
 }
@@ -115,7 +123,7 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
-        // The steps already contain this information.
+        // Panics and timeouts need no advice, because the steps already show the details.
         None | Some(Cause::Crash(Crash::Panic { .. } | Crash::Timeout(_))) => None,
         Some(cause) => Some(cause.detail().into()),
     };
@@ -140,7 +148,7 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
     };
     let steps = steps::steps(cause);
     let selected = match shown.stage_us {
-        // The stage may be between two steps, or before the first one.
+        // No step is selected if the playback time does not match any step.
         Some(now) => steps.iter().rposition(|step| step.us == Some(now)),
         None => steps::initial_step(&steps, cause),
     };
@@ -189,7 +197,7 @@ fn other_run_buttons(state: &State) -> Vec<Button> {
 /// How the test ended, and how long after the last step.
 fn ending_remark(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
     let (text, output) = match &shown.result {
-        // The search has kept the test's message from the first run.
+        // Until the rerun finishes, use the message that the search stored for the bug's first run.
         None => {
             let bug = state.find_bug(shown.schedule);
             let bug = bug.filter(|bug| bug.first == shown.schedule)?;
@@ -216,7 +224,7 @@ fn format_short_duration(ms: u64) -> Message {
     }
 }
 
-/// What the program printed around a moment, or at its end.
+/// Builds the panel with the program's output around time `us`, or its last lines if `None`.
 fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
     let all = &shown.output;
     let now = us.map_or(all.len(), |at| all.partition_point(|(us, _)| *us <= at));
@@ -226,7 +234,7 @@ fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
     Panel::Output(Output { us, lines })
 }
 
-/// Servers without a test.
+/// Builds the view of an interactive session without a test.
 pub(super) fn servers_view(build: &Build, shown: &ShownRun) -> Run {
     let (title, more) = match build.program.is_tinykv() {
         true => ("stores-title", "stores-title-more"),
@@ -247,12 +255,12 @@ pub(super) fn servers_view(build: &Build, shown: &ShownRun) -> Run {
         Some(output_panel(shown, shown.stage_us)),
     ];
     Run {
-        search: search_state(build),
+        search: search_status_texts(build),
         ..base_view(RunKind::Servers, shown, card, panels)
     }
 }
 
-/// The lesson *Find the line*. It quotes no code that would give the answer away.
+/// Builds the view of the lesson *Find the line*. It omits quotes that would reveal the answer.
 fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
     let title = shown.cause.as_ref().map(|cause| cause.title().into());
     let title = title.unwrap_or_else(|| t("run-plain"));
@@ -270,7 +278,7 @@ fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
     base_view(RunKind::Lesson, shown, card, panels)
 }
 
-/// The run that was reconstructed from a log.
+/// Builds the view of a run that was reconstructed from a log.
 fn logged_run_view(shown: &ShownRun, log: &LoggedRun) -> Run {
     let step = |moment: &LoggedMoment| {
         let values = [

@@ -10,7 +10,7 @@ use lab_protocol::{
 use super::{button, count, quote, status, t, tr};
 use crate::{
     state::{BugStatus, Build, OldBug, Part, Search, State, parts, schedule_id, short_name},
-    update::MORE_RUNS,
+    update::EXTRA_RUNS,
 };
 
 /// Number of schedules and tests shown per bug until the user expands the list.
@@ -33,7 +33,7 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     ];
     let bugs = progress.bugs.iter().map(|one| bug_view(state, build, one));
     Tests {
-        title: title(search).into(),
+        title: search_title(search).into(),
         subtitle: (progress.virtual_ms > 0).then(|| {
             tr(
                 "tests-time",
@@ -57,7 +57,7 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     }
 }
 
-/// A duration in its largest unit, rounded.
+/// Formats a duration in seconds, minutes or hours, depending on its length.
 pub(crate) fn format_duration(ms: u64) -> Message {
     let seconds = ms.div_ceil(1_000);
     let (key, count) = match seconds {
@@ -68,8 +68,8 @@ pub(crate) fn format_duration(ms: u64) -> Message {
     Message::new(key).with("count", Arg::Count(count))
 }
 
-/// The state of the search in one sentence.
-pub(crate) fn title(search: &Search) -> Message {
+/// Summarizes the state of the search in one sentence.
+pub(crate) fn search_title(search: &Search) -> Message {
     let progress = &search.progress;
     let counted = |key, count: usize| Message::new(key).with("count", count);
     let not_run = progress.count(Verdict::NotRun);
@@ -83,12 +83,12 @@ pub(crate) fn title(search: &Search) -> Message {
             Message::new("tests-none").with("count", Arg::Count(passed.sum()))
         }
         _ if not_run > 0 && !search.is_running => counted("tests-not-run", not_run),
-        _ if search.has_run_all() => Message::new("tests-none-yet"),
+        _ if search.has_run_all_tests() => Message::new("tests-none-yet"),
         _ => Message::new("tests-first"),
     }
 }
 
-/// The remaining time, or that the search is stopped. Empty before the first result.
+/// Describes the remaining time, or says that the search is stopped. Empty before the first result.
 pub(super) fn time_left(search: &Search) -> Text {
     match search.remaining_ms() {
         _ if search.is_done() => "".into(),
@@ -103,7 +103,7 @@ fn control_button(search: &Search) -> Button {
     if search.is_running {
         button("own-stop", "pause", t("tests-stop"), Command::Stop)
     } else if search.is_done() {
-        let label = tr("tests-more", [("count", count(MORE_RUNS))]);
+        let label = tr("tests-more", [("count", count(EXTRA_RUNS))]);
         button("own-more", "play", label, Command::More)
     } else {
         button("own-go-on", "play", t("tests-go-on"), Command::Resume)
@@ -154,12 +154,12 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
                 None,
             )
         }
-        // The message of the test or of Go follows instead.
+        // Omit the detail, because the failure message from the test or from Go is shown.
         Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => (Vec::from_iter(line), None),
         _ => (Vec::from_iter(line), Some(cause.detail().into())),
     };
     let reason = bug.reason.clone().map(|reason| Remark {
-        // The test may have failed because of another bug.
+        // Label the message as a later failure, since another bug may have caused it.
         text: matches!(cause, Cause::Rule(_)).then(|| t("bug-later")),
         output: Some(reason),
     });
@@ -234,7 +234,7 @@ fn part_view(build: &Build, part: &Part) -> view::Part {
     }
 }
 
-/// The state and the icon of a verdict.
+/// The CSS state class and the icon name for a verdict.
 const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
     match verdict {
         Verdict::Passed => ("passed", "check"),

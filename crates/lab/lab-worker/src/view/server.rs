@@ -22,8 +22,8 @@ pub(super) fn fields_panel(shown: &ShownRun) -> Option<Panel> {
         let command = entry.command.unwrap_or_else(|| "–".to_owned());
         (format!("{} T{}", entry.index, entry.term), command)
     };
-    let fields = shown.fields.at(server, now);
-    let entries = shown.fields.entries(server, now, MAX_ENTRIES);
+    let fields = shown.fields.fields_at(server, now);
+    let entries = shown.fields.entries_at(server, now, MAX_ENTRIES);
     (!fields.is_empty()).then(|| {
         Panel::Fields(Fields {
             server,

@@ -1,4 +1,4 @@
-//! Orders that the user can send to a student's servers.
+//! Control commands (orders) that the user can send to a student's servers.
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,7 @@ pub const MAX_COMMAND_LEN: usize = 100;
 /// Maximum message delay in microseconds.
 const MAX_DELAY_US: u32 = 600_000_000;
 
-/// An order for the servers, which are numbered as in the lab.
+/// A control command for the servers. Server IDs are the same as in the lab's tests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
     /// Blocks exactly these directed `(from, to)` links and restores all others.
@@ -103,7 +103,7 @@ impl Order {
     }
 
     /// Validates the order. `is_up` indicates which servers are running.
-    pub(super) fn check(&self, is_up: &[bool]) -> Result<(), OrderError> {
+    pub(super) fn validate(&self, is_up: &[bool]) -> Result<(), OrderError> {
         let is_running = |server: u32| {
             let known = usize::try_from(server).ok().and_then(|nth| is_up.get(nth));
             known.copied().ok_or(OrderError::NoSuchServer(server))
@@ -138,7 +138,7 @@ impl Order {
     }
 
     /// Encodes the order for the kit. `servers` is the cluster size.
-    pub(super) fn lines(&self, servers: usize) -> String {
+    pub(super) fn encode(&self, servers: usize) -> String {
         match self {
             Self::Cut(links) => {
                 let mut lines = String::new();
@@ -201,7 +201,7 @@ mod tests {
                 OrderError::BadDelay { ms: 4_294_967 },
             ),
         ] {
-            assert_eq!(order.check(&is_up), Err(error), "{order:?}");
+            assert_eq!(order.validate(&is_up), Err(error), "{order:?}");
         }
         for order in [
             Order::Crash(0),
@@ -209,13 +209,13 @@ mod tests {
             command(None, "x = 7"),
             Order::Cut(vec![]),
         ] {
-            assert_eq!(order.check(&is_up), Ok(()), "{order:?}");
+            assert_eq!(order.validate(&is_up), Ok(()), "{order:?}");
         }
     }
 
     #[test]
     fn cut_restores_unlisted_links() {
-        let lines = Order::Cut(vec![(1, 0)]).lines(2);
+        let lines = Order::Cut(vec![(1, 0)]).encode(2);
         assert_eq!(lines, "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n");
     }
 }

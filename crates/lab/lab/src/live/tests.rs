@@ -33,7 +33,7 @@ impl Machine for FakeMachine {
     fn step(&mut self, us: u32) -> Option<End> {
         self.steps.push(us);
         let before = self.now_us;
-        // Real sleeps also overshoot.
+        // Overshoot the requested time slightly, as the real program does.
         self.now_us += u64::from(us) + 7;
         for (at, text) in self.script.clone() {
             if (before..self.now_us).contains(&at) {
@@ -43,7 +43,7 @@ impl Machine for FakeMachine {
         None
     }
 
-    fn order(&mut self, lines: &str) -> Option<End> {
+    fn send_orders(&mut self, lines: &str) -> Option<End> {
         self.write(&format!("\"order\":\"{}\"", lines.replace('\n', " ")));
         match lines.strip_prefix("crash ") {
             Some("2") => return Some(End::MemoryLimit),
@@ -78,17 +78,20 @@ fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
 fn rewind_replays_orders_and_discards_later_ones() {
     let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
     let mut before = run_until(&mut live, 5_000);
-    assert_eq!(live.order(Order::Crash(0)), Ok(()));
+    assert_eq!(live.submit_order(Order::Crash(0)), Ok(()));
     before += &run_until(&mut live, 8_000);
-    assert_eq!(live.order(Order::Crash(0)), Err(OrderError::NotRunning(0)));
-    assert_eq!(live.order(Order::Start(0)), Ok(()));
+    assert_eq!(
+        live.submit_order(Order::Crash(0)),
+        Err(OrderError::NotRunning(0))
+    );
+    assert_eq!(live.submit_order(Order::Start(0)), Ok(()));
     before += &run_until(&mut live, 12_000);
     live.rewind(12_000);
     assert_eq!(run_until(&mut live, 12_000), before);
     live.rewind(6_500);
     let earlier = run_until(&mut live, 6_500);
     assert!(before.starts_with(&earlier) && earlier.contains("crash 0"));
-    assert_eq!(live.order(Order::Delay(9)), Ok(()));
+    assert_eq!(live.submit_order(Order::Delay(9)), Ok(()));
     let other = run_until(&mut live, 12_000);
     assert!(
         other.contains("delay 9") && !other.contains("restart"),
@@ -97,7 +100,7 @@ fn rewind_replays_orders_and_discards_later_ones() {
 }
 
 #[test]
-fn test_run_matches_search_until_takeover() {
+fn live_run_matches_search_run_until_takeover() {
     let program = Program {
         tests: vec!["TestPersist3C".to_owned()],
         ..Program::default()
@@ -110,7 +113,10 @@ fn test_run_matches_search_until_takeover() {
     let mut live = Live::new(FakeMachine::default(), program, begin);
     let begin = run_until(&mut live, 200_000);
     assert!(begin.contains("TestPersist3C"));
-    assert_eq!(live.order(Order::Crash(0)), Err(OrderError::TestInControl));
+    assert_eq!(
+        live.submit_order(Order::Crash(0)),
+        Err(OrderError::TestInControl)
+    );
     let lines = run_until(&mut live, 253_000);
     let moment = lines.find("\"us\":250007,\"order\":\"take-over\"");
     assert!(live.is_taken_over() && moment.is_some(), "{lines}");
@@ -133,7 +139,7 @@ fn first_violation_stops_run() {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
-    // A state is checked once time advances.
+    // The checker reports a state's violation only on the next line with a later time.
     assert_eq!(lines.lines().count(), line);
     live.ignore_violation();
     run_until(&mut live, 20_000);
@@ -144,10 +150,10 @@ fn first_violation_stops_run() {
 fn exited_program_rejects_orders() {
     let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
     run_until(&mut live, 2_000);
-    assert_eq!(live.order(Order::Crash(2)), Ok(()));
+    assert_eq!(live.submit_order(Order::Crash(2)), Ok(()));
     let cause = Box::new(Cause::MemoryLimit);
     assert_eq!(live.stopped(), Some(&Stopped::Ended(cause)));
-    assert_eq!(live.order(Order::Crash(1)), Err(OrderError::Ended));
+    assert_eq!(live.submit_order(Order::Crash(1)), Err(OrderError::Ended));
 }
 
 #[test]
@@ -171,7 +177,7 @@ fn stale_read_stops_run() {
     run_until(&mut live, 5_000);
     assert_eq!(live.stopped(), None);
     assert_eq!(
-        live.order(Order::Start(4)),
+        live.submit_order(Order::Start(4)),
         Err(OrderError::AlreadyRunning(4))
     );
     run_until(&mut live, 9_000);

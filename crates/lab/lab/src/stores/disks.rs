@@ -16,7 +16,7 @@ pub struct DiskRow {
 }
 
 impl DiskRow {
-    /// Returns `None` for a deletion.
+    /// Converts a traced row. Returns `None` if the row records a deletion.
     pub(super) fn from_row((key, value, size): &Row<'_>) -> Option<Self> {
         Some(Self {
             key: from_hex(key).into(),
@@ -69,7 +69,7 @@ impl DiskHistory {
     /// The rows of a store at time `us`, ordered by key, each with whether it is in the Raft log
     /// database. Returns `None` if the trace has no data for the store.
     #[must_use]
-    pub fn at(&self, store: u32, us: u64) -> Option<Vec<(&DiskRow, bool)>> {
+    pub fn rows_at(&self, store: u32, us: u64) -> Option<Vec<(&DiskRow, bool)>> {
         let keys = self.stores.get(&store)?.iter();
         let rows = keys.filter_map(|((_, is_raft), versions)| {
             let past = versions.partition_point(|(since, _)| *since <= us);
@@ -94,7 +94,7 @@ mod tests {
         let mut history = DiskHistory::default();
         trace::events(RUN.as_bytes()).for_each(|timed| history.apply(&timed));
         let at = |us| {
-            let rows = history.at(2, us).expect("store 2 should have data");
+            let rows = history.rows_at(2, us).expect("store 2 should have data");
             let text = |(row, _): &(&DiskRow, bool)| [&row.key[..], &row.value].concat();
             String::from_utf8(rows.iter().flat_map(text).collect()).expect("output should be UTF-8")
         };
@@ -102,6 +102,6 @@ mod tests {
             [0, 1, 2, 3, 4, 5].map(at),
             ["", "b1", "ab1", "ab2c3", "ac3", "a"]
         );
-        assert_eq!(history.at(1, 5), None);
+        assert_eq!(history.rows_at(1, 5), None);
     }
 }

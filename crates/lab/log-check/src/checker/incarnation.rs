@@ -13,9 +13,9 @@ pub(crate) struct OldIncarnation {
     name: Box<[u8]>,
     last: Option<u64>,
     commit: Option<u64>,
-    /// The latest term in which it was leader.
+    /// The latest term in which this incarnation was leader.
     led: Option<u64>,
-    /// Its most recently reported vote.
+    /// The vote that this incarnation reported most recently.
     vote: Option<Box<[u8]>>,
 }
 
@@ -24,10 +24,11 @@ impl OldIncarnation {
         &self.name
     }
 
-    /// Whether this incarnation still receives messages. Tests disconnect stopped servers, so it
-    /// must then be a server with the same name in another group. `is_other` is true if the line
-    /// reports a vote for another server.
-    pub(crate) fn still_receives(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
+    /// Records a line from this incarnation, and returns whether the line shows that it still
+    /// receives messages. Tests disconnect stopped servers, so it must then be a server with the
+    /// same name in another group. `is_other` is true if the line reports a vote for another
+    /// server.
+    pub(crate) fn detect_activity(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
         let is_more = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new > old);
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
         let leads = claim.term.filter(|_| claim.leads == Some(true));
@@ -81,7 +82,7 @@ impl Group {
         }
         if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
-            if self.servers[id].old[nth].still_receives(claim, is_other) {
+            if self.servers[id].old[nth].detect_activity(claim, is_other) {
                 self.ambiguity
                     .get_or_insert(Ambiguity::SameName { server: id });
             }
@@ -120,7 +121,7 @@ impl Group {
     }
 
     /// Whether every server has restarted with empty state, as in a new test.
-    pub(super) fn are_all_blank(&self) -> bool {
+    pub(super) fn are_all_servers_reset(&self) -> bool {
         let mut known = self.servers.iter().filter(|server| server.is_known);
         known.all(|server| server.is_blank)
     }

@@ -138,7 +138,7 @@ impl Group {
                 last.to + 1 == next && last.term == span.term && last.from >= span.from
             });
             if let Some(last) = grows {
-                // This line covers the whole range.
+                // Extend the previous range and cite this line, which covers all of it.
                 (last.to, last.line, last.line_term) = (to, line, line_term);
             } else {
                 let (from, term) = (next, span.term);
@@ -241,7 +241,7 @@ impl Group {
             let from = known.from.max(log.first() + 1);
             let mut spans = log.spans(to.min(known.to));
             let wrong = spans.find(|span| span.to >= from && span.term != known.term)?;
-            // Another group may have committed it.
+            // Ignore the conflict if the entry may have been committed by another Raft group.
             let is_ours = self.are_in_same_group(known.line.server, server);
             is_ours.then(|| wrong.from.max(from))
         })

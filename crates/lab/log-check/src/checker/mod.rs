@@ -26,7 +26,7 @@ use self::timeline::{ServerInfo, Timeline};
 
 /// Maximum servers per group. Lines from additional servers are not checked.
 const MAX_SERVERS: usize = 64;
-/// Maximum findings kept per kind. Some may be discarded later.
+/// Maximum findings kept per kind. More than one is kept, because some are filtered out later.
 const MAX_FINDINGS: usize = 16;
 /// Maximum number of terms for which a server's votes are kept.
 const MAX_VOTES: usize = 4_096;
@@ -74,12 +74,12 @@ struct Server {
     old: Vec<OldIncarnation>,
     /// The current incarnation number.
     starts: u32,
-    /// Whether it lost all state in its most recent restart.
+    /// Whether the server lost all state in its most recent restart.
     is_blank: bool,
     term: u64,
-    /// Keyed by incarnation and term.
+    /// The server's votes, keyed by incarnation and term.
     votes: SortedMap<(u32, u64), Vote>,
-    /// Bitmask of the servers that it has voted for.
+    /// Bitmask of the servers that this server has voted for.
     voted_for: u64,
     /// The state from the most recent line.
     state: Option<ServerState>,
@@ -150,7 +150,7 @@ impl Group {
             if self.servers[id].is_blank {
                 self.state_lost_at.get_or_insert(place);
             }
-            return !self.are_all_blank();
+            return !self.are_all_servers_reset();
         }
         let line = LogLine {
             server: id,
@@ -229,7 +229,8 @@ impl Group {
         }
     }
 
-    /// Raft libraries persist the term across restarts, so this server may be from another cluster.
+    /// Marks the group as ambiguous. Raft libraries persist the term across restarts, so a lower
+    /// term suggests a server from another cluster.
     fn on_term_decrease(&mut self, server: usize, from: u64, to: u64) {
         let ambiguity = Ambiguity::TermDecreased { server, from, to };
         self.ambiguity.get_or_insert(ambiguity);
@@ -298,7 +299,7 @@ impl Group {
         };
         if !self.servers[to].is_known {
             let to = before.to;
-            // This only causes harm if the server votes again.
+            // A forgotten vote is only a possible violation, unless the server votes again.
             let line = LogLine {
                 grade: Grade::Possible,
                 ..line

@@ -1,4 +1,5 @@
-//! Tracks a group's progress. This is informational only, but most test failures are stalls.
+//! Tracks a group's progress. It does not affect the verdict, but it helps explain stalls, which
+//! cause most test failures.
 
 use types::sorted::SortedSet;
 
@@ -31,7 +32,7 @@ pub(crate) struct Progress {
     pub(crate) end: LineStamp,
     /// All terms seen so far.
     terms: SortedSet<u64>,
-    /// The most recent last index of each server.
+    /// The last log index that each server reported most recently.
     logs: Vec<Option<u64>>,
 }
 

@@ -37,7 +37,7 @@ pub(crate) struct Timeline {
     has_multiple_files: bool,
 }
 
-/// Context about a line's server that the checker adds to the claim.
+/// What the checker knows about a line's server beyond the contents of the line.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ServerInfo {
     pub(super) server: usize,
@@ -152,7 +152,7 @@ pub(crate) enum Axis {
 
 impl Axis {
     /// Returns a line's time in microseconds. Without timestamps, each line counts as 1 ms.
-    pub(crate) fn us(self, line: LineStamp) -> u64 {
+    pub(crate) fn time_us(self, line: LineStamp) -> u64 {
         match self {
             Self::Time => line.us.unwrap_or_default(),
             Self::Lines => u64::from(line.place.line) * 1_000,

@@ -59,7 +59,8 @@ impl Group {
         &self.findings
     }
 
-    /// Discards all index-based state after the indexes turned out to be wrong.
+    /// Discards all state that depends on log indexes. Called when the traced indexes prove to be
+    /// wrong.
     pub(crate) fn reset_indexes(&mut self) {
         self.term_starts.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());

@@ -27,10 +27,10 @@ pub(super) struct InvalidResponse {
 /// The kind of anomaly.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Flaw {
-    /// A read misses an earlier write.
+    /// A read does not reflect a write that completed earlier.
     MissesPut,
     MissesAppend,
-    /// A read misses a value that an earlier read returned.
+    /// A read returns an older value than an earlier read did.
     MissesRead,
     /// A read contains the same append twice.
     AppendedTwice,
@@ -42,7 +42,7 @@ enum Flaw {
     TwoPuts,
     /// A put is rejected even though its version matches.
     PutFits,
-    /// Only the history as a whole proves the violation.
+    /// The history is not linearizable, but no small set of requests explains why.
     NoOrder,
 }
 
@@ -64,7 +64,7 @@ enum Phase {
 
 /// Explains why the history of a key is not linearizable. `wrong` is the first request that cannot
 /// be linearized, and `others` are the remaining requests for the key.
-pub(super) fn explain<'a>(
+pub(super) fn explain_invalid_response<'a>(
     wrong: &'a ClientRequest,
     others: &[&'a ClientRequest],
 ) -> TraceViolation {
@@ -111,14 +111,14 @@ pub(super) fn explain<'a>(
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
 /// Returns the most recent request, which makes the clearest evidence.
-fn most_recent<'a>(
+fn most_recent_request<'a>(
     requests: impl Iterator<Item = &'a &'a ClientRequest>,
 ) -> Option<&'a ClientRequest> {
     let found = requests.max_by_key(|request| request.completed.unwrap_or(request.invoked));
     found.copied()
 }
 
-/// Explains a bad read in a lab edition without versions.
+/// Explains a non-linearizable read of a key without versions, as in the labs before 2025.
 fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
     let writes = || others.iter().filter(|req| req.can_write());
     let appends = || writes().filter(|req| req.call == Call::Append);
@@ -131,7 +131,9 @@ fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> P
     let is_missed = |req: &&&ClientRequest| {
         req.can_write() && req.call != Call::Delete && !contains(&wrong.text, &req.text)
     };
-    if let Some(missed) = most_recent(earlier().filter(|req| is_missed(req) && is_last_put(req))) {
+    if let Some(missed) =
+        most_recent_request(earlier().filter(|req| is_missed(req) && is_last_put(req)))
+    {
         let flaw = match missed.call {
             Call::Append => Flaw::MissesAppend,
             _ => Flaw::MissesPut,
@@ -143,28 +145,28 @@ fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> P
         count_occurrences(&wrong.text, &req.text) > 1
             && !others().any(|other| contains(&other.text, &req.text))
     };
-    if let Some(twice) = most_recent(appends().filter(is_twice)) {
+    if let Some(twice) = most_recent_request(appends().filter(is_twice)) {
         return Some((Flaw::AppendedTwice, twice));
     }
     let has_read = |req: &&&ClientRequest| req.call == Call::Get && is_last_put(req);
     let lacks = |req: &&&ClientRequest| has_read(req) && !wrong.text.starts_with(&req.text);
-    if let Some(read) = most_recent(earlier().filter(lacks)) {
+    if let Some(read) = most_recent_request(earlier().filter(lacks)) {
         return Some((Flaw::MissesRead, read));
     }
     if appends().next().is_some() {
         return None;
     }
-    // The requests that may have written a value. The initial empty value has no writer.
+    // Returns the requests that may have written a value. The initial empty value has no writer.
     let writers = |text: &Vec<u8>| {
         let text = text.clone();
         writes().filter(move |req| req.text == text)
     };
     let is_older = |than: &ClientRequest| writers(&wrong.text).all(|req| req.is_before(than));
     if !wrong.text.is_empty() && writers(&wrong.text).next().is_none() {
-        return Some((Flaw::Unwritten, most_recent(earlier())?));
+        return Some((Flaw::Unwritten, most_recent_request(earlier())?));
     }
     let missed = |req: &&&ClientRequest| req.can_write() && req.text != wrong.text && is_older(req);
-    if let Some(missed) = most_recent(earlier().filter(missed)) {
+    if let Some(missed) = most_recent_request(earlier().filter(missed)) {
         return Some((Flaw::MissesPut, missed));
     }
     let is_newer = |req: &&&ClientRequest| {
@@ -174,10 +176,10 @@ fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> P
             && writers.peek().is_some()
             && writers.all(|writer| is_older(writer))
     };
-    most_recent(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
+    most_recent_request(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
 }
 
-/// Explains a bad read that returned `version`.
+/// Explains a non-linearizable read that returned `version`.
 fn explain_versioned_read<'a>(
     wrong: &ClientRequest,
     version: u64,
@@ -191,18 +193,18 @@ fn explain_versioned_read<'a>(
             .filter(is_done)
     };
     let missed = earlier().filter(|req| req.call == Call::Put && req.version >= Some(version));
-    if let Some(missed) = most_recent(missed) {
+    if let Some(missed) = most_recent_request(missed) {
         return Some((Flaw::MissesPut, missed));
     }
     let newer = earlier().filter(|req| req.call == Call::Get && req.version > Some(version));
-    if let Some(read) = most_recent(newer) {
+    if let Some(read) = most_recent_request(newer) {
         return Some((Flaw::MissesRead, read));
     }
     let is_writer = |req: &&ClientRequest| req.call == Call::Put && req.text == wrong.text;
     if version == 0 || others.iter().any(is_writer) {
         return None;
     }
-    Some((Flaw::Unwritten, most_recent(earlier())?))
+    Some((Flaw::Unwritten, most_recent_request(earlier())?))
 }
 
 /// Returns the put that wrote the value of `read`, if that put was reported as rejected.
@@ -224,7 +226,7 @@ fn find_rejected_put<'a>(
     }
 }
 
-/// Explains a bad result of a put that expected `version`.
+/// Explains the non-linearizable result of a put that expected `version`.
 fn explain_put<'a>(
     wrong: &ClientRequest,
     version: u64,
@@ -238,7 +240,7 @@ fn explain_put<'a>(
     let at = |version| puts().filter(move |req| req.version == Some(version));
     if wrong.outcome == Outcome::Done {
         let done = at(version).filter(|req| req.outcome == Outcome::Done);
-        return most_recent(done).map(|other| (Flaw::TwoPuts, other));
+        return most_recent_request(done).map(|other| (Flaw::TwoPuts, other));
     }
     // Look for proof that the key had this version and that no other put can have changed it.
     let proves_version = |req: &&&ClientRequest| match req.call {
@@ -246,7 +248,7 @@ fn explain_put<'a>(
         _ => req.version.map(|before| before.saturating_add(1)) == Some(version),
     };
     let earlier = others.iter().filter(|req| req.is_before(wrong));
-    let known = most_recent(
+    let known = most_recent_request(
         earlier
             .filter(|req| req.outcome == Outcome::Done)
             .filter(proves_version),
@@ -295,7 +297,8 @@ fn client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment 
     }
 }
 
-/// Maximum characters shown of a key or value. The end is kept, because it is the newest part.
+/// Maximum number of characters displayed for a key or value. Truncation keeps the end, which holds
+/// the most recent appends.
 const MAX_DISPLAY_CHARS: usize = 24;
 
 /// Decodes raftkit's percent-encoding (such as `%22`) and truncates the text for display.
@@ -345,7 +348,8 @@ impl InvalidResponse {
         message!(text, request, client, other, version, key)
     }
 
-    /// Returns the message keys of the run-independent summary and of the advice.
+    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
+    /// it.
     pub(super) const fn summary_keys(&self) -> (&'static str, &'static str) {
         match self.flaw {
             Flaw::MissesPut if matches!(self.call, Call::Scan) => {

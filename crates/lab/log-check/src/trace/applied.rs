@@ -95,9 +95,9 @@ impl Cluster {
         };
         let next = last.saturating_add(1);
         if index <= last {
-            self.report(Anomaly::AppliedAgain { index, last }, steps, (id, id));
+            self.report_violation(Anomaly::AppliedAgain { index, last }, steps, (id, id));
         } else if index > next {
-            self.report(self.classify_gap(id, next, index), steps, (id, id));
+            self.report_violation(self.classify_gap(id, next, index), steps, (id, id));
         }
     }
 
@@ -128,7 +128,7 @@ impl Cluster {
         let named = (0..self.servers.len()).filter(|id| is_named(*id));
         let reordered = named.filter_map(|id| Some((id, self.servers[id].service.reordered?)));
         if let Some((id, (anomaly, steps))) = reordered.max_by_key(|(_, (_, steps))| *steps) {
-            self.report(anomaly, steps, (id, id));
+            self.report_violation(anomaly, steps, (id, id));
             return;
         }
         let numbers = (server, after("expected index "), after("got "));
@@ -140,8 +140,8 @@ impl Cluster {
         let Some(service) = service.filter(|service| service.last == Some(index)) else {
             return;
         };
-        // The tester's applier from a previous incarnation can record its last index after the
-        // restart. Duplicates within this incarnation are detected without the tester.
+        // Ignore an apparent duplicate: the tester's apply goroutine from before a restart can
+        // overwrite the expected index. `check_apply_order` already detects real duplicates.
         let state = self.servers[id].current();
         let snapshot = state.map_or(0, Observation::snapshot).max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
@@ -154,13 +154,13 @@ impl Cluster {
                 last: next.saturating_sub(1),
             },
         };
-        self.report(anomaly, (service.step, service.step), (id, id));
+        self.report_violation(anomaly, (service.step, service.step), (id, id));
     }
 
     fn check_same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
         match self.commands.get(&index).copied() {
             Some((other, server, first)) if other != hash => {
-                self.report(
+                self.report_violation(
                     Anomaly::CommandsDiffer { index },
                     (first, step),
                     (server, id),
@@ -184,8 +184,8 @@ impl Cluster {
         }
     }
 
-    /// Handles an applied entry that is still uncommitted in the server's next state. This is only
-    /// reported if the entry is not on a majority.
+    /// Checks an applied entry that is still uncommitted in the server's next state. Reports a
+    /// violation only if the entry is not replicated on a majority.
     pub(super) fn check_early_apply(
         &mut self,
         id: usize,
@@ -196,10 +196,10 @@ impl Cluster {
             .current()
             .and_then(|now| now.log.term(applied));
         if let Some(term) = term
-            && self.minority_replicas(id, applied, term).is_some()
+            && self.minority_replica_count(id, applied, term).is_some()
         {
             let anomaly = Anomaly::AppliedBeyondCommit { applied, commit };
-            self.report(anomaly, steps, (id, id));
+            self.report_violation(anomaly, steps, (id, id));
         }
     }
 }

@@ -26,13 +26,13 @@ pub(super) struct Violation {
     pub(super) anomaly: Anomaly,
     /// The step numbers of the two lines, in order. They may be equal.
     pub(super) steps: (u32, u32),
-    /// The servers named in the description.
+    /// The two servers that the violation's message refers to.
     pub(super) servers: (usize, usize),
-    /// Whether any log had been compacted at that point.
+    /// Whether any server had compacted its log when the violation was detected.
     has_snapshot: bool,
 }
 
-/// A Raft group.
+/// The checker state for one Raft group.
 #[derive(Debug)]
 pub(super) struct Cluster {
     pub(super) size: usize,
@@ -40,7 +40,8 @@ pub(super) struct Cluster {
     /// Number of findings from `rules` that have been processed.
     processed: usize,
     pub(super) servers: Vec<Server>,
-    /// Whether some servers exceed `MAX_SERVERS`. One of them may be the leader.
+    /// Whether any server is ignored because its ID is at least `MAX_SERVERS`. Such a server may be
+    /// the leader.
     pub(super) has_unchecked: bool,
     pub(super) steps: Steps,
     vote_encoding: VoteEncoding,
@@ -49,21 +50,24 @@ pub(super) struct Cluster {
     pub(super) now: u64,
     /// Servers whose latest state has not been checked yet.
     unchecked: Vec<usize>,
-    /// Whether `Start` has confirmed the log indexes, without and with a snapshot.
+    /// Whether the traced log indexes match the index that `Start` returned. Element 0 is for logs
+    /// without a snapshot, and element 1 is for logs with one.
     is_confirmed: [bool; 2],
     /// Whether the reported commit index is reliable.
     has_commits: bool,
     /// Whether the implementation has a commit index field. If not, raftkit reports the index
     /// delivered to the service, which advances one entry at a time and is not set directly.
     has_commit_field: bool,
-    /// Whether a log has changed outside a request handler, which means that states are delayed.
+    /// Whether a follower's log was seen to change outside a request handler, which means that
+    /// state lines lag behind the actual state.
     has_late_logs: bool,
     /// Whether any response has been recognized as a granted vote.
     pub(super) knows_grants: bool,
     /// Whether a server has confirmed the last index of a log with decreasing terms. Until then,
     /// such entries may be truncated leftovers beyond the end of the log.
     has_unordered_logs: bool,
-    /// Whether any server voted in a term it was already in. If not, persisting the term is enough.
+    /// Whether any server granted a vote without entering a new term at the same time. If none did,
+    /// an unpersisted vote is harmless as long as the term is persisted.
     pub(super) votes_in_known_terms: bool,
     /// A deferred violation: the term was persisted, but the vote was not persisted or restored.
     pub(super) unsaved_vote: Option<Violation>,
@@ -106,7 +110,7 @@ impl Cluster {
         }
     }
 
-    fn grow(&mut self, size: usize) {
+    fn grow_to(&mut self, size: usize) {
         let size = size.min(MAX_SERVERS);
         if size > self.servers.len() {
             self.servers.resize_with(size, Server::default);
@@ -119,7 +123,7 @@ impl Cluster {
         let id = usize::try_from(id).ok().filter(|id| *id < MAX_SERVERS);
         self.has_unchecked |= id.is_none();
         let id = id?;
-        self.grow(id + 1);
+        self.grow_to(id + 1);
         Some(id)
     }
 
@@ -136,7 +140,7 @@ impl Cluster {
 
     /// Processes the next event. `text` is the raw line.
     pub(super) fn handle_event(&mut self, timed: &Timed<'_>, text: &[u8]) {
-        self.advance(timed.us);
+        self.advance_clock(timed.us);
         // Lines about unchecked servers and stopped incarnations are ignored.
         let _ = self.apply_event(&timed.line, text);
     }
@@ -209,7 +213,8 @@ impl Cluster {
         Some(())
     }
 
-    /// Handles the less common events.
+    /// Handles the infrequent events that `apply_event` does not cover, such as snapshots, timer
+    /// resets and link changes.
     fn handle_rare_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::Snapshot { server, index } => {
@@ -228,7 +233,8 @@ impl Cluster {
                 ..
             } => {
                 let (id, follower) = (self.server_index(server)?, self.server_index(follower)?);
-                // Entries in a snapshot are already committed, so a wrong count is harmless.
+                // Entries in a snapshot are already committed, so a stale match index within the
+                // snapshot is harmless.
                 let snapshot = self.servers[id].current().map_or(0, Observation::snapshot);
                 if self.servers[id].sync_incarnation(incarnation)
                     && !(1..=snapshot).contains(&index)
@@ -273,13 +279,13 @@ impl Cluster {
 
     /// Handles a server start or restart.
     fn on_start(&mut self, id: usize, incarnation: u64, text: &[u8]) {
-        self.grow(self.size);
+        self.grow_to(self.size);
         if incarnation > self.servers[id].incarnation {
             self.check_state(id);
             self.drop_requests(id);
             self.servers[id].start(incarnation);
             self.progress.on_start(id, self.now);
-            // Keep the line for explanations.
+            // Store the start line so that explanations can show the restart.
             self.steps.push((self.now, id), 0, None, text);
         }
     }
@@ -296,16 +302,16 @@ impl Cluster {
 
     /// Checks the remaining states at the end of the trace.
     pub(super) fn finish(&mut self) {
-        self.advance(self.now.saturating_add(1));
+        self.advance_clock(self.now.saturating_add(1));
     }
 
     /// Advances the clock and checks the pending states, which can no longer be partial updates.
-    fn advance(&mut self, us: u64) {
+    fn advance_clock(&mut self, us: u64) {
         if us > self.now {
             self.now = us;
             for id in std::mem::take(&mut self.unchecked) {
                 self.check_state(id);
-                self.check_promises(id);
+                self.check_state_after_restart(id);
             }
         }
     }
@@ -366,8 +372,8 @@ impl Cluster {
         }
     }
 
-    /// Detects a field that is only named like a commit index, but is relative to the snapshot or
-    /// points to the next entry.
+    /// Disables the commit checks if the traced field is not a true commit index, because it is
+    /// relative to the snapshot or points to the next entry.
     fn check_commit_field(
         &mut self,
         id: usize,
@@ -407,10 +413,10 @@ impl Cluster {
         }
     }
 
-    /// Attributes a follower's log change to the request that it is handling. If there is none, its
-    /// states are delayed.
+    /// Attributes a follower's log change to the request that the follower is handling. If there is
+    /// no such request, records that state lines lag behind the actual state.
     fn on_log_change(&mut self, id: usize, old: &Observation, now: &Observation) {
-        // Compaction can happen at any time.
+        // Ignore compaction, which can happen outside a request handler.
         let is_compacted = old.last == now.last && old.log.first_conflict(&now.log).is_none();
         if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_known() {
             return;
@@ -428,7 +434,7 @@ impl Cluster {
                     message.accepted = accepted.map(|(last, term)| (last, term, now.step));
                     let disk = self.servers[id].disk.filter(|_| now.members.is_none());
                     let disk = disk.and_then(|disk| disk.last);
-                    // Truncation alone does not accept any entries.
+                    // A request that only truncates the log adds no entries that must be persisted.
                     let is_new = accepted.is_some_and(|(last, term)| !old.has_entry(last, term));
                     message.is_unsaved = is_new && disk.is_some_and(|disk| Some(disk) != accepted);
                 }
@@ -500,7 +506,7 @@ impl Cluster {
                 }
                 anomaly => anomaly,
             };
-            self.report(anomaly, steps, finding.servers);
+            self.report_violation(anomaly, steps, finding.servers);
         }
     }
 
@@ -520,7 +526,12 @@ impl Cluster {
     }
 
     /// Records a violation, keeping at most four of each kind.
-    pub(super) fn report(&mut self, anomaly: Anomaly, steps: (u32, u32), servers: (usize, usize)) {
+    pub(super) fn report_violation(
+        &mut self,
+        anomaly: Anomaly,
+        steps: (u32, u32),
+        servers: (usize, usize),
+    ) {
         let kind = std::mem::discriminant(&anomaly);
         let is_known = |violation: &Violation| {
             std::mem::discriminant(&violation.anomaly) == kind
@@ -609,7 +620,8 @@ impl Cluster {
         self.has_unordered_logs |= unordered.is_some() && unordered == last;
     }
 
-    /// Discards all index-based state after the indexes turned out to be wrong.
+    /// Discards all state that depends on log indexes. Called when the traced indexes prove to be
+    /// wrong.
     fn reset_indexes(&mut self) {
         self.rules.reset_indexes();
         self.is_confirmed = [false; 2];
@@ -642,21 +654,22 @@ impl Cluster {
 
     /// Decodes a value of the vote field. Returns `None` for "no vote".
     pub(super) fn decode_vote(&self, vote: Option<i64>) -> Option<usize> {
-        let server = self.vote_encoding.server(vote?)? as usize;
+        let server = self.vote_encoding.decode_vote(vote?)? as usize;
         (server < self.servers.len()).then_some(server)
     }
 
-    /// Learns the vote encoding from a candidate's vote for itself. Votes for others are ignored,
-    /// because a request can be sent late and some candidates do not record their own vote.
+    /// Infers how the vote field encodes server IDs from a candidate's vote for itself. Votes for
+    /// others are ignored, because a request can be sent late and some candidates do not record
+    /// their own vote.
     pub(super) fn learn_vote_encoding(&mut self, id: usize) {
         let server = &self.servers[id];
         let now = server.current().filter(|_| server.chose_vote);
         if let Some(vote) = now.and_then(|now| now.vote) {
-            self.vote_encoding.learn(id as u32, vote);
+            self.vote_encoding.record_self_vote(id as u32, vote);
         }
     }
 
-    /// R6: a leader only commits entries that are on a majority.
+    /// Checks that a leader only commits entries that are replicated on a majority (invariant R6).
     fn check_commit_quorum(&mut self, id: usize, old: Option<&Observation>) {
         let Some(now) = self.servers[id].current().filter(|now| now.is_leader()) else {
             return;
@@ -671,7 +684,7 @@ impl Cluster {
         if !is_new {
             return;
         }
-        if let Some(holders) = self.minority_replicas(id, index, term) {
+        if let Some(holders) = self.minority_replica_count(id, index, term) {
             let size = self.group_size(id) as u64;
             let (anomaly, first) = match self.find_stale_response(id, index, term) {
                 Some(StaleResponse { of, step, .. }) => {
@@ -692,11 +705,12 @@ impl Cluster {
                     (anomaly, step)
                 }
             };
-            self.report(anomaly, (first, step), (id, id));
+            self.report_violation(anomaly, (first, step), (id, id));
         }
     }
 
-    /// Finds a stale response that may have been counted as a replica of an entry its sender lacks.
+    /// Finds a stale response that may have made the leader count a follower as having the entry,
+    /// although the follower lacks it.
     fn find_stale_response(&self, leader: usize, index: u64, term: u64) -> Option<StaleResponse> {
         let late = self.servers[leader].stale_responses.iter();
         let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));
@@ -716,9 +730,9 @@ impl Cluster {
         states.filter(|now| now.has_entry(index, term)).count() >= self.group_size(id)
     }
 
-    /// Returns the number of servers that have the entry, if they are definitely not a majority of
-    /// the members known to server `id`.
-    pub(super) fn minority_replicas(&self, id: usize, index: u64, term: u64) -> Option<u64> {
+    /// Returns the number of servers that have the entry if they are definitely not a majority of
+    /// the members known to server `id`, and `None` otherwise.
+    pub(super) fn minority_replica_count(&self, id: usize, index: u64, term: u64) -> Option<u64> {
         let size = self.group_size(id);
         let lacks = |server: &&Server| {
             let state = server.state.as_ref();

@@ -84,7 +84,7 @@ impl Cause {
 }
 
 impl StallKind {
-    /// Returns the message key of the run-independent summary.
+    /// Returns the message key of a generic summary of this kind of stall.
     pub(super) const fn summary_key(&self) -> &'static str {
         match self {
             Self::NoCandidate => "summary-stall-no-candidate",
@@ -134,7 +134,8 @@ impl StallKind {
         }
     }
 
-    /// Describes the servers involved and the values that repeat.
+    /// Returns the details of the stall, such as the servers involved and how often a request was
+    /// rejected.
     pub(super) fn detail(&self) -> Message {
         let with_servers = |key: &'static str, ids: &[u32]| {
             let servers = Arg::join("text-list", ids.iter().copied().map(server_name));
@@ -197,7 +198,8 @@ impl StallKind {
     }
 }
 
-/// Classifies a blocked worker by its goroutine state and the course function that it called.
+/// Returns the message key that describes a blocked worker, based on its goroutine state and the
+/// TinyKV function that it called.
 fn blocked_worker_key(state: &str, calls: &str) -> &'static str {
     match (calls, state) {
         ("Done", "chan send") => "stall-done-twice",

@@ -1,4 +1,4 @@
-//! Extracts the context of a moment from the trace: the message that a server received, its state
+//! Extracts the context of an event from the trace: the message that a server received, its state
 //! changes, its persisted state, and the message that it sent. This module does no checking.
 
 mod lines;
@@ -11,18 +11,19 @@ use self::lines::{LineIndex, Lines};
 use super::history::{SavedDifference, diff_saved_state};
 use super::outcome::{Event, Moment};
 
-/// Number of apply messages shown before and after the relevant one.
-const APPLIED_BEFORE: usize = 2;
-const APPLIED_AFTER: usize = 1;
+/// Number of apply messages shown before and after the one that an event refers to.
+const APPLY_CONTEXT_BEFORE: usize = 2;
+const APPLY_CONTEXT_AFTER: usize = 1;
 
-/// The context of one moment.
+/// What a server received, changed, persisted and sent at one [`Moment`] of a violation.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Evidence {
     /// The server's resulting term and leader flag, or `None` if it has not reported a state.
     pub role: Option<(u64, Option<bool>)>,
-    /// The message received immediately before.
+    /// The message that the server received immediately before the event.
     pub received: Option<TracedMessage>,
-    /// The leader flag before and after. Set only if the flag or a leader's term changed.
+    /// Whether the server was leader before and after the event. `None` unless the role or a
+    /// leader's term changed.
     pub leads: Option<(bool, bool)>,
     /// The numeric fields that changed.
     pub changes: Vec<Change>,
@@ -32,13 +33,13 @@ pub struct Evidence {
     pub old_log: Option<TermRuns>,
     /// Persisted values that differ from the in-memory state.
     pub saved: Vec<SavedDifference>,
-    /// Any other action of the server.
+    /// A side effect of the event, such as a timer reset or a write to disk.
     pub effect: Option<Effect>,
     /// The request or response that the server sent.
     pub sent: Option<TracedMessage>,
     /// The part of the evidence to highlight.
     pub subject: Subject,
-    /// The index of the relevant entry, if any.
+    /// The index of the log entry that the event refers to, if any.
     pub entry: Option<u64>,
 }
 
@@ -69,11 +70,12 @@ pub struct TracedMessage {
     pub call: String,
     /// Whether this is a response.
     pub is_response: bool,
-    /// The remote server, or the remote peer's store.
+    /// The ID of the server at the other end of the RPC, or its store ID in TinyKV.
     pub other: u32,
     /// When the request was sent, in virtual microseconds since the start of the run.
     pub requested_us: u64,
-    /// When the server sent this response, if the moment is its arrival.
+    /// When the server sent this response, in virtual microseconds. Only set if the event is the
+    /// response itself.
     pub responded_us: Option<u64>,
     /// The numeric and Boolean fields, named as in the student's code.
     pub fields: Vec<(String, String)>,
@@ -90,7 +92,7 @@ pub struct Change {
     pub from: String,
     /// The new value.
     pub to: String,
-    /// Whether the moment is about this field.
+    /// Whether this is the field that the event refers to, which is highlighted.
     pub is_subject: bool,
 }
 
@@ -120,11 +122,12 @@ pub enum Effect {
     RestartsTimer,
     /// The leader sets the given follower's match index to the given index.
     Counts(u32, u64),
-    /// The service receives these messages. The number is the position of this moment's message.
+    /// The server delivers these apply messages to its service. The number is the position in the
+    /// list of the message that the event refers to.
     Applies(Vec<Applied>, usize),
     /// A TinyKV peer responds before persisting the state that it acknowledges.
     HasNotSaved,
-    /// A store writes an optional applied index and the given number of rows.
+    /// A store persists the given applied index, if any, and the given number of key-value pairs.
     Writes(Option<u64>, u64),
     /// A store persists a region with the given `conf_ver` and `version`.
     SavesRegion(u64, u64),
@@ -144,8 +147,8 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
         .any(|it| matches!(it.event, Event::LogEnds { .. }));
     let mut shown_arrivals: Vec<LineIndex> = Vec::new();
     let for_moment = |moment: &Moment| {
-        let mut reader = Reader::find(&lines, &names, moment)?;
-        let mut evidence = reader.read(&moment.event);
+        let mut reader = Reader::for_moment(&lines, &names, moment)?;
+        let mut evidence = reader.read_evidence(&moment.event);
         // Show a received message only once if two moments share a step.
         evidence
             .received
@@ -230,7 +233,7 @@ const fn event_entry_index(event: &Event) -> Option<u64> {
     }
 }
 
-/// Reads the lines around one moment.
+/// Collects evidence from the trace lines around one [`Moment`].
 struct Reader<'a> {
     lines: &'a Lines<'a>,
     names: &'a FieldNames,
@@ -243,8 +246,9 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Finds the line of a moment. Several lines from one server can share a timestamp.
-    fn find(lines: &'a Lines<'a>, names: &'a FieldNames, moment: &Moment) -> Option<Self> {
+    /// Creates a reader at the trace line that records `moment`. The timestamp alone is not enough
+    /// to find it, because several lines from one server can share a timestamp.
+    fn for_moment(lines: &'a Lines<'a>, names: &'a FieldNames, moment: &Moment) -> Option<Self> {
         moment.store()?;
         let reader = |(place, source)| Self {
             lines,
@@ -256,12 +260,13 @@ impl<'a> Reader<'a> {
         };
         let all = |source| {
             lines
-                .at(moment.us)
+                .range_at_time(moment.us)
                 .map(move |place| reader((place, source)))
         };
         let wanted = event_source(&moment.event);
         let mut matching = all(wanted).filter(Reader::matches_source);
-        // Some events only appear in a response, or in a state in which they already hold.
+        // If no line shows the change, fall back to any state line of the server at that time, and
+        // then to a response that it sent.
         let any_state = || all(wanted).rfind(|it| it.own_state().is_some());
         let found = matching.clone().find(|it| it.matches_event(&moment.event));
         let found = found.or_else(|| matching.next()).or_else(any_state);
@@ -305,7 +310,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Whether the line matches the event's values. Not all events are compared.
+    /// Whether the line has the index, term or server named in `event`. Returns `true` for kinds of
+    /// events that are not compared.
     fn matches_event(&self, event: &Event) -> bool {
         match (event, self.lines.line(self.place)) {
             (Event::Commits { index }, Some(Line::State(state))) => state.commit >= Some(*index),
@@ -331,7 +337,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn read(&mut self, event: &Event) -> Evidence {
+    fn read_evidence(&mut self, event: &Event) -> Evidence {
         let lines = self.lines;
         let mut evidence = Evidence {
             effect: self.effect(),
@@ -340,7 +346,7 @@ impl<'a> Reader<'a> {
         };
         match lines.line(self.place) {
             Some(Line::Request(request)) => {
-                let sent = request_message(lines.us(self.place), &request, request.to);
+                let sent = request_message(lines.time_us(self.place), &request, request.to);
                 let runs = sent.entries.iter().flat_map(|entries| &entries.runs);
                 let newest = runs.rev().max_by_key(|(.., term)| *term);
                 evidence.entry = newest.map(|(first, ..)| *first);
@@ -351,7 +357,7 @@ impl<'a> Reader<'a> {
                 self.place = lines
                     .find_response_sent(self.place, rpc)
                     .unwrap_or(self.place);
-                let responded_us = Some(lines.us(self.place));
+                let responded_us = Some(lines.time_us(self.place));
                 evidence.sent = self
                     .response_to(rpc)
                     .map(|it| TracedMessage { responded_us, ..it });
@@ -404,8 +410,8 @@ impl<'a> Reader<'a> {
             term_runs(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
-            let (from, to) = (before.number(field)?, format_new_value(field, now)?);
-            let name = self.names.label(field).to_owned();
+            let (from, to) = (before.format_field(field)?, format_new_value(field, now)?);
+            let name = self.names.display_name(field).to_owned();
             (from != to).then_some(Change {
                 name,
                 from,
@@ -430,12 +436,12 @@ impl<'a> Reader<'a> {
             } => Effect::Counts(store_of(follower), index),
             Line::Applied { incarnation, .. } => {
                 let (lines, place) = (self.lines, self.place);
-                let earlier = lines.applied((0..place).rev(), self.server, incarnation);
-                let mut all: Vec<Applied> = earlier.take(APPLIED_BEFORE).collect();
+                let earlier = lines.applied_messages((0..place).rev(), self.server, incarnation);
+                let mut all: Vec<Applied> = earlier.take(APPLY_CONTEXT_BEFORE).collect();
                 all.reverse();
                 let nth = all.len();
-                let later = lines.applied(place..lines.end(), self.server, incarnation);
-                all.extend(later.take(1 + APPLIED_AFTER));
+                let later = lines.applied_messages(place..lines.end(), self.server, incarnation);
+                all.extend(later.take(1 + APPLY_CONTEXT_AFTER));
                 Effect::Applies(all, nth)
             }
             Line::Store(store) => match store.saved {
@@ -470,7 +476,7 @@ fn field_differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bo
     match field {
         Field::Leads => one.leads != other.leads,
         Field::Log => one.known_log() != other.known_log(),
-        _ => one.number(field) != other.number(field),
+        _ => one.format_field(field) != other.format_field(field),
     }
 }
 
@@ -482,7 +488,7 @@ fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
         _ => None,
     };
     let dots = if between.is_some() { "… → " } else { "" };
-    Some(format!("{dots}{}", state.number(field)?))
+    Some(format!("{dots}{}", state.format_field(field)?))
 }
 
 fn term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
@@ -532,9 +538,9 @@ fn response_message(
     for (name, value) in fields.into_iter().flat_map(Fields::iter) {
         let is_id = name.ends_with("Id") || name.ends_with("ID");
         match *value {
-            // The sender is already shown.
+            // Omit the sender's ID, which is displayed separately.
             Value::Number(number) if is_id && number == i64::from(request.from) => {}
-            // raftkit adds this field for byte payloads.
+            // Omit `size`, which raftkit adds for byte payloads and is not in the student's code.
             Value::Number(_) if name == "size" => {}
             Value::Number(number) => all.push((name.to_owned(), number.to_string())),
             Value::Flag(flag) => all.push((name.to_owned(), flag.to_string())),

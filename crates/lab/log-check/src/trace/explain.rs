@@ -1,4 +1,4 @@
-//! Expands a violation into a sequence of moments with source locations.
+//! Expands a violation into the sequence of events that led to it, with their source locations.
 
 use trace::{Applied, Code, Field, Kind, Line, Request, Response, StateLine};
 
@@ -35,7 +35,13 @@ fn to_cause(handled: Option<HandledRpc>) -> Option<Cause> {
 
 impl Cluster {
     /// Builds the moment for step `number`, with the source location that changed `field`.
-    pub(super) fn moment(&self, number: u32, event: Event, field: Field, is_proof: bool) -> Moment {
+    pub(super) fn build_moment(
+        &self,
+        number: u32,
+        event: Event,
+        field: Field,
+        is_proof: bool,
+    ) -> Moment {
         let step = self.steps.get(number);
         let code = step.and_then(|step| match step.line()? {
             Line::State(state) => {
@@ -69,7 +75,7 @@ impl Cluster {
     }
 
     /// Returns the earliest of the consecutive states up to `number` for which `holds` is true.
-    fn earliest(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
+    fn earliest_state(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
         let states = self.steps.states_before(number);
         let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
         held.last().unwrap_or(number)
@@ -102,7 +108,8 @@ impl Cluster {
             .into_iter()
             .map(|(_, moment)| moment)
             .collect();
-        // A bad request is attributed to the code that builds it.
+        // If the blamed step is a request, keep its RPC method so that the code that builds the
+        // request can be located later.
         let request = self.steps.get(builder.blamed).and_then(Step::line);
         let call = match request {
             Some(Line::Request(request)) => request.call.to_owned(),
@@ -113,16 +120,16 @@ impl Cluster {
 }
 
 impl ExplanationBuilder<'_> {
-    fn add(&mut self, number: u32, event: Event, field: Field, is_proof: bool) {
-        let moment = self.cluster.moment(number, event, field, is_proof);
+    fn add_moment(&mut self, number: u32, event: Event, field: Field, is_proof: bool) {
+        let moment = self.cluster.build_moment(number, event, field, is_proof);
         self.moments.push((number, moment));
     }
 
     fn add_proof(&mut self, number: u32, event: Event, field: Field) {
-        self.add(number, event, field, true);
+        self.add_moment(number, event, field, true);
     }
 
-    fn cause(&self, number: u32) -> Option<Cause> {
+    fn triggering_message(&self, number: u32) -> Option<Cause> {
         to_cause(self.cluster.steps.get(number)?.handled)
     }
 
@@ -133,26 +140,27 @@ impl ExplanationBuilder<'_> {
                 self.explain_double_vote(violation, (term, to, then));
             }
             Anomaly::LeadsOnOthersVotes { term, to } => {
-                // A candidate that does not record its own vote can grant it to another as leader.
+                // A candidate that does not record its own vote can vote for another server after
+                // it becomes leader, so the two steps can be in either order.
                 let state = self.cluster.steps.get(first).and_then(Step::state);
                 let (voted, led) = match state.is_some_and(|state| state.is_leader()) {
                     true => (second, first),
                     false => (first, second),
                 };
                 self.add_proof(voted, Event::Votes { to: to_id(to) }, Field::Vote);
-                self.add_leader(led, term);
+                self.add_leader_moment(led, term);
             }
             Anomaly::LeadsWithoutRegion { term } => {
                 self.add_proof(first, Event::LogEndsAt { last: 0 }, Field::Log);
-                self.add_leader(second, term);
+                self.add_leader_moment(second, term);
             }
             Anomaly::TwoLeaders { term } => {
-                self.add_leader(first, term);
-                self.add_leader(second, term);
+                self.add_leader_moment(first, term);
+                self.add_leader_moment(second, term);
             }
             Anomaly::StaysLeader { from, term } => {
-                self.add_leader(self.prev_state(first), from);
-                let by = self.cause(first);
+                self.add_leader_moment(self.prev_state(first), from);
+                let by = self.triggering_message(first);
                 self.add_proof(first, Event::StaysLeader { term, by }, Field::Term);
                 self.blamed = first;
             }
@@ -160,7 +168,7 @@ impl ExplanationBuilder<'_> {
                 if first != second {
                     self.add_response(first, false);
                 }
-                self.add_leader(second, term);
+                self.add_leader_moment(second, term);
                 // Point to the caller that decides to become leader, where votes are counted.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::into_caller);
@@ -173,7 +181,7 @@ impl ExplanationBuilder<'_> {
                 self.add_proof(second, Event::Votes { to }, Field::Vote);
             }
             Anomaly::SendsWithoutLeading { term } => {
-                self.add_non_leader(first, term);
+                self.add_non_leader_moment(first, term);
                 self.add_proof(second, Event::Sends { term }, Field::Term);
             }
             Anomaly::SentNewerEntry { term, of } => {
@@ -181,62 +189,62 @@ impl ExplanationBuilder<'_> {
                 // The request can be sent while the lock that added the entry is still held.
                 let reported = self.cluster.steps.get(first).and_then(Step::state);
                 if reported.is_some_and(|state| has(&state)) {
-                    let had = self.cluster.earliest(first, has);
+                    let had = self.cluster.earliest_state(first, has);
                     self.add_proof(had, Event::HasTerm { term: of }, Field::Log);
                 }
                 self.add_proof(second, Event::Sends { term }, Field::Term);
             }
-            _ => self.explain_entries(violation),
+            _ => self.explain_log_violation(violation),
         }
     }
 
-    /// Adds the moment when the server stepped down, or when it entered the term if it was not
-    /// leader before.
-    fn add_non_leader(&mut self, number: u32, term: u64) {
+    /// Adds the moment at which the server stepped down or, if it was not leader before, the moment
+    /// at which it entered `term`.
+    fn add_non_leader_moment(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
-        let deposed = cluster.earliest(number, |state| state.leads == Some(false));
+        let deposed = cluster.earliest_state(number, |state| state.leads == Some(false));
         let before = cluster
             .steps
             .get(self.prev_state(deposed))
             .and_then(Step::state);
         if before.is_some_and(|state| state.is_leader()) {
-            let by = self.cause(deposed);
+            let by = self.triggering_message(deposed);
             self.add_proof(deposed, Event::StepsDown { by }, Field::Leads);
         } else {
-            let entered = cluster.earliest(number, |state| state.term == term);
-            let by = self.cause(entered);
+            let entered = cluster.earliest_state(number, |state| state.term == term);
+            let by = self.triggering_message(entered);
             self.add_proof(entered, Event::EntersTerm { term, by }, Field::Term);
         }
     }
 
     /// Explains violations that involve log entries.
-    fn explain_entries(&mut self, violation: &Violation) {
+    fn explain_log_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::CommittedLost { index }
             | Anomaly::OthersCommittedLost { index, .. }
             | Anomaly::CommittedReplaced { index, .. } => {
-                self.add_commit(first, index);
-                let by = self.cause(second);
+                self.add_commit_moment(first, index);
+                let by = self.triggering_message(second);
                 self.add_proof(second, Event::Loses { index, by }, Field::Truncate);
             }
             Anomaly::LeaderChangedLog { index, term } => {
-                self.add_leader(first, term);
-                let by = self.cause(second);
+                self.add_leader_moment(first, term);
+                let by = self.triggering_message(second);
                 self.add_proof(second, Event::Loses { index, by }, Field::Truncate);
             }
             Anomaly::CommittedTwice { index, .. } => {
-                self.add_commit(first, index);
-                self.add_commit(second, index);
+                self.add_commit_moment(first, index);
+                self.add_commit_moment(second, index);
                 self.blamed = self.moments.last().map_or(second, |(number, _)| *number);
             }
             Anomaly::LeaderLacksCommitted { term, index, .. } => {
-                self.add_commit(first, index);
-                self.add_leader(second, term);
+                self.add_commit_moment(first, index);
+                self.add_leader_moment(second, term);
             }
             Anomaly::OldTermCommitted { term, index, .. } => {
-                self.add_leader(first, term);
-                self.add_commit(second, index);
+                self.add_leader_moment(first, term);
+                self.add_commit_moment(second, index);
                 self.blamed = self.moments.last().map_or(second, |(number, _)| *number);
             }
             Anomaly::CommittedByFew { index, .. } => {
@@ -247,27 +255,27 @@ impl ExplanationBuilder<'_> {
                 self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
                     let has = |state: &StateLine<'_>| state.log.terms.contains(&(index, term));
-                    let number = self.cluster.earliest(number, has);
+                    let number = self.cluster.earliest_state(number, has);
                     self.add_proof(number, Event::HasEntry { index, term }, Field::Log);
                     self.blamed = self.blamed.max(number);
                 }
             }
             Anomaly::CommitBeyondLog { commit, last } => {
                 let ends = |state: &StateLine<'_>| state.last == Some(last);
-                let ended = self.cluster.earliest(second, ends);
+                let ended = self.cluster.earliest_state(second, ends);
                 self.add_proof(ended, Event::LogEndsAt { last }, Field::Log);
                 let index = commit;
                 self.add_proof(second, Event::Commits { index }, Field::Commit);
             }
             Anomaly::TermDecreased { from, to } => {
                 self.add_proof(first, Event::HasOwnTerm { term: from }, Field::Term);
-                let decreased = self.cluster.earliest(second, |state| state.term == to);
-                let by = self.cause(decreased);
+                let decreased = self.cluster.earliest_state(second, |it| it.term == to);
+                let by = self.triggering_message(decreased);
                 self.add_proof(decreased, Event::EntersTerm { term: to, by }, Field::Term);
                 self.blamed = decreased;
             }
-            Anomaly::OldSnapshot { index, commit } if !self.is_state(second) => {
-                self.add_apply(first, Event::Applies { index: commit });
+            Anomaly::OldSnapshot { index, commit } if !self.is_state_line(second) => {
+                self.add_apply_moment(first, Event::Applies { index: commit });
                 self.explain_stale_snapshot((first, second), index);
             }
             Anomaly::CommitDecreased { from, to }
@@ -275,15 +283,15 @@ impl ExplanationBuilder<'_> {
                 commit: from,
                 index: to,
             } => {
-                self.add_commit(first, from);
+                self.add_commit_moment(first, from);
                 self.add_proof(second, Event::LowersCommit { to }, Field::Commit);
             }
-            _ => self.explain_responses(violation),
+            _ => self.explain_response_violation(violation),
         }
     }
 
-    /// Explains violations that involve responses.
-    fn explain_responses(&mut self, violation: &Violation) {
+    /// Explains violations that involve stale responses or rejected votes.
+    fn explain_response_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::CommittedAfterOldAnswer { index, .. } => {
@@ -314,12 +322,12 @@ impl ExplanationBuilder<'_> {
                 self.add_proof(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
-            _ => self.explain_restart(violation),
+            _ => self.explain_restart_or_apply(violation),
         }
     }
 
-    /// Explains violations that involve restarts and applied entries.
-    fn explain_restart(&mut self, violation: &Violation) {
+    /// Explains violations that involve persistence, restarts or applied entries.
+    fn explain_restart_or_apply(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VoteNotSaved { term, to } | Anomaly::VoteNotRestored { term, to } => {
@@ -341,7 +349,7 @@ impl ExplanationBuilder<'_> {
                 self.blamed = first;
             }
             Anomaly::TermNotSaved { from, to } | Anomaly::TermNotRestored { from, to } => {
-                let by = self.cause(first);
+                let by = self.triggering_message(first);
                 self.add_proof(first, Event::EntersTerm { term: from, by }, Field::Term);
                 self.add_restart(second);
                 self.add_proof(second, Event::Rejoins { term: to }, Field::Term);
@@ -356,15 +364,15 @@ impl ExplanationBuilder<'_> {
                 self.blamed = first;
             }
             Anomaly::AppliedBeyondCommit { applied, .. } => {
-                self.add_apply(second, Event::Applies { index: applied });
+                self.add_apply_moment(second, Event::Applies { index: applied });
             }
             Anomaly::AppliedAfterSnapshot { index, snapshot } => {
-                self.add_apply(first, Event::AppliesSnapshot { index: snapshot });
+                self.add_apply_moment(first, Event::AppliesSnapshot { index: snapshot });
                 self.blamed = first;
-                self.add_apply(second, Event::Applies { index });
+                self.add_apply_moment(second, Event::Applies { index });
             }
             Anomaly::AppliedBeforeSnapshot { index, snapshot } => {
-                self.explain_overtaken_entry(second, index, snapshot);
+                self.explain_entry_after_snapshot(second, index, snapshot);
             }
             Anomaly::AppliedAgain { index, last: other }
             | Anomaly::AppliedGap {
@@ -376,22 +384,22 @@ impl ExplanationBuilder<'_> {
                     _ => other,
                 };
                 if first != second {
-                    self.add_apply(first, Event::Applies { index: earlier });
+                    self.add_apply_moment(first, Event::Applies { index: earlier });
                 }
-                self.add_apply(second, Event::Applies { index });
+                self.add_apply_moment(second, Event::Applies { index });
                 self.explain_reapply(violation);
             }
             Anomaly::CommandsDiffer { index } => {
-                self.add_apply(first, Event::Applies { index });
-                self.add_apply(second, Event::Applies { index });
+                self.add_apply_moment(first, Event::Applies { index });
+                self.add_apply_moment(second, Event::Applies { index });
             }
-            Anomaly::Store(store) => self.explain_store(store, (first, second)),
+            Anomaly::Store(store) => self.explain_store_violation(store, (first, second)),
             _ => {}
         }
     }
 
     /// Explains store violations.
-    fn explain_store(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
+    fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
             self.add_proof(
@@ -426,7 +434,7 @@ impl ExplanationBuilder<'_> {
     }
 
     /// Explains an entry that is applied after the server installed a newer snapshot.
-    fn explain_overtaken_entry(&mut self, second: u32, index: u64, snapshot: u64) {
+    fn explain_entry_after_snapshot(&mut self, second: u32, index: u64, snapshot: u64) {
         let taken = self.find_snapshot_install(second, snapshot);
         let event = Event::TakesSnapshot { index: snapshot };
         let state = self.cluster.steps.get(taken).and_then(Step::state);
@@ -436,11 +444,11 @@ impl ExplanationBuilder<'_> {
             None => Field::Log,
         };
         self.add_proof(taken, event, field);
-        self.add_apply(second, Event::Applies { index });
+        self.add_apply_moment(second, Event::Applies { index });
         self.blamed = taken;
     }
 
-    fn is_state(&self, number: u32) -> bool {
+    fn is_state_line(&self, number: u32) -> bool {
         self.cluster
             .steps
             .get(number)
@@ -448,8 +456,9 @@ impl ExplanationBuilder<'_> {
             .is_some()
     }
 
-    /// Explains a snapshot delivered at step `number`, after a newer entry at step `entry`. Blames
-    /// the code that installed the snapshot, between the two steps or under a lock still held.
+    /// Explains a snapshot that was delivered at step `number`, after a newer entry was delivered
+    /// at step `entry`. Blames the code that installed the snapshot, whose state line follows the
+    /// delivery if the lock was still held.
     fn explain_stale_snapshot(&mut self, (entry, number): (u32, u32), snapshot: u64) {
         let steps = &self.cluster.steps;
         let has = |step: &Step| {
@@ -464,7 +473,7 @@ impl ExplanationBuilder<'_> {
                 .map(|(after, _)| after),
         };
         if let Some(taken) = taken.filter(|taken| *taken > entry) {
-            self.add(
+            self.add_moment(
                 taken,
                 Event::TakesSnapshot { index: snapshot },
                 Field::Log,
@@ -493,18 +502,18 @@ impl ExplanationBuilder<'_> {
         )
     }
 
-    fn add_leader(&mut self, number: u32, term: u64) {
+    fn add_leader_moment(&mut self, number: u32, term: u64) {
         let leads = |state: &StateLine<'_>| state.is_leader() && state.term == term;
-        let start = self.cluster.earliest(number, leads);
+        let start = self.cluster.earliest_state(number, leads);
         if self.blamed == number {
             self.blamed = start;
         }
         self.add_proof(start, Event::Leads { term }, Field::Leads);
     }
 
-    fn add_commit(&mut self, number: u32, index: u64) {
+    fn add_commit_moment(&mut self, number: u32, index: u64) {
         let has = |state: &StateLine<'_>| state.commit >= Some(index);
-        let start = self.cluster.earliest(number, has);
+        let start = self.cluster.earliest_state(number, has);
         self.add_proof(start, Event::Commits { index }, Field::Commit);
     }
 
@@ -516,14 +525,14 @@ impl ExplanationBuilder<'_> {
                 from: to_id(handled.from),
                 term: handled.term,
             };
-            self.add(number, event, Field::Leads, is_proof);
+            self.add_moment(number, event, Field::Leads, is_proof);
         }
     }
 
     /// Finds the state line in which a server installed a snapshot.
     fn find_snapshot_install(&self, number: u32, snapshot: u64) -> u32 {
         let has = |state: &StateLine<'_>| Observation::new(state, 0, 0).snapshot() >= snapshot;
-        self.cluster.earliest(self.prev_state(number), has)
+        self.cluster.earliest_state(self.prev_state(number), has)
     }
 
     fn explain_double_vote(
@@ -542,20 +551,22 @@ impl ExplanationBuilder<'_> {
         let cleared =
             cleared.take_while(|(_, step)| step.state().is_some_and(|state| is_kept(&state)));
         if let Some((number, _)) = cleared.last().filter(|(_, step)| self.clears_vote(step)) {
-            let by = self.cause(number);
-            self.add(number, Event::ClearsVote { by }, Field::Vote, false);
+            let by = self.triggering_message(number);
+            self.add_moment(number, Event::ClearsVote { by }, Field::Vote, false);
             self.blamed = number;
         } else if let Some((number, code)) = self.find_clear_under_lock(first, second) {
-            let by = self.cause(number);
-            self.add(first, Event::ClearsVote { by }, Field::Vote, false);
+            let by = self.triggering_message(number);
+            self.add_moment(first, Event::ClearsVote { by }, Field::Vote, false);
             if let Some((_, moment)) = self.moments.last_mut() {
                 moment.code = Some(code);
             }
             self.blamed = first;
         } else if self.has_clear_assignment(second) {
-            let by = self.cause(second);
+            let by = self.triggering_message(second);
             let event = Event::ClearsVote { by };
-            let moment = self.cluster.moment(second, event, Field::Clear, false);
+            let moment = self
+                .cluster
+                .build_moment(second, event, Field::Clear, false);
             // Sort this moment between the two votes.
             self.moments.push((first, moment));
             self.blamed = first;
@@ -589,7 +600,8 @@ impl ExplanationBuilder<'_> {
         let causes = reported.state().filter(|_| is_cause)?.causes;
         let cleared = causes.assignment(Field::Vote)?;
         steps.get(second)?.state()?.causes.assignment(Field::Vote)?;
-        // Entering a new term rightly clears the vote. The bug may be not recording the new one.
+        // Clearing the vote on a term change is correct. In that case, the bug is more likely that
+        // the new vote was never recorded.
         let entered = causes.assignment(Field::Term);
         let is_other = entered.is_none_or(|entered| entered.callers != cleared.callers);
         is_other.then_some((response.before, cleared))
@@ -613,7 +625,7 @@ impl ExplanationBuilder<'_> {
         };
         let before = number.saturating_sub(1_000)..number;
         let start = before.rev().find(is_start)?;
-        self.add(start, Event::Restarts, Field::Term, false);
+        self.add_moment(start, Event::Restarts, Field::Term, false);
         Some(start)
     }
 
@@ -626,11 +638,11 @@ impl ExplanationBuilder<'_> {
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
             let newest = self.cluster.latest_state(server, commit);
             let lacks = |state: &StateLine<'_>| state.last.is_some() && !has(state);
-            let cut = self.cluster.earliest(newest, lacks);
+            let cut = self.cluster.earliest_state(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);
             let had = state(self.prev_state(cut)).is_some_and(|state| has(&state));
             if cut < commit && had && state(newest).is_some_and(|state| lacks(&state)) {
-                let by = self.cause(cut);
+                let by = self.triggering_message(cut);
                 self.add_proof(cut, Event::Loses { index, by }, Field::Truncate);
                 self.blamed = cut;
             }
@@ -645,7 +657,8 @@ impl ExplanationBuilder<'_> {
         let decreased = states.into_iter().find_map(|(state, step)| {
             let before = self.cluster.steps.get(step.before)?.state()?.applied?;
             let to = step.state()?.applied.filter(|to| *to < before)?;
-            // The entry may still have been in flight to the service.
+            // The decrease can precede the first delivery if the entry was still in flight to the
+            // service, so compare indexes rather than steps.
             let is_cause = match violation.anomaly {
                 Anomaly::AppliedAgain { index, .. } => to < index && index <= before,
                 _ => state > first,
@@ -653,14 +666,15 @@ impl ExplanationBuilder<'_> {
             is_cause.then_some((state, to))
         });
         if let Some((state, to)) = decreased {
-            // If there is no applied index field, it decreases along with the commit index.
+            // If the implementation has no separate applied index, blame the decrease of its commit
+            // index.
             let reported = self.cluster.steps.get(state).and_then(Step::state);
             let sets = |field| reported.as_ref()?.causes.assignment(field);
             match (sets(Field::Applied), sets(Field::Commit)) {
                 (None, Some(_)) => {
-                    self.add(state, Event::LowersCommit { to }, Field::Commit, false);
+                    self.add_moment(state, Event::LowersCommit { to }, Field::Commit, false);
                 }
-                _ => self.add(state, Event::LowersApplied { to }, Field::Applied, false),
+                _ => self.add_moment(state, Event::LowersApplied { to }, Field::Applied, false),
             }
             self.blamed = state;
         } else if let Anomaly::AppliedAgain { index, .. } = violation.anomaly
@@ -668,7 +682,9 @@ impl ExplanationBuilder<'_> {
         {
             let to = index.saturating_sub(1);
             let event = Event::LowersApplied { to };
-            let moment = self.cluster.moment(state, event, Field::Rewind, false);
+            let moment = self
+                .cluster
+                .build_moment(state, event, Field::Rewind, false);
             // If the entry was sent under the same lock, the state line follows it.
             self.blamed = state.min(number.saturating_sub(1));
             self.moments.push((self.blamed, moment));
@@ -690,8 +706,8 @@ impl ExplanationBuilder<'_> {
         near.find_map(|(state, step)| decreased(step).map(|_| state))
     }
 
-    /// Finds code that applied an entry under a lock, so that its state line came later. `last` is
-    /// the index applied at step `first`.
+    /// Finds the code that applied the entry at step `second` while holding the lock, in which case
+    /// the state line follows the apply. `last` is the index applied at step `first`.
     fn find_apply_under_lock(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
         let steps = &self.cluster.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);
@@ -709,9 +725,9 @@ impl ExplanationBuilder<'_> {
         sets(steps.state_after(second)?.1)
     }
 
-    /// Adds an apply event. These have no source location, so it uses the code that last changed
-    /// the applied index.
-    fn add_apply(&mut self, number: u32, event: Event) {
+    /// Adds an apply event. Apply lines have no source location, so the event is attributed to the
+    /// code that last changed the applied index.
+    fn add_apply_moment(&mut self, number: u32, event: Event) {
         let event = match self.cluster.steps.get(number).and_then(Step::line) {
             Some(Line::Applied {
                 message: Applied::Snapshot { index: Some(index) },
@@ -719,7 +735,9 @@ impl ExplanationBuilder<'_> {
             }) => Event::AppliesSnapshot { index },
             _ => event,
         };
-        let mut moment = self.cluster.moment(number, event, Field::Applied, true);
+        let mut moment = self
+            .cluster
+            .build_moment(number, event, Field::Applied, true);
         let states = self
             .cluster
             .steps

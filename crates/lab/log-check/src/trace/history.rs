@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use trace::{Code, Disk, Field, FieldNames, Line, Log, ServerState, StateLine, Timed};
 
-/// Minimum number of recent entries retained per log, even if each has a different term.
-const MAX_ENTRIES: usize = 8;
+/// Maximum number of recent terms kept per log. Each term has at least one entry, so at least this
+/// many entries can be displayed.
+const MAX_RETAINED_TERMS: usize = 8;
 /// The fields whose changes are recorded.
-const FIELDS: [Field; 6] = [
+const RECORDED_FIELDS: [Field; 6] = [
     Field::Term,
     Field::Vote,
     Field::Leads,
@@ -73,7 +74,7 @@ struct FieldChange {
 }
 
 impl FieldHistory {
-    /// Reads the trace of one run. Other lines are skipped.
+    /// Builds the history from the output of one run. Lines that are not trace events are skipped.
     #[must_use]
     pub fn read(lines: &[u8]) -> Self {
         let mut history = Self::default();
@@ -81,7 +82,7 @@ impl FieldHistory {
         history
     }
 
-    /// Applies the next event of the same run.
+    /// Updates the history with the next trace event.
     pub fn record(&mut self, timed: &Timed<'_>) {
         match timed.line {
             Line::Command {
@@ -99,7 +100,8 @@ impl FieldHistory {
             // TinyKV only reports its persisted state when a store stops.
             Line::Saved { server, disk, .. } if timed.group == 0 => {
                 self.disks.insert(server, disk);
-                // The state line for the persisted state may come later.
+                // Assume that disk and memory match until the next state line, because the state
+                // that was just persisted may not have been reported yet.
                 self.set_differences(server, timed.us, Vec::new());
             }
             _ => {}
@@ -108,7 +110,7 @@ impl FieldHistory {
 
     /// Returns a server's fields at time `us`.
     #[must_use]
-    pub fn at(&self, server: u32, us: u64) -> Vec<ServerField> {
+    pub fn fields_at(&self, server: u32, us: u64) -> Vec<ServerField> {
         let field = |(field, name): &(Field, String)| {
             let changes = self.changes.get(&(server, *field))?;
             let past = changes.partition_point(|change| change.us <= us);
@@ -126,7 +128,7 @@ impl FieldHistory {
     /// Returns a server's last `count` entries at time `us`, oldest first. The result is empty if
     /// the trace contains no commands.
     #[must_use]
-    pub fn entries(&self, server: u32, us: u64, count: u64) -> Vec<LogEntry> {
+    pub fn entries_at(&self, server: u32, us: u64, count: u64) -> Vec<LogEntry> {
         let logs = self.logs.get(&server).map_or(&[][..], Vec::as_slice);
         let log = logs[..logs.partition_point(|(since, _)| *since <= us)].last();
         let Some((_, log)) = log.filter(|_| self.commands.values().any(Option::is_some)) else {
@@ -147,14 +149,14 @@ impl FieldHistory {
 
     /// Returns a server's persisted values that differ from memory at time `us`.
     #[must_use]
-    pub fn saved(&self, server: u32, us: u64) -> &[SavedDifference] {
+    pub fn saved_differences_at(&self, server: u32, us: u64) -> &[SavedDifference] {
         let all = self.differences.get(&server).map_or(&[][..], Vec::as_slice);
         let newest = all[..all.partition_point(|(since, _)| *since <= us)].last();
         newest.map_or(&[], |(_, differences)| differences)
     }
 
     fn set_differences(&mut self, server: u32, us: u64, differences: Vec<SavedDifference>) {
-        if self.saved(server, u64::MAX) != differences {
+        if self.saved_differences_at(server, u64::MAX) != differences {
             let all = self.differences.entry(server).or_default();
             all.push((us, differences));
         }
@@ -170,13 +172,13 @@ impl FieldHistory {
         }
         let logs = self.logs.entry(state.server).or_default();
         if let Some(Log { terms, last }) = state.known_log() {
-            let terms = terms[terms.len().saturating_sub(MAX_ENTRIES)..].to_vec();
+            let terms = terms[terms.len().saturating_sub(MAX_RETAINED_TERMS)..].to_vec();
             let log = Log { terms, last: *last };
             if logs.last().is_none_or(|(_, newest)| *newest != log) {
                 logs.push((us, log));
             }
         }
-        for field in FIELDS {
+        for field in RECORDED_FIELDS {
             let Some(value) = format_field(state, field) else {
                 continue;
             };
@@ -197,7 +199,7 @@ fn format_field(state: &ServerState, field: Field) -> Option<String> {
     match field {
         Field::Leads => Some(if state.leads? { "leader" } else { "not leader" }.to_owned()),
         Field::Log => state.known_log().map(format_log),
-        _ => state.number(field),
+        _ => state.format_field(field),
     }
 }
 
@@ -226,7 +228,7 @@ pub(super) fn diff_saved_state(
     let vote = vote.map(|vote| vote.to_string());
     let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
     let difference = |(field, value): (Field, Option<String>)| {
-        let (value, name) = (value?, names.label(field).to_owned());
+        let (value, name) = (value?, names.display_name(field).to_owned());
         Some(SavedDifference { name, value })
     };
     all.into_iter().filter_map(difference).collect()
@@ -235,12 +237,12 @@ pub(super) fn diff_saved_state(
 /// Formats a log by term, such as `1–4: T1, 5: T3`.
 fn format_log(log: &Log) -> String {
     /// Number of recent terms shown.
-    const MAX_TERMS: usize = 3;
+    const MAX_DISPLAYED_TERMS: usize = 3;
     let run = |(first, end, term)| match first == end {
         true => format!("{end}: T{term}"),
         false => format!("{first}–{end}: T{term}"),
     };
-    let older = log.terms.len().saturating_sub(MAX_TERMS);
+    let older = log.terms.len().saturating_sub(MAX_DISPLAYED_TERMS);
     let runs: Vec<String> = log.reported_spans().skip(older).map(run).collect();
     let prefix = if older > 0 { "… " } else { "" };
     match runs.is_empty() {
@@ -253,7 +255,7 @@ fn format_log(log: &Log) -> String {
 mod tests {
     use super::*;
 
-    const RUN: &str = r#"{"us":1,"kit":{"term":"currentTerm",
+    const SAMPLE_TRACE: &str = r#"{"us":1,"kit":{"term":"currentTerm",
 "vote":"votedFor","role":"state","log":"l"}}
 {"us":2,"id":3,"life":1,"term":0,"vote":-1,"leads":false,"last":0,"log":[]}
 {"us":50,"id":3,"life":1,"term":1,"vote":-1,"leads":false,"last":0,"by":{"term":"raft.go:12"}}
@@ -262,9 +264,9 @@ mod tests {
 
     #[test]
     fn tracks_field_name_value_and_source_line() {
-        let history = FieldHistory::read(RUN.replace(",\n", ",").as_bytes());
+        let history = FieldHistory::read(SAMPLE_TRACE.replace(",\n", ",").as_bytes());
         let at = |us| -> Vec<String> {
-            let fields = history.at(3, us).into_iter();
+            let fields = history.fields_at(3, us).into_iter();
             let describe = |field: ServerField| {
                 let line = field.code.map_or(0, |code| code.line);
                 format!("{}={}@{}:{line}", field.name, field.value, field.since_us)
@@ -282,7 +284,7 @@ mod tests {
         );
         assert_eq!(at(70)[1], "votedFor=2@70:15");
         assert_eq!(at(70)[3], "l=1–4: T1, 5: T3@70:30");
-        assert!(at(1).is_empty() && history.at(4, 70).is_empty());
+        assert!(at(1).is_empty() && history.fields_at(4, 70).is_empty());
     }
 
     #[test]
@@ -292,11 +294,11 @@ mod tests {
 {"us":61,"command":5,"to":1,"in":1,"is":105}
 {"us":62,"command":3,"to":1,"in":1,"is":103}
 {"us":63,"command":3,"to":2,"in":1,"is":999}"#;
-        let history = FieldHistory::read((RUN.replace(",\n", ",") + commands).as_bytes());
-        let entries = history.entries(3, 70, 3).into_iter();
+        let history = FieldHistory::read((SAMPLE_TRACE.replace(",\n", ",") + commands).as_bytes());
+        let entries = history.entries_at(3, 70, 3).into_iter();
         let entries: Vec<_> = entries.map(|it| (it.index, it.term, it.command)).collect();
         let known = Some("104".to_owned());
         assert_eq!(entries, [(3, 1, None), (4, 1, known), (5, 3, None)]);
-        assert_eq!(history.entries(3, 60, 3), []);
+        assert_eq!(history.entries_at(3, 60, 3), []);
     }
 }

@@ -64,7 +64,7 @@ impl Lagging {
         )
     }
 
-    /// One sentence per follower, followed by advice.
+    /// Returns one sentence about each lagging follower, followed by advice.
     pub(super) fn detail(&self) -> Message {
         let follower = |&(id, lag): &(u32, Lag)| {
             let message = match lag {

@@ -36,11 +36,12 @@ impl Cluster {
         let empty = old.filter(|old| old.last == Some(0) && !old.is_leader());
         if let Some((now, empty)) = now.zip(empty).filter(|_| server.is_uninitialized) {
             let anomaly = Anomaly::LeadsWithoutRegion { term: now.term };
-            self.report(anomaly, (empty.step, now.step), (id, id));
+            self.report_violation(anomaly, (empty.step, now.step), (id, id));
         }
     }
 
-    /// Confirms the leader of a single-member group, which sends no messages that would prove it.
+    /// Marks the leader of a single-member group as confirmed. Other leaders are confirmed by the
+    /// messages that they send, but this one sends none.
     pub(super) fn confirm_sole_leader(&mut self, id: usize) {
         let now = self.servers[id].current().filter(|now| now.is_leader());
         let is_alone = |members: Members| members.count == 1 && members.contains(id);

@@ -24,7 +24,7 @@ pub(super) struct Message {
     /// The term in the request, if known.
     pub(super) term: Option<u64>,
     is_empty: bool,
-    /// The index that precedes the entries, if known.
+    /// The request's `prevLogIndex`, if known.
     pub(super) previous: Option<i64>,
     /// The index of the last entry, if known.
     last: Option<u64>,
@@ -36,13 +36,13 @@ pub(super) struct Message {
     candidate: (Option<(u64, u64)>, u32),
     /// The step at which the receiver voted for the sender.
     vote: u32,
-    /// The receiver's term at that step. It may change before the response is sent.
+    /// The receiver's term when it voted. The term may change before the response is sent.
     vote_term: Option<u64>,
     /// The step at which the receiver reset its election timer while handling the request.
     restart: u32,
     /// Whether the receiver was in an earlier term when the request arrived.
     is_newer: bool,
-    /// Set if the vote went to a candidate whose log is less up-to-date than the voter's.
+    /// The violation to report if the receiver voted for a candidate with a less up-to-date log.
     older: Option<Anomaly>,
     /// The last entry that the receiver accepted, as `(index, term, step)`.
     pub(super) accepted: Option<(u64, u64, u32)>,
@@ -64,7 +64,7 @@ struct ResponderState {
 }
 
 impl Message {
-    const fn handled(&self) -> HandledRpc {
+    const fn to_handled_rpc(&self) -> HandledRpc {
         HandledRpc {
             from: self.from,
             kind: self.kind,
@@ -139,7 +139,7 @@ impl Cluster {
             if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
                 let step = self.steps.push((self.now, from), state, None, text);
                 let anomaly = Anomaly::SentNewerEntry { term, of };
-                self.report(anomaly, (state, step), (from, from));
+                self.report_violation(anomaly, (state, step), (from, from));
             }
         }
     }
@@ -207,7 +207,7 @@ impl Cluster {
             Step::Lost => {
                 if let Some(message) = self.messages.remove(&rpc) {
                     self.servers[message.to].open.retain(|open| *open != rpc);
-                    self.on_lost(&message);
+                    self.on_message_lost(&message);
                 }
             }
         }
@@ -217,7 +217,7 @@ impl Cluster {
         let Some(message) = self.messages.get(&rpc) else {
             return;
         };
-        let (to, handled) = (message.to, Some(message.handled()));
+        let (to, handled) = (message.to, Some(message.to_handled_rpc()));
         let server = &self.servers[to];
         // The contents of a response are only known on arrival, but explanations need its send
         // time.
@@ -244,13 +244,13 @@ impl Cluster {
     fn response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
         let recorded = message.response.map(|response| response.step);
         recorded.filter(|step| *step > 0).unwrap_or_else(|| {
-            let handled = Some(message.handled());
+            let handled = Some(message.to_handled_rpc());
             self.steps.push((self.now, message.to), 0, handled, text)
         })
     }
 
     /// Records a vote that is visible in the voter's state even though the response was lost.
-    fn on_lost(&mut self, message: &Message) {
+    fn on_message_lost(&mut self, message: &Message) {
         if message.vote > 0 && message.response.is_some() {
             self.record_vote(message, message.vote);
         }
@@ -276,16 +276,18 @@ impl Cluster {
         let is_late = message.term.is_some_and(|term| term < own);
         let is_ack = message.kind != Kind::Snapshot && success == Some(true);
         if message.kind == Kind::Vote || is_late && is_ack {
-            // The step belongs to the sender and refers to its own request.
+            // Record the step on the request's sender, with the responder as the origin of the
+            // message.
             let handled = Some(HandledRpc {
                 from: receiver,
-                ..message.handled()
+                ..message.to_handled_rpc()
             });
             let state = self.servers[sender].current().map_or(0, |now| now.step);
             let step = self.steps.push((self.now, sender), state, handled, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
-                // TinyKV may handle further responses before its first message as leader.
+                // Ignore votes that arrive after the election is won. TinyKV may handle them before
+                // it sends its first message as leader.
                 if !server.current().is_some_and(|now| now.is_leader()) {
                     server.vote_response = step;
                 }
@@ -313,20 +315,21 @@ impl Cluster {
             }
         }
         if success == Some(true) && message.is_unsaved {
-            self.report_unsaved(message, text);
+            self.report_unpersisted_ack(message, text);
         }
-        self.record_promise(message, success, reply);
+        self.record_acknowledged_state(message, success, reply);
     }
 
-    /// R17: a server that rejects a candidate must not reset its election timer. Resetting it on a
-    /// new term is common and mostly harmless, so that is allowed.
+    /// Checks that a server does not reset its election timer when it rejects a candidate
+    /// (invariant R17). A reset on entering a new term is allowed, because it is common and mostly
+    /// harmless.
     fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
         let voted = message.response.and_then(|response| response.voted);
         let may_reset = message.is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_reset) {
             let step = self.response_step(message, text);
             let anomaly = Anomaly::TimerRestarted { term };
-            self.report(anomaly, (message.restart, step), (message.to, message.from));
+            self.report_violation(anomaly, (message.restart, step), (message.to, message.from));
         }
     }
 
@@ -346,7 +349,8 @@ impl Cluster {
         }
     }
 
-    /// R6: reports a response from an earlier term that is counted as a replica.
+    /// Reports a leader that updates a follower's match index from a response to a request from an
+    /// earlier term (invariant R6).
     pub(super) fn on_stale_match(
         &mut self,
         (leader, follower): (usize, usize),
@@ -357,15 +361,16 @@ impl Cluster {
         let step = self.steps.push((self.now, leader), state, None, text);
         let late = self.servers[leader].stale_responses.iter();
         let mut late = late.filter(|response| (response.from, response.of) == (follower, of));
-        // Without a match, it was a snapshot response, which only covers committed entries.
+        // If no stale response was recorded, the leader handled a snapshot response. That is
+        // harmless, because snapshots only contain committed entries.
         if let Some(response) = late.next_back().map(|response| response.step) {
             let anomaly = Anomaly::OutdatedAnswer { term, of };
-            self.report(anomaly, (response, step), (leader, follower));
+            self.report_violation(anomaly, (response, step), (leader, follower));
         }
     }
 
-    /// R12: a vote or entry must be persisted before it is acknowledged.
-    fn report_unsaved(&mut self, message: &Message, text: &[u8]) {
+    /// Reports a vote or entry that was acknowledged before it was persisted (invariant R12).
+    fn report_unpersisted_ack(&mut self, message: &Message, text: &[u8]) {
         let is_vote = message.kind == Kind::Vote && message.vote > 0;
         let (anomaly, first) = match (message.kind, message.accepted, message.term) {
             (Kind::Vote, _, Some(term)) if is_vote => {
@@ -378,7 +383,7 @@ impl Cluster {
             _ => return,
         };
         let step = self.response_step(message, text);
-        self.report(anomaly, (first, step), (message.to, message.to));
+        self.report_violation(anomaly, (first, step), (message.to, message.to));
     }
 
     /// Handles a vote response that is not a rejection.
@@ -388,7 +393,7 @@ impl Cluster {
             self.record_vote(message, message.vote);
             if let Some(older) = message.older.filter(|_| success == Some(true)) {
                 let steps = (message.candidate.1, message.vote);
-                self.report(older, steps, (message.to, message.from));
+                self.report_violation(older, steps, (message.to, message.from));
             }
         } else if success == Some(true)
             && !message.has_flag
@@ -402,7 +407,12 @@ impl Cluster {
     }
 
     /// Records the state that a response acknowledges, which must survive a restart.
-    fn record_promise(&mut self, message: &Message, success: Option<bool>, reply: &Fields<'_>) {
+    fn record_acknowledged_state(
+        &mut self,
+        message: &Message,
+        success: Option<bool>,
+        reply: &Fields<'_>,
+    ) {
         let Some(response) = message.response else {
             return;
         };
@@ -442,7 +452,7 @@ impl Cluster {
         let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
         let mut open = open.filter(|message| is_called(&message.call));
         match (open.next(), open.next()) {
-            (Some(message), None) => Some(message.handled()),
+            (Some(message), None) => Some(message.to_handled_rpc()),
             _ => None,
         }
     }
@@ -510,15 +520,17 @@ impl Cluster {
         let was_requested = server.has_request_from(to, term);
         let candidate = &mut self.servers[to];
         candidate.add_voter(term, id);
-        // Some implementations respond later with a separate RPC. A known leader in the vote field
-        // does not count as a vote, because heartbeats may set it.
+        // Some implementations send the vote in a separate RPC after the handler returns, so record
+        // the vote below even if no request is open. Skip it if the candidate is already leader,
+        // because its heartbeats may have set the vote field.
         self.votes_in_known_terms |= is_open && had_term;
         if !is_open && was_requested && candidate.last_led_term < term {
             self.record_grant(id, term, to, step);
         }
     }
 
-    /// Confirms that a server is leader of `term`, after it sends a message or accepts a command.
+    /// Records that a server has acted as leader of `term` by sending a message or accepting a
+    /// command, and checks that it won a majority.
     pub(super) fn confirm_leader(&mut self, id: usize, term: u64) {
         if self.servers[id].leads == Some(term) {
             return;
@@ -535,7 +547,7 @@ impl Cluster {
         if size > 0 && self.knows_grants && voters * 2 <= size {
             if let Some(from) = led_before {
                 let anomaly = Anomaly::StaysLeader { from, term };
-                self.report(anomaly, (enter, state), (id, id));
+                self.report_violation(anomaly, (enter, state), (id, id));
             } else {
                 let anomaly = Anomaly::LeadsWithoutVotes {
                     term,
@@ -543,7 +555,7 @@ impl Cluster {
                     size,
                 };
                 let first = if response > 0 { response } else { state };
-                self.report(anomaly, (first, state), (id, id));
+                self.report_violation(anomaly, (first, state), (id, id));
             }
         }
         self.check_state(id);
@@ -564,7 +576,7 @@ impl Cluster {
         {
             let state = self.steps.get(sent).map_or(step, |sent| sent.before);
             let anomaly = Anomaly::SendsWithoutLeading { term };
-            self.report(anomaly, (state, sent), (id, id));
+            self.report_violation(anomaly, (state, sent), (id, id));
         }
         if let Some((applied, sent)) = early
             && let Some(commit) = commit.filter(|commit| *commit < applied)
@@ -574,7 +586,7 @@ impl Cluster {
     }
 
     /// Checks that a restarted server still has the state that it acknowledged before.
-    pub(super) fn check_promises(&mut self, id: usize) {
+    pub(super) fn check_state_after_restart(&mut self, id: usize) {
         let server = &mut self.servers[id];
         if !server.has_reported || server.unverified.is_empty() {
             return;
@@ -588,7 +600,7 @@ impl Cluster {
             .term
             .filter(|(term, _)| unverified.saved_term >= *term)
         {
-            self.report(
+            self.report_violation(
                 Anomaly::TermNotRestored { from, to },
                 (term_step, step),
                 (id, id),
@@ -599,15 +611,15 @@ impl Cluster {
                 true => Anomaly::VoteNotRestored { term, to },
                 false => Anomaly::VoteNotSaved { term, to },
             };
-            self.report(anomaly, (voted, step), (id, id));
+            self.report_violation(anomaly, (voted, step), (id, id));
         } else if let Some((from, term_step)) = unverified.term {
-            self.report(
+            self.report_violation(
                 Anomaly::TermNotSaved { from, to },
                 (term_step, step),
                 (id, id),
             );
         } else if let Some((index, term, accepted)) = unverified.entry {
-            self.report(
+            self.report_violation(
                 Anomaly::EntryNotSaved { index, term },
                 (accepted, step),
                 (id, id),

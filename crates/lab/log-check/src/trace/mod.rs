@@ -63,7 +63,8 @@ pub struct TraceChecker {
     stores: Stores,
     /// Regions that are no longer checked. See [`Line::SharedId`].
     ambiguous: BTreeSet<u32>,
-    /// The first violation from an earlier test or an ambiguous region.
+    /// The first violation whose group is no longer tracked, or the first linearizability
+    /// violation.
     violation: Option<TraceViolation>,
     /// The stall in the first failed test that had one.
     stall: Option<Stall>,
@@ -94,7 +95,8 @@ impl TraceChecker {
 
     fn handle_event(&mut self, timed: &Timed<'_>, line: &[u8]) {
         self.has_states |= matches!(timed.line, Line::State(_));
-        // TinyKV clients are not tied to a region, and a new region is not a new cluster.
+        // Only lines without a region affect the client history: TinyKV clients are not tied to a
+        // region, and a new region must not be mistaken for a new cluster.
         if timed.group == 0 {
             self.requests.record(timed.us, &timed.line);
         }
@@ -114,7 +116,7 @@ impl TraceChecker {
                 self.is_partial = true;
             }
             _ if self.ambiguous.contains(&timed.group) => {}
-            Line::Served => self.outages.end(timed.group),
+            Line::Served => self.outages.end_outage(timed.group),
             // A network fault affects all regions of a store.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
                 for region in self.groups.values_mut() {
@@ -148,8 +150,8 @@ impl TraceChecker {
             Line::Store(saved) => self.stores.on_write((number, timed.us), saved, line, group),
             Line::State(state) => self.stores.on_state((number, timed.us), state, line, group),
             Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
-            // Also forwarded to the group, because an idle region has nothing else to advance its
-            // clock.
+            // This line is also passed to the group below, because an idle region has no other
+            // lines that advance its clock.
             Line::Unserved(failure) => self.outages.record(number, timed.us, failure),
             Line::Start { server, .. } => self.stores.on_start((number, *server), group),
             // A store that was able to stop is no longer blocked.
@@ -251,7 +253,7 @@ impl TraceChecker {
 
 /// Whether a line marks the start of a raftkit trace.
 pub(crate) fn is_trace_start(line: &[u8]) -> bool {
-    // The search avoids parsing each line of a large JSON log twice.
+    // Search for the key first to avoid parsing each line of a large JSON log twice.
     line.starts_with(b"{")
         && memchr::memmem::find(line, b"\"start\"").is_some()
         && Timed::parse(line).is_some_and(|timed| matches!(timed.line, Line::Start { .. }))

@@ -22,7 +22,7 @@ pub(super) struct Outage {
     region: u32,
     store: u32,
     times: u64,
-    /// Empty if the store does not respond.
+    /// The error that the store returned, or empty if it did not respond.
     error: String,
     /// The store of the region's most recent leader.
     leader: Option<u32>,
@@ -45,12 +45,12 @@ impl Outages {
         self.0.insert(region, (since, us, outage));
     }
 
-    pub(super) fn end(&mut self, region: u32) {
+    pub(super) fn end_outage(&mut self, region: u32) {
         self.0.remove(&region);
     }
 
-    /// Explains the oldest outage by a stall in the region's Raft group if there is one, and
-    /// otherwise by the errors that clients receive.
+    /// Returns the stall behind the oldest ongoing outage. Prefers a stall in the region's Raft
+    /// group, and falls back to the errors that clients received.
     pub(super) fn find_stall(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Stall> {
         let now = groups.values().map(|group| group.now).max()?;
         let ongoing = self.0.values();
@@ -76,7 +76,7 @@ impl Outages {
 }
 
 impl Outage {
-    /// Returns the message key of the run-independent summary.
+    /// Returns the message key of a generic summary of this kind of outage.
     pub(super) const fn summary_key(&self) -> &'static str {
         match self.error.is_empty() {
             true => "summary-stall-store-unresponsive",

@@ -25,7 +25,7 @@ pub struct Outcome {
 /// The first violation in a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceViolation {
-    /// The corresponding invariant of the live checker.
+    /// The violated invariant.
     pub rule: Invariant,
     /// The evidence and the events leading up to it, in chronological order. Never empty.
     pub moments: Vec<Moment>,
@@ -74,7 +74,7 @@ impl TraceViolation {
         }
     }
 
-    /// Describes this occurrence, such as S3 voting for both S0 and S4 in term 1.
+    /// Describes this specific violation, for example that S3 voted for both S0 and S4 in term 1.
     #[must_use]
     pub fn title(&self) -> Message {
         let (anomaly, servers) = match &self.kind {
@@ -86,7 +86,7 @@ impl TraceViolation {
             Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
                 title.key = "rule-term-twice-in-log".into();
             }
-            // The trace also reports a negative index as 0.
+            // Do not mention index 0, because the trace also reports negative indexes as 0.
             Anomaly::CommitDecreased { to: 0, .. } => {
                 title.key = "rule-commit-decreased-to-none".into();
             }
@@ -99,17 +99,18 @@ impl TraceViolation {
 
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
-    pub fn kind(&self) -> Message {
+    pub fn summary(&self) -> Message {
         Message::new(self.message_keys().0)
     }
 
     /// Whether the violation is minor, so that the test's own failure may be more informative.
     #[must_use]
     pub const fn is_minor(&self) -> bool {
-        const TWICE: Anomaly = Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
+        const DUPLICATE_RESPONSE: Anomaly =
+            Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
         matches!(
             self.kind,
-            ViolationKind::Servers(Anomaly::TimerRestarted { .. } | TWICE, _)
+            ViolationKind::Servers(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE, _)
         )
     }
 
@@ -125,12 +126,12 @@ impl TraceViolation {
             ViolationKind::Answer(response) => return response.summary_keys(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
-        let advice = match (anomaly, self.blamed().map(|moment| &moment.event)) {
+        let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
             // The leader counted correctly, but a follower removed an entry that it had accepted.
             (Anomaly::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
                 "advice-truncate-conflicts"
             }
-            // The first vote was never cleared.
+            // The server never cleared its first vote, so it granted the second without checking.
             (Anomaly::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
             (Anomaly::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
                 "advice-vote-for-self"
@@ -157,19 +158,19 @@ impl TraceViolation {
     fn blames_save_ready_state(&self) -> bool {
         self.is_unsaved()
             && self
-                .line()
+                .location()
                 .is_some_and(|code| code.function == sources::SAVE_READY_STATE)
     }
 
     /// Returns the likely faulty source line. Runs with the same kind and line have the same bug.
     #[must_use]
-    pub fn line(&self) -> Option<&Code> {
-        self.blamed()?.code.as_ref()
+    pub fn location(&self) -> Option<&Code> {
+        self.blamed_moment()?.code.as_ref()
     }
 
     /// Returns the moment that is the likely cause.
     #[must_use]
-    pub fn blamed(&self) -> Option<&Moment> {
+    pub fn blamed_moment(&self) -> Option<&Moment> {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
     }
 
@@ -234,7 +235,7 @@ impl TraceViolation {
     }
 }
 
-/// Formats the name of a server, or of a peer's store.
+/// Returns a server's display name, such as "S2". A TinyKV peer is named after its store.
 pub(super) fn server_name(server: u32) -> String {
     format!("S{}", store_of(server))
 }
@@ -368,7 +369,7 @@ pub(super) enum Event {
 }
 
 impl Moment {
-    /// Returns the ID of the server or of the peer's store, or `None` for a client.
+    /// Returns the server ID (the store ID in TinyKV), or `None` if the event belongs to a client.
     #[must_use]
     pub const fn store(&self) -> Option<u32> {
         match self.event {
@@ -384,7 +385,8 @@ impl Moment {
     }
 }
 
-/// A stall that may explain a test failure without a violation.
+/// A period without progress, which may explain why a test failed although no invariant was
+/// violated.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stall {
     /// When the stall began, in virtual microseconds since the start of the run.
@@ -436,7 +438,7 @@ pub(super) enum StallKind {
         applied: u64,
         commit: u64,
     },
-    /// A store's worker is blocked in the function `calls`.
+    /// A store's worker goroutine is blocked. `calls` is the name of the function that it called.
     WorkerWaits {
         store: u32,
         state: String,
@@ -474,7 +476,7 @@ impl Stall {
         matches!(self.kind, StallKind::WorkerWaits { .. })
     }
 
-    /// Describes this occurrence, such as leader S2 not committing any entries.
+    /// Describes this specific stall, for example that leader S2 commits no entries.
     #[must_use]
     pub fn title(&self) -> Message {
         self.kind.title()
@@ -482,11 +484,12 @@ impl Stall {
 
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
-    pub fn kind(&self) -> Message {
+    pub fn summary(&self) -> Message {
         Message::new(self.kind.summary_key())
     }
 
-    /// Describes the servers involved and the values that repeat.
+    /// Returns the details of the stall, such as the servers involved and how often a request was
+    /// rejected.
     #[must_use]
     pub fn detail(&self) -> Message {
         self.kind.detail()
@@ -494,13 +497,14 @@ impl Stall {
 
     /// Returns the source location associated with the stall, if known.
     #[must_use]
-    pub fn line(&self) -> Option<&Code> {
+    pub fn location(&self) -> Option<&Code> {
         self.code.as_ref()
     }
 
     /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
     pub fn resolve_locations(&mut self, files: &[(String, String)]) {
-        // Requests are sent by a course helper, so point to the code that builds the request.
+        // Requests are sent by a helper from the lab skeleton, so blame the student's code that
+        // builds the request instead.
         let refusal = self.moments.iter().find_map(|moment| match moment.event {
             Event::Refuses { .. } => moment.code.as_ref(),
             _ => None,

@@ -13,8 +13,9 @@ use super::request::{ClientRequest, Instant, Outcome};
 /// Limits on the number and total size of checked requests. Later requests are ignored.
 const MAX_REQUESTS: usize = 50_000;
 const MAX_BYTES: usize = 32 << 20;
-/// Keeps a check under one second, even in a browser. Most checks need about 1% of these steps.
-const BUDGET: Budget = Budget {
+/// The search budget for a linearizability check. It keeps the check under one second, even in a
+/// browser. Most checks need about 1% of these steps.
+const SEARCH_BUDGET: Budget = Budget {
     steps: 10_000_000,
     cache_size: 1 << 17,
 };
@@ -22,7 +23,7 @@ const BUDGET: Budget = Budget {
 /// The requests of all clients of a test.
 #[derive(Debug, Default)]
 pub(super) struct Requests {
-    /// Sorted by request ID.
+    /// The recorded requests, sorted by ID.
     all: Vec<ClientRequest>,
     lines: u64,
     bytes: usize,
@@ -35,7 +36,8 @@ pub(super) struct Requests {
     /// The incarnation of each server that has started but not yet reported a state.
     starting: BTreeMap<u32, u64>,
     size: usize,
-    /// Servers that have started empty since the last time a server started with state.
+    /// Servers that started without persisted state. Cleared whenever a server starts with
+    /// persisted state.
     empty_servers: BTreeSet<u32>,
 }
 
@@ -55,7 +57,7 @@ impl Requests {
                 incarnation,
                 size,
                 ..
-            } if is_checked(*server) => {
+            } if is_checked_server(*server) => {
                 self.starting.insert(*server, *incarnation);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
@@ -64,8 +66,9 @@ impl Requests {
         }
     }
 
-    /// Drops completed requests if all servers start empty, which indicates a new cluster. Pending
-    /// requests are kept, because the same cluster may simply have had no state yet.
+    /// Drops completed requests if all servers start without persisted state, which indicates a new
+    /// cluster. Pending requests are kept, because this may also be a restart of a cluster that had
+    /// not persisted anything yet.
     fn on_state(&mut self, state: &StateLine<'_>) {
         if self.starting.get(&state.server) != Some(&state.incarnation) {
             return;
@@ -181,7 +184,7 @@ impl Requests {
         let has_versions = checked.iter().any(|request| request.version.is_some());
         let history = History::new(to_operations(&checked)).ok()?;
         // In labs without versions, reading a missing key returns an empty string.
-        let report = check(&history.with_absent_as_empty(!has_versions), BUDGET);
+        let report = check(&history.with_absent_as_empty(!has_versions), SEARCH_BUDGET);
         self.is_undecided = matches!(report.verdict, Verdict::Unknown { .. });
         let Verdict::NotLinearizable { key, blocked, .. } = report.verdict else {
             return None;
@@ -190,16 +193,19 @@ impl Requests {
         let others = checked
             .into_iter()
             .filter(|other| *other.key == *key && other.id != wrong.id);
-        Some(answers::explain(wrong, &others.collect::<Vec<_>>()))
+        Some(answers::explain_invalid_response(
+            wrong,
+            &others.collect::<Vec<_>>(),
+        ))
     }
 }
 
-fn is_checked(server: u32) -> bool {
+fn is_checked_server(server: u32) -> bool {
     usize::try_from(server).is_ok_and(|id| id < MAX_SERVERS)
 }
 
-/// Encodes a value with its version. An unobserved value has empty text, which makes all puts that
-/// could have written it equivalent.
+/// Encodes a value with its version. Callers pass empty `text` for a value that was never observed,
+/// so that all puts that could have written it are equivalent.
 fn encode_versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }

@@ -17,7 +17,7 @@ pub(super) struct Observation {
     /// The step that reported this state.
     pub(super) step: u32,
     pub(super) us: u64,
-    /// The last index, if the terms in the log decrease somewhere.
+    /// The last log index if the log's terms are out of order, and `None` otherwise.
     pub(super) unordered_last: Option<u64>,
 }
 
@@ -33,7 +33,7 @@ impl Observation {
     pub(super) fn new(state: &ServerState, step: u32, us: u64) -> Self {
         let mut state = state.clone();
         let terms = &mut state.log.terms;
-        // Add a sentinel before entry 1 so that the entry can be compared.
+        // Add a sentinel at index 0 so that entry 1 can be compared with other logs.
         let starts_at_one = terms.first().is_none_or(|(index, _)| *index == 1);
         if starts_at_one
             && state
@@ -104,7 +104,8 @@ impl Promises {
         self.term.is_none() && self.vote.is_none() && self.entry.is_none()
     }
 
-    /// Clears the promises that the state `now` satisfies. `voted` is its decoded vote.
+    /// Clears each acknowledged term, vote or entry that is still present in the state `now`.
+    /// `voted` is the decoded vote of `now`.
     pub(super) fn clear_satisfied(&mut self, now: &Observation, voted: Option<usize>) {
         self.term.take_if(|(term, _)| now.term >= *term);
         self.vote.take_if(|(term, to, _)| {
@@ -171,11 +172,13 @@ pub(super) struct Server {
     pub(super) open: Vec<u64>,
     /// Whether the server has reported a non-leader role throughout its current term.
     pub(super) never_led: bool,
-    /// The term in which its messages show it to be leader.
+    /// The term in which this server has acted as leader, or `None` if it is not a confirmed
+    /// leader.
     pub(super) leads: Option<u64>,
     /// The latest term in which any incarnation was leader, or 0 if none.
     pub(super) last_led_term: u64,
-    /// Whether an append truncated the log below the commit index, and it is still too short.
+    /// Whether an append request truncated the log below the commit index, and the log has not
+    /// grown back since.
     pub(super) has_lost_committed: bool,
     /// The function that handled the latest snapshot from a leader, or empty if there was none.
     pub(super) snapshot_handler: Box<str>,
@@ -188,10 +191,11 @@ pub(super) struct Server {
     pub(super) chose_vote: bool,
     /// The smallest group size seen in the current term, or `None` if membership is not reported.
     pub(super) min_members: Option<usize>,
-    /// The most up-to-date last `(term, index)` seen in the current term.
+    /// The highest `(term, index)` that this server's last log entry has had in the current term.
     pub(super) log_end: Option<(u64, u64)>,
-    /// Bitmask of possible voters for each recent term. A voter can enter a newer term without
-    /// clearing its vote before this server becomes leader of the earlier term.
+    /// For each recent term, a bitmask of the servers that may have voted for this server. Several
+    /// terms are kept because a voter can enter a newer term, without clearing its vote, before
+    /// this server wins the earlier one.
     voters: BTreeMap<u64, u64>,
     /// A term, and a bitmask of the candidates whose vote requests arrived in it.
     pub(super) requested_by: (u64, u64),
@@ -199,12 +203,13 @@ pub(super) struct Server {
     pub(super) vote_response: u32,
     /// Stale responses received in this term from followers that have not accepted a newer request.
     pub(super) stale_responses: Vec<StaleResponse>,
-    /// Whether the log has been seen to change during a request, so states are reported promptly.
+    /// Whether the log was seen to change during a request handler, which shows that this server's
+    /// state lines do not lag behind.
     pub(super) is_prompt: bool,
     pub(super) promises: Promises,
     /// The last persisted state, or `None` if the trace has not reported one.
     pub(super) disk: Option<Disk>,
-    /// Promises that the current incarnation has not yet been seen to satisfy.
+    /// State acknowledged before the last restart that has not yet appeared in a state line since.
     pub(super) unverified: Promises,
     /// The term and step of entries sent while the server did not appear to be leader.
     pub(super) suspect_send: Option<(u64, u32)>,
@@ -214,7 +219,8 @@ pub(super) struct Server {
 }
 
 impl Server {
-    /// Whether `incarnation` is current and running. Starts it if its start was not traced.
+    /// Starts `incarnation` if the trace omitted its start. Returns whether it is the current
+    /// incarnation and is running.
     pub(super) fn sync_incarnation(&mut self, incarnation: u64) -> bool {
         if incarnation > self.incarnation {
             self.start(incarnation);
@@ -223,7 +229,8 @@ impl Server {
         incarnation == self.incarnation && self.is_up
     }
 
-    /// Starts a new incarnation, carrying over the promises of the previous one.
+    /// Starts a new incarnation, which must still have the state that the previous one
+    /// acknowledged.
     pub(super) fn start(&mut self, incarnation: u64) {
         let old = std::mem::take(self);
         let was_stopped = old.incarnation > 0 && !old.is_up;
@@ -242,7 +249,8 @@ impl Server {
             disk: old.disk,
             is_prompt: old.is_prompt,
             last_led_term: old.last_led_term,
-            // Some implementations persist their role and remain leader after a restart.
+            // Keep the voters, because some implementations persist their role and remain leader
+            // after a restart.
             voters: old.voters,
             unverified: Promises {
                 is_vote_saved,
@@ -286,7 +294,8 @@ impl Server {
         }
     }
 
-    /// Records a rejection. If the candidate later appears in the vote field, it is as the leader.
+    /// Removes a rejected vote request, so that it does not count as a vote if the server later
+    /// stores that candidate in its vote field as the leader.
     pub(super) const fn remove_vote_request(&mut self, candidate: usize, term: u64) {
         if term == self.requested_by.0 {
             self.requested_by.1 &= !(1 << candidate);

@@ -26,9 +26,9 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, Strin
     }
 }
 
-/// Moves from the line that sends a request to the line that builds it. `call` is the RPC method.
-/// If several functions build such requests, picks the one on the sender's call stack. If there is
-/// none, only moves out of trivial send helpers.
+/// Moves `code` from the line that sends a request to the line that builds it. `call` is the RPC
+/// method. If several functions build such requests, picks the one on the sender's call stack. If
+/// none is on the stack, only moves `code` out of trivial send helpers.
 pub(super) fn move_to_request_builder(
     code: &mut Option<Code>,
     call: &str,
@@ -79,7 +79,8 @@ fn builds_struct(line: &str, name: &str) -> bool {
     !is_declaration && line.contains(name) && builds.iter().any(|pattern| has_word(line, pattern))
 }
 
-/// TinyKV uses one struct for all messages, so look for `MsgType: pb.MessageType_MsgAppend,`.
+/// Whether `line` builds a TinyKV message of type `kind`. All messages share one struct, so this
+/// looks for a field such as `MsgType: pb.MessageType_MsgAppend`.
 fn builds_tinykv_message(line: &str, kind: &str) -> bool {
     let value = line
         .split_once("MsgType:")
@@ -115,8 +116,9 @@ fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
     built.collect()
 }
 
-/// Moves from the line that builds a request to the line that slices the log without copying. Looks
-/// for a unique match in the same function, unless it copies, and then in all files.
+/// Moves `code` from the line that builds a request to the line that slices the log without copying
+/// it. Looks for a unique match in the same function first, unless that function makes a copy, and
+/// then in all files.
 pub(super) fn move_to_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
     let body = enclosing_function(code, files);
     let copies = |text: &str| {
@@ -147,8 +149,8 @@ pub(super) fn move_to_uncopied_slice(code: &mut Code, files: &[(String, String)]
     }
 }
 
-/// Moves from the line that makes a server leader to the preceding check for a granted vote in the
-/// same function, if any.
+/// Moves `code` from the line that makes a server leader to the preceding check for a granted vote
+/// in the same function, if any.
 pub(super) fn move_to_vote_check(code: &mut Code, files: &[(String, String)]) {
     let checks_grant = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
     let body = enclosing_function(code, files);
@@ -158,8 +160,9 @@ pub(super) fn move_to_vote_check(code: &mut Code, files: &[(String, String)]) {
     }
 }
 
-/// Moves up the call stack until a condition precedes the statement. A missing check belongs where
-/// the server decides to vote, become leader or commit.
+/// Moves `code` up the call stack to the first function in which a condition precedes the
+/// statement. That is where the server decides to vote, become leader or commit, so a missing check
+/// belongs there.
 pub(super) fn move_to_deciding_caller(code: &mut Code, files: &[(String, String)]) {
     walk_callers_while(code, files, |body, statement| {
         let mut before = body.iter().filter(|(line, _)| *line <= statement);
@@ -167,8 +170,8 @@ pub(super) fn move_to_deciding_caller(code: &mut Code, files: &[(String, String)
     });
 }
 
-/// Moves up the call stack while the function has no condition and no other assignment. A setter is
-/// not the cause, and blaming it would merge unrelated bugs.
+/// Moves `code` up the call stack, out of setters: functions with no condition and no other
+/// assignment. A setter is not the cause, and blaming it would merge unrelated bugs.
 pub(super) fn move_to_setter_caller(code: &mut Code, files: &[(String, String)]) {
     let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
     walk_callers_while(code, files, |body, statement| {
@@ -177,8 +180,8 @@ pub(super) fn move_to_setter_caller(code: &mut Code, files: &[(String, String)])
     });
 }
 
-/// Moves up the call stack while the assigned value is just a forwarded parameter. For example, the
-/// bug is not in `becomeFollower(term)` but in the caller that passes a stale term.
+/// Moves `code` up the call stack while the assigned value is just a forwarded parameter. For
+/// example, the bug is not in `becomeFollower(term)` but in the caller that passes a stale term.
 pub(super) fn move_to_value_origin(code: &mut Code, files: &[(String, String)]) {
     move_to_setter_caller(code, files);
     walk_callers_while(code, files, |body, statement| {
@@ -216,8 +219,8 @@ pub(super) fn find_save_ready_state(files: &[(String, String)]) -> Option<Code> 
     code.filter(|code| code.line > 0)
 }
 
-/// Moves to the nearest send to the apply channel on the call stack, if the sources contain more
-/// than one such send. Concurrent senders can reorder messages.
+/// Moves `code` to the nearest send to the apply channel on the call stack, if the sources contain
+/// more than one such send. Concurrent senders can reorder messages.
 pub(super) fn move_to_apply_sender(code: &mut Code, files: &[(String, String)]) {
     let sends = |text: &str| {
         let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
@@ -242,8 +245,8 @@ pub(super) fn move_to_apply_sender(code: &mut Code, files: &[(String, String)]) 
     }
 }
 
-/// Moves up the call stack while `is_helper` is true. It receives the function's lines and the line
-/// number of the statement.
+/// Moves `code` up the call stack while `is_helper` returns true. `is_helper` receives the lines of
+/// the enclosing function and the line number of the statement.
 fn walk_callers_while(
     code: &mut Code,
     files: &[(String, String)],
@@ -293,8 +296,8 @@ fn find_unique_line(lines: &[(u32, &str)], predicate: impl Fn(&str) -> bool) -> 
     found.next().is_none().then_some(*line)
 }
 
-/// Moves from a statement to an `if` that guards only that statement. If the statement should not
-/// have run, the condition is the bug.
+/// Moves `code` from a statement to an `if` that guards only that statement. If the statement
+/// should not have run, the bug is in the condition.
 pub(super) fn move_to_guard(code: &mut Code, files: &[(String, String)]) {
     let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
         return;
@@ -339,12 +342,14 @@ fn function_declarations(text: &str) -> impl Iterator<Item = (u32, &str)> {
 mod tests {
     use super::*;
 
-    const SOURCE: &str = "package raft\n\nfunc (rf *Raft) RequestVote(args *Args) {\n\
+    const SAMPLE_SOURCE: &str = "package raft\n\nfunc (rf *Raft) RequestVote(args *Args) {\n\
         \trf.vote = 1\n}\n\nfunc Make[T any]() {\n}\n";
 
-    const HANDLER: &str = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n";
-    const BUILDER: &str = "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
-    const OTHER_BUILDER: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
+    const HANDLER_SOURCE: &str =
+        "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n";
+    const BUILDER_SOURCE: &str =
+        "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
+    const OTHER_BUILDER_SOURCE: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
 
     fn find_unique_builder(files: &[(String, String)]) -> Option<(u32, String)> {
         let mut code = None;
@@ -356,21 +361,30 @@ mod tests {
     fn finds_line_that_builds_request() {
         let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
         let built = |texts: &[&str]| find_unique_builder(&files(texts));
-        assert_eq!(built(&[HANDLER, BUILDER]), Some((4, "send".to_owned())));
-        assert_eq!(built(&[HANDLER, BUILDER, OTHER_BUILDER]), None);
-        assert_eq!(built(&[BUILDER]), None);
+        assert_eq!(
+            built(&[HANDLER_SOURCE, BUILDER_SOURCE]),
+            Some((4, "send".to_owned()))
+        );
+        assert_eq!(
+            built(&[HANDLER_SOURCE, BUILDER_SOURCE, OTHER_BUILDER_SOURCE]),
+            None
+        );
+        assert_eq!(built(&[BUILDER_SOURCE]), None);
         let earlier = "// args := &AppendArgs{}\n";
-        assert_eq!(built(&[HANDLER, earlier, BUILDER]).map(|it| it.0), Some(5));
-        assert!(built(&[HANDLER, &BUILDER.replace("Args{", "Args {")]).is_some());
-        let mut with_test = files(&[HANDLER, BUILDER]);
-        with_test.push(("raft_test.go".to_owned(), OTHER_BUILDER.to_owned()));
+        assert_eq!(
+            built(&[HANDLER_SOURCE, earlier, BUILDER_SOURCE]).map(|it| it.0),
+            Some(5)
+        );
+        assert!(built(&[HANDLER_SOURCE, &BUILDER_SOURCE.replace("Args{", "Args {")]).is_some());
+        let mut with_test = files(&[HANDLER_SOURCE, BUILDER_SOURCE]);
+        with_test.push(("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned()));
         assert!(find_unique_builder(&with_test).is_some());
     }
 
     #[test]
     fn prefers_request_builder_on_call_stack() {
         let text = [
-            HANDLER,
+            HANDLER_SOURCE,
             "func send(args *AppendArgs) bool {\n\treturn peer.Call(args)\n}\n",
             "func heartbeat() {\n\targs := AppendArgs{}\n\tsend(&args)\n}\n",
             "func replicate() {\n\targs := AppendArgs{Entries: all}\n\tsend(&args)\n}\n",
@@ -418,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn new_raft_is_found_only_in_tinykv() {
+    fn locates_new_raft_function_only_in_tinykv() {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
         let line =
@@ -469,7 +483,7 @@ mod tests {
     }
 
     #[test]
-    fn moves_vote_to_deciding_caller() {
+    fn blames_caller_that_decides_to_vote() {
         let text = "func RequestVote() {\n\tif isFree {\n\t\tgrant()\n\t}\n}\n\
             func grant() {\n\tsetVote()\n}\n\
             func setVote() {\n\t// if in doubt\n\tvote = 1\n}\n\
@@ -492,7 +506,8 @@ mod tests {
         assert_eq!(marked(11, &["damaged"]).0, 11);
     }
 
-    /// Returns the line that `heuristic` moves `lines[0]` to. The other lines are the call stack.
+    /// Applies `heuristic` to the location at line `lines[0]` and returns the resulting line
+    /// number. The remaining `lines` are the call stack.
     fn apply_heuristic(
         heuristic: fn(&mut Code, &[(String, String)]),
         text: &str,
@@ -544,7 +559,7 @@ mod tests {
     }
 
     #[test]
-    fn moves_cleared_vote_to_its_guard() {
+    fn blames_condition_that_guards_vote_reset() {
         let marked = |before: &str, after: &str| {
             let text = format!("{before}\n\n\tvote = -1\n{after}\n}}\n");
             let file = "raft.go".to_owned();
@@ -563,7 +578,7 @@ mod tests {
     }
 
     fn complete_in_source(mut code: Code) -> (u32, String) {
-        let files = [("raft.go".to_owned(), SOURCE.to_owned())];
+        let files = [("raft.go".to_owned(), SAMPLE_SOURCE.to_owned())];
         complete_location(Some(&mut code), &files);
         (code.line, code.function)
     }

@@ -12,7 +12,7 @@ use super::messages::Message;
 use super::outcome::{Event, Moment, Stall, StallKind};
 use super::server::Server;
 
-/// Microseconds of inactivity that count as a stall. Leaders send about every 100 ms.
+/// Microseconds of inactivity that count as a stall. Leaders send heartbeats about every 100 ms.
 const STALL_US: u64 = 1_000_000;
 /// Microseconds that the tester may take to stop all servers after a failure. Some testers
 /// disconnect them first.
@@ -26,7 +26,7 @@ struct Leader {
     server: usize,
     term: u64,
     since: u64,
-    /// When it stepped down or stopped, or `None` if it is still leader.
+    /// When the leader stepped down or stopped, or `None` if it is still leader.
     until: Option<u64>,
     step: u32,
 }
@@ -50,7 +50,7 @@ struct Election {
     campaigns: BTreeMap<usize, SortedSet<u64>>,
     /// Rejection counts, keyed by voter and candidate.
     rejected: BTreeMap<(usize, usize), u64>,
-    /// Voters whose grant arrived in time, keyed by term and candidate.
+    /// Voters whose vote arrived before the candidate's next campaign, keyed by term and candidate.
     granted: BTreeMap<(u64, usize), SortedSet<usize>>,
     /// When each server last requested votes.
     last: BTreeMap<usize, u64>,
@@ -61,7 +61,8 @@ struct Election {
 /// The progress of one group. Times are in microseconds.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// When the first server started. A split can create a group at any time.
+    /// When the group's first server started. This can be late in a run if a region split created
+    /// the group.
     started_us: Option<u64>,
     leaders: VecDeque<Leader>,
     election: Election,
@@ -240,7 +241,8 @@ impl Cluster {
         }
     }
 
-    /// Returns when a leader lost leadership. For a partitioned leader, this is its last response.
+    /// Returns the time at which a leader lost leadership. For a partitioned leader, this is when
+    /// it last received a response.
     fn leadership_end(&self, leader: &Leader) -> u64 {
         let last_response_us = self.progress.last_response_us.max(leader.since);
         let state = self.servers[leader.server].state.as_ref();
@@ -272,9 +274,9 @@ impl Cluster {
         self.now.saturating_sub(us) < STALL_US
     }
 
-    /// Returns when the tester's cleanup stopped a server, or the current time if it is running.
-    /// Returns `None` if it has been down for longer.
-    fn ran_until(&self, id: usize) -> Option<u64> {
+    /// Returns the current time if a server is running, or its stop time if it stopped within the
+    /// last `STALL_US`, as in the tester's cleanup. Returns `None` if it has been down for longer.
+    fn last_running_time(&self, id: usize) -> Option<u64> {
         let until = self.progress.down.get(&id).copied().unwrap_or(self.now);
         self.is_recent(until).then_some(until)
     }
@@ -305,7 +307,7 @@ impl Cluster {
 
     fn leader_moment(&self, leader: &Leader) -> Moment {
         let event = Event::Leads { term: leader.term };
-        self.moment(leader.step, event, Field::Leads, false)
+        self.build_moment(leader.step, event, Field::Leads, false)
     }
 
     /// Detects a leader that does not commit proposed commands.
@@ -317,7 +319,8 @@ impl Cluster {
             .members
             .map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
         let since = leader.since.max(progress.commit.1).max(proposed_us);
-        // The commands may have been proposed to an earlier leader.
+        // Only count commands in this leader's log, because others may have been proposed to an
+        // earlier leader.
         let is_stuck = progress.command.0.min(state.last.unwrap_or(u64::MAX)) > progress.commit.0;
         if !is_stuck || self.is_recent(since) {
             return None;
@@ -330,7 +333,8 @@ impl Cluster {
         let most = rejected.clone().max_by_key(|(_, streak)| streak.count);
         let mut moments = vec![self.leader_moment(leader)];
         let (kind, code) = if let Some((_, most)) = most {
-            // The description has room for only one index and one count.
+            // The message shows a single index and count, so keep only the followers that reject
+            // the same index.
             let rejected = rejected.filter(|(_, streak)| streak.previous == most.previous);
             let times = rejected.clone().map(|(_, streak)| streak.count).min()?;
             let by = to_server_ids(rejected.clone().map(|((_, follower), _)| *follower));
@@ -356,7 +360,7 @@ impl Cluster {
         } else if let Some(lagging) = self.lagging_followers(leader.server) {
             (StallKind::Lagging(lagging), None)
         } else if state.members.is_none() && !self.is_recent(progress.last_response_us) {
-            // TinyKV traces omit heartbeat responses.
+            // TinyKV is excluded here because its traces omit heartbeat responses.
             (StallKind::NoResponses { leader: id }, None)
         } else {
             let by = to_server_ids(progress.accepted.iter().copied());
@@ -383,14 +387,15 @@ impl Cluster {
             // Blocked TinyKV stores are reported separately.
             server.current().filter(|now| now.members.is_none())?;
             let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
-            // After a restart, the tester reads the snapshot itself.
+            // Count the snapshot as applied, because after a restart the tester loads it directly,
+            // without an apply message.
             let applied = if applied > 0 {
                 applied
             } else {
                 server.current()?.snapshot()
             };
             let updated_us = server.current()?.us.max(since);
-            let waits = self.ran_until(id)?.saturating_sub(updated_us) >= STALL_US;
+            let waits = self.last_running_time(id)?.saturating_sub(updated_us) >= STALL_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
             is_stuck.then(|| Stall {
                 since_us: updated_us,
@@ -422,11 +427,13 @@ impl Cluster {
         })
     }
 
-    /// Finds the first candidate since the last leader that won a majority.
+    /// Detects a candidate that won a majority after the last known leader but never acted as
+    /// leader.
     fn detect_inactive_winner(&self) -> Option<StallKind> {
         let mut granted = self.progress.election.granted.iter();
-        let wins =
-            |id, votes: usize| votes * 2 > self.group_size(id) && self.ran_until(id).is_some();
+        let wins = |id, votes: usize| {
+            votes * 2 > self.group_size(id) && self.last_running_time(id).is_some()
+        };
         let (&(term, id), _) = granted.find(|((_, id), voters)| wins(*id, voters.len()))?;
         let candidate = u32::try_from(id).ok()?;
         Some(StallKind::WinnerInactive { candidate, term })

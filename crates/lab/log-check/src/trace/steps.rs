@@ -27,13 +27,14 @@ pub(super) struct Step {
     pub(super) server: usize,
     /// The same server's previous state line in this incarnation, or 0 if there is none.
     pub(super) before: u32,
-    /// For a state, the message being handled, if known. For a response, the request.
+    /// For a state line, the request that the server was handling, if known. For a response line,
+    /// the request that it answers.
     pub(super) handled: Option<HandledRpc>,
     text: Box<[u8]>,
 }
 
 impl Step {
-    /// Parses the line again.
+    /// Parses the stored text of the line.
     pub(super) fn line(&self) -> Option<Line<'_>> {
         Timed::parse(&self.text).map(|timed| timed.line)
     }

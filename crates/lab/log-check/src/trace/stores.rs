@@ -49,8 +49,9 @@ struct SavedPeer {
     applied: Option<(u64, RawLine)>,
     /// The line that reported the peer's removal.
     removed: Option<RawLine>,
-    /// After a start or a snapshot, the data can be ahead of the applied index until it reaches
-    /// this index. Replaying a write is harmless.
+    /// Data is not compared with other stores below this applied index. After a start or a
+    /// snapshot, a peer's data can be ahead of its applied index, and replaying those writes is
+    /// harmless.
     replays_until: u64,
     /// Whether the peer has restarted since it last persisted its applied index.
     has_restarted: bool,
@@ -75,14 +76,16 @@ const MAX_INDEXES: usize = 512;
 /// The persisted state of all stores.
 #[derive(Debug, Default)]
 pub(super) struct Stores {
-    /// Keyed by region and store.
+    /// The persisted state of each peer, keyed by region and store.
     peers: BTreeMap<(u32, u32), SavedPeer>,
-    /// Keyed by region and applied index.
+    /// The reference data that other stores are compared with, keyed by region and applied index.
     data: BTreeMap<u32, BTreeMap<u64, Data>>,
-    /// The first response to a request whose duplicate response follows in the next line.
+    /// The original response to a request that was answered twice. The next trace line reports the
+    /// duplicate.
     first_response: Option<RawLine>,
-    /// Whether `Prs` differed from a region before any conf change or snapshot. If so, the
-    /// implementation tracks members elsewhere. Some populate `Prs` only on the leader.
+    /// Whether the Raft progress map (`Prs`) differed from a region before any conf change or
+    /// snapshot. If so, the implementation tracks members elsewhere, or populates `Prs` only on the
+    /// leader.
     has_own_members: bool,
 }
 
@@ -95,7 +98,7 @@ impl Region {
         !ends_before(self, other) && !ends_before(other, self)
     }
 
-    /// Validates the region in isolation.
+    /// Checks that the key range is not empty and that no two peers share a store.
     fn validate(&self, region: u32) -> Option<StoreViolation> {
         let (start, end) = &self.keys;
         if !end.is_empty() && end <= start {
@@ -184,7 +187,7 @@ impl Stores {
         );
     }
 
-    /// Processes a store write. `region` is the line's group.
+    /// Processes a write that a store made to disk for `region`.
     pub(super) fn on_write(
         &mut self,
         (region, us): (u32, u64),
@@ -241,8 +244,8 @@ impl Stores {
         }
     }
 
-    /// Processes a write of the applied index or data. Returns any violation with its first line
-    /// and that line's peer.
+    /// Processes a write of the applied index or data. On a violation, also returns the earlier of
+    /// the two conflicting lines and the peer that logged it.
     fn on_applied(
         &mut self,
         key: (u32, u32),
@@ -275,7 +278,8 @@ impl Stores {
         if commit.is_none() {
             peer.replays_until = group.progress.highest_commit();
         }
-        // If the commit index decreases during an apply, that is reported instead.
+        // Use the higher commit index, so that a decrease during an apply is not misreported as an
+        // early apply.
         let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
         let found = peer.check_apply(index, commit, rows, raw.clone());
         let found = found.map(|(violation, first)| (violation, first, line.server));
@@ -314,7 +318,7 @@ impl Stores {
     }
 
     /// Checks a region against its replicas on other stores and against the other regions on its
-    /// store. Returns any violation with its first line and that line's peer.
+    /// store. On a violation, also returns the conflicting line and the peer that logged it.
     fn find_conflict(
         &self,
         key: (u32, u32),
@@ -356,7 +360,8 @@ impl SavedPeer {
         if new.version < old.version || new.conf < old.conf {
             return Some((StoreViolation::EpochDecreased { from, to }, old.raw));
         }
-        // A snapshot can skip two changes that cancel out, but a single change must be visible.
+        // If `conf_ver` increases by exactly one, the members must differ. A larger increase can
+        // come from a snapshot that skips two changes that cancel out.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
         let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
         (is_one_change && new.members == old.members).then_some((violation, old.raw))
@@ -436,7 +441,8 @@ impl Cluster {
         let server = |id: u32| usize::try_from(id).unwrap_or(usize::MAX);
         let (one, other) = (server(one), server(other));
         if let StoreViolation::DataAfterIndex { index: late } = violation {
-            // The earlier comparison ran before all of the data was written.
+            // Drop any data mismatch at this index, because the comparison ran before all of the
+            // data was written.
             self.violations.retain(|found| match found.anomaly {
                 Anomaly::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
                 _ => true,
@@ -447,6 +453,6 @@ impl Cluster {
             true => earlier,
             false => self.steps.push((us, other), 0, None, second),
         };
-        self.report(Anomaly::Store(violation), (earlier, later), (one, other));
+        self.report_violation(Anomaly::Store(violation), (earlier, later), (one, other));
     }
 }

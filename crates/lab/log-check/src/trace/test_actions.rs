@@ -45,16 +45,16 @@ pub struct TestActions {
 }
 
 impl TestActions {
-    /// Applies the next event of a run.
+    /// Records the fault that a trace event injects or heals, if any.
     pub fn record(&mut self, timed: &Timed<'_>) {
         if let Some(fault) = self.track_fault(&timed.line, timed.group) {
-            self.push(timed.us, fault, timed.line.test_location());
+            self.push_or_merge(timed.us, fault, timed.line.test_location());
         }
     }
 
     /// Returns the actions up to time `us`, oldest first.
     #[must_use]
-    pub fn until(&self, us: u64) -> &[TestAction] {
+    pub fn actions_until(&self, us: u64) -> &[TestAction] {
         &self.all[..self.all.partition_point(|action| action.us <= us)]
     }
 
@@ -101,7 +101,7 @@ impl TestActions {
         (was_up && self.cut.insert((from, to))).then_some(Fault::Cut(both))
     }
 
-    fn push(&mut self, us: u64, fault: Fault, code: Option<Code>) {
+    fn push_or_merge(&mut self, us: u64, fault: Fault, code: Option<Code>) {
         let is_near = |action: &&mut TestAction| us.saturating_sub(action.us) <= MERGE_WINDOW_US;
         let near = self.all.iter_mut().rev().take_while(is_near);
         for action in near.filter(|action| action.code == code) {
@@ -130,7 +130,7 @@ impl Fault {
 mod tests {
     use super::*;
 
-    const RUN: &str = r#"{"us":1,"net":"Reliable","on":true,"at":"test_test.go:14"}
+    const SAMPLE_TRACE: &str = r#"{"us":1,"net":"Reliable","on":true,"at":"test_test.go:14"}
 {"us":2,"start":0,"life":1,"of":3,"at":"test_test.go:14"}
 {"us":2,"link":[0,1],"up":false,"at":"test_test.go:14"}
 {"us":3,"link":[0,1],"up":true,"at":"test_test.go:14"}
@@ -147,12 +147,16 @@ mod tests {
     #[test]
     fn merges_actions_by_line_and_skips_setup() {
         let mut actions = TestActions::default();
-        trace::events(RUN.as_bytes()).for_each(|timed| actions.record(&timed));
+        trace::events(SAMPLE_TRACE.as_bytes()).for_each(|timed| actions.record(&timed));
         let summarize = |action: &TestAction| {
             let line = action.code.as_ref().map(|code| code.line);
             (action.fault.clone(), line)
         };
-        let all: Vec<_> = actions.until(u64::MAX).iter().map(summarize).collect();
+        let all: Vec<_> = actions
+            .actions_until(u64::MAX)
+            .iter()
+            .map(summarize)
+            .collect();
         let expected = [
             (Fault::Cut([(0, 1), (1, 2)].into()), Some(62)),
             (Fault::Crash([1].into()), Some(62)),
@@ -161,6 +165,6 @@ mod tests {
             (Fault::Unreliable(true), None),
         ];
         assert_eq!(all, expected);
-        assert_eq!(actions.until(4_999), []);
+        assert_eq!(actions.actions_until(4_999), []);
     }
 }

@@ -29,7 +29,8 @@ fn detects_vote_violations_in_etcd_log() {
         report(&etcd_log()).verdict,
         Verdict::Violation(Grade::Definite)
     );
-    // With a restart in between, the first vote may never have been persisted.
+    // A restart between the two votes is not a violation, because the first vote may never have
+    // been persisted.
     let restart = etcd_log().replace(
         "8a1f00000000000c became leader",
         "newRaft 9b2e00000000000d [",
@@ -72,7 +73,7 @@ fn tikv_and_tinykv_regions_are_checked_separately() {
         assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
         assert_eq!(
             en(&clean.headline),
-            "No violations found in what was checked: 2 servers, 2 terms, 2 lines from etcd or TiKV"
+            "No violations found. Checked: 2 servers, 2 terms, 2 lines from etcd or TiKV"
         );
         let one = line(12, 10) + &line(13, 10);
         assert_eq!(find_violation(&one), Some(("R1", vec![1, 2])));

@@ -7,11 +7,11 @@ use log_check::Verdict;
 
 use super::support::{en, find_violation, report};
 
-const DOCS: &str = include_str!("../../../../../docs/reference/log-formats.md");
+const LOG_FORMATS_DOC: &str = include_str!("../../../../../docs/reference/log-formats.md");
 
 /// Extracts the code block for `language` from the docs.
 fn code_block(language: &str) -> &'static str {
-    let (_, after) = DOCS
+    let (_, after) = LOG_FORMATS_DOC
         .split_once(&format!("```{language}\n"))
         .expect("docs should contain the code block");
     after.split_once("```").expect("unterminated code block").0
@@ -248,7 +248,7 @@ fn documented_go_helper_logs_checkable_states() {
         let clean = report(&run_go_raft(&program, seed, "none"));
         assert_eq!(clean.verdict, Verdict::Clean, "seed {seed}: {clean:?}");
         let titles: Vec<_> = clean.sections.iter().map(|it| en(&it.title)).collect();
-        assert_eq!(titles, ["Where it stopped", "Checked"], "seed {seed}");
+        assert_eq!(titles, ["Last progress", "Checked"], "seed {seed}");
     }
     // Both bugs depend on timing. These seeds trigger them.
     for (bug, seed, rule) in [("old-votes-win", 13, "R9"), ("old-leader-sends", 60, "R7")] {

@@ -48,7 +48,7 @@ fn free_text_recommends_raftkit() {
     let report = report(&dedent(FREE_TEXT));
     assert_eq!(report.verdict, Verdict::NoData);
     assert_inconclusive(&report);
-    // The tester's error line is still extracted for the symptom finder.
+    // The tester's error line is still extracted, so that it can be matched against known symptoms.
     let reason = report.reason.expect("expected a failure reason");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
     assert!(
@@ -64,7 +64,7 @@ fn clean_report_summarizes_what_was_checked() {
     assert_eq!((clean.verdict, clean.kit), (Verdict::Clean, None));
     assert_eq!(
         en(&clean.headline),
-        "No violations found in what was checked: 2 servers, 1 term, 3 state lines"
+        "No violations found. Checked: 2 servers, 1 term, 3 state lines"
     );
     let passed = "--- PASS: TestA (1.0s)\n";
     let next = CLEAN_LOG
@@ -73,7 +73,7 @@ fn clean_report_summarizes_what_was_checked() {
     let two = report(&(dedent(CLEAN_LOG) + passed + &dedent(&next) + passed));
     assert_eq!(
         en(&two.headline),
-        "No violations found in what was checked: 2 tests, 4 servers, 2 terms, 6 state lines"
+        "No violations found. Checked: 2 tests, 4 servers, 2 terms, 6 state lines"
     );
 }
 
@@ -96,23 +96,23 @@ fn failed_test_makes_log_inconclusive() {
 }
 
 /// Two leaders in one term, with no votes logged.
-const NO_VOTES: &str = r#"
+const TWO_LEADERS_LOG: &str = r#"
 {"id":0,"life":"a","term":2,"leads":true}
 {"id":1,"life":"b","term":2,"leads":true}
 "#;
 
 #[test]
-fn two_leaders_without_votes_need_single_group_test() {
-    let open = report(&dedent(NO_VOTES));
+fn two_leaders_are_inconclusive_if_group_is_unknown() {
+    let open = report(&dedent(TWO_LEADERS_LOG));
     assert_inconclusive(&open);
     let unchecked = unchecked_lines(&open);
     assert!(
         unchecked[0].contains("S0 and S1 are both leaders in term 2"),
         "{unchecked:?}"
     );
-    let lab = "Test (3A): initial election ...\n".to_owned() + &dedent(NO_VOTES);
+    let lab = "Test (3A): initial election ...\n".to_owned() + &dedent(TWO_LEADERS_LOG);
     assert_eq!(find_violation(&lab), Some(("R1", vec![2, 3])));
-    let failed = dedent(NO_VOTES) + "--- FAIL: TestInitialElection3A (5.01s)\n";
+    let failed = dedent(TWO_LEADERS_LOG) + "--- FAIL: TestInitialElection3A (5.01s)\n";
     assert_inconclusive(&report(&failed));
 }
 
@@ -198,15 +198,16 @@ fn reports_lines_without_incarnation() {
     );
 }
 
-/// Returns a test that contains a correct election, with unique incarnation IDs.
-fn test_run(nth: usize, result: &str) -> String {
+/// Returns the log of one test with a correct election. `nth` makes its name and incarnation IDs
+/// unique.
+fn single_test_log(nth: usize, result: &str) -> String {
     let states = dedent(CLEAN_LOG).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
     format!("=== RUN   Test{nth}\n{states}--- {result}: Test{nth} (1.0s)\n")
 }
 
 #[test]
 fn skipped_test_is_not_listed_as_passed() {
-    let report = report(&(test_run(0, "PASS") + &test_run(1, "SKIP")));
+    let report = report(&(single_test_log(0, "PASS") + &single_test_log(1, "SKIP")));
     let mut lines = report
         .sections
         .iter()
@@ -220,15 +221,15 @@ fn skipped_test_is_not_listed_as_passed() {
 
 #[test]
 fn tests_beyond_the_limit_make_the_log_inconclusive() {
-    let passed: String = (0..500).map(|nth| test_run(nth, "PASS")).collect();
+    let passed: String = (0..500).map(|nth| single_test_log(nth, "PASS")).collect();
     assert_eq!(report(&passed).verdict, Verdict::Clean);
-    assert_inconclusive(&report(&(passed + &test_run(500, "FAIL"))));
+    assert_inconclusive(&report(&(passed + &single_test_log(500, "FAIL"))));
 }
 
 #[test]
 fn unchecked_test_makes_the_log_inconclusive() {
     let shards = "Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG);
-    assert_inconclusive(&report(&(test_run(0, "PASS") + &shards)));
+    assert_inconclusive(&report(&(single_test_log(0, "PASS") + &shards)));
 }
 
 #[test]
@@ -236,7 +237,7 @@ fn unread_files_make_the_log_inconclusive() {
     let mut check = log_check::LogCheck::new();
     for nth in 0..=log_check::MAX_FILES {
         if check.start_file("raft.log") {
-            check.read(test_run(nth, "PASS").as_bytes());
+            check.read(single_test_log(nth, "PASS").as_bytes());
         }
     }
     assert_inconclusive(&check.report(&mut |_| Vec::new()));

@@ -1,4 +1,4 @@
-//! The checkers' message keys match the Fluent files.
+//! Tests that the message keys in the checkers' code match the Fluent files.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use i18n::Lang;
 
-/// The code that creates messages, relative to the repository.
-const SOURCES: [&str; 3] = [
+/// Paths of the source code that creates messages, relative to the repository root.
+const SOURCE_PATHS: [&str; 3] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/dev/cli/src/check_raft.rs",
@@ -19,7 +19,7 @@ fn repo_path(path: &str) -> PathBuf {
         .join(path)
 }
 
-/// The content of a file, or of all files in a directory.
+/// Returns the contents of a file, or the concatenated contents of all files in a directory.
 fn read_recursively(path: &Path) -> String {
     match fs::read_dir(path) {
         Ok(entries) => entries
@@ -29,7 +29,7 @@ fn read_recursively(path: &Path) -> String {
     }
 }
 
-/// The variables of each message.
+/// Returns the variable names that each Fluent message uses, keyed by message key.
 fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
     let file = read_recursively(&repo_path(&format!(
         "www/locales/checker.{}.ftl",
@@ -68,7 +68,7 @@ fn keys_in_the_code_match_the_fluent_file() {
         .iter()
         .filter_map(|key| key.split('-').next())
         .collect();
-    let code = SOURCES
+    let code = SOURCE_PATHS
         .map(|path| read_recursively(&repo_path(path)))
         .concat();
     let is_key = |literal: &&str| {

@@ -6,67 +6,67 @@ use types::codec;
 use super::support::{dedent, find_violation, report, violation_title};
 
 /// An election whose votes prove that all three servers belong to one group.
-const ELECTION: &str = r#"
+const ELECTION_LOG: &str = r#"
 {"id":0,"life":1,"term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":1,"life":1,"term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":2,"life":1,"term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":0,"life":1,"term":1,"vote":0,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
 "#;
 
-fn after_election(more: &str) -> String {
-    dedent(ELECTION) + &dedent(more)
+fn log_after_election(more: &str) -> String {
+    dedent(ELECTION_LOG) + &dedent(more)
 }
 
 #[test]
 fn detects_two_leaders_in_one_term() {
-    let log = after_election(r#"{"id":1,"life":1,"term":1,"leads":true}"#);
+    let log = log_after_election(r#"{"id":1,"life":1,"term":1,"leads":true}"#);
     assert_eq!(find_violation(&log), Some(("R1", vec![4, 5])));
     // Without a connecting vote, the server may be in another group, as is common in TinyKV logs.
-    let other = after_election(r#"{"id":7,"life":1,"term":1,"vote":7,"leads":true}"#);
+    let other = log_after_election(r#"{"id":7,"life":1,"term":1,"vote":7,"leads":true}"#);
     assert_eq!(find_violation(&other), None);
 }
 
 #[test]
 fn detects_double_and_cleared_votes() {
-    let twice = after_election(r#"{"id":1,"life":1,"term":1,"vote":2}"#);
+    let twice = log_after_election(r#"{"id":1,"life":1,"term":1,"vote":2}"#);
     assert_eq!(find_violation(&twice), Some(("R9", vec![2, 5])));
     assert_eq!(
         violation_title(&twice),
         "S1 votes twice in term 1: for S0, then for S2"
     );
-    let forgotten = after_election(r#"{"id":1,"life":1,"term":1,"vote":-1}"#);
+    let forgotten = log_after_election(r#"{"id":1,"life":1,"term":1,"vote":-1}"#);
     assert_eq!(
         violation_title(&forgotten),
-        "S1 voted for S0 in term 1 but loses that vote in the same term"
+        "S1 clears its vote for S0 while still in term 1"
     );
     // A new term allows a new vote, and after a restart the persisted vote is unknown.
-    let next = after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
+    let next = log_after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
     assert_eq!(find_violation(&next), None);
-    let restart = after_election(r#"{"id":1,"life":2,"term":1,"vote":2}"#);
+    let restart = log_after_election(r#"{"id":1,"life":2,"term":1,"vote":2}"#);
     assert_eq!(find_violation(&restart), None);
 }
 
 #[test]
 fn detects_leader_that_voted_for_another() {
-    let log = after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
+    let log = log_after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
     assert_eq!(
         violation_title(&log),
         "S0 and S2 are both leaders in term 1"
     );
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#,
     );
     assert_eq!(find_violation(&log), Some(("R9", vec![5, 6])));
     assert_eq!(
         violation_title(&log),
-        "S2 is leader in term 2 but voted for S1 in that term"
+        "S2 is leader in term 2 despite voting for S1 in that term"
     );
 }
 
 #[test]
 fn detects_leader_truncating_its_log() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":5,"log":[[0,0],[1,1],[4,3]]}"#,
     );
@@ -80,13 +80,13 @@ fn detects_leader_truncating_its_log() {
 
 #[test]
 fn detects_term_starting_at_two_indexes() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":1,"life":1,"term":3,"leads":false,"commit":1,"last":6,"log":[[0,0],[1,1],[6,3]]}"#,
     );
     assert_eq!(find_violation(&log), Some(("R3", vec![5, 6])));
     // After a snapshot, the entry before the log may be a placeholder of any term.
-    let snapshot = after_election(
+    let snapshot = log_after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":1,"life":1,"term":3,"leads":false,"commit":5,"last":6,"log":[[5,0],[6,3]]}"#,
     );
@@ -95,7 +95,7 @@ fn detects_term_starting_at_two_indexes() {
 
 #[test]
 fn detects_leader_missing_committed_entry() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":0,"life":1,"term":1,"leads":true,"commit":3,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":2,"leads":true,"commit":1,"last":2,"log":[[0,0],[1,1]]}"#,
     );
@@ -109,12 +109,12 @@ fn detects_leader_missing_committed_entry() {
 
 #[test]
 fn detects_changed_or_lost_committed_entries() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":2,"life":1,"term":3,"commit":3,"last":4,"log":[[0,0],[1,1]]}"#,
     );
     assert_eq!(find_violation(&log), Some(("R7", vec![5, 6])));
-    let lost = after_election(
+    let lost = log_after_election(
         r#"{"id":1,"life":1,"term":3,"commit":5,"last":5,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":3,"commit":5,"last":4,"log":[[0,0],[1,1],[3,2]]}"#,
     );
@@ -122,7 +122,7 @@ fn detects_changed_or_lost_committed_entries() {
         violation_title(&lost),
         "S1 loses entry 5, which it had committed"
     );
-    let replaced = after_election(
+    let replaced = log_after_election(
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#,
     );
@@ -133,9 +133,9 @@ fn detects_changed_or_lost_committed_entries() {
 }
 
 #[test]
-fn demo_matches_violation() {
+fn report_links_demo_of_matching_bug() {
     let bug = |lines: &str| {
-        let proof = report(&after_election(lines))
+        let proof = report(&log_after_election(lines))
             .proof
             .expect("expected a violation");
         proof.demos[0].bug.clone()
@@ -155,7 +155,7 @@ fn demo_matches_violation() {
 
 #[test]
 fn detects_commit_of_old_term_entry() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":0,"life":1,"term":4,"leads":true,"commit":1,"last":3,"log":[[0,0],[1,1],[2,2]]}
            {"id":0,"life":1,"term":4,"leads":true,"commit":2,"last":3,"log":[[0,0],[1,1],[2,2]]}"#,
     );
@@ -164,15 +164,15 @@ fn detects_commit_of_old_term_entry() {
 
 #[test]
 fn detects_decreasing_term_and_commit_index() {
-    let log = after_election(r#"{"id":0,"life":1,"term":0,"leads":true,"commit":0}"#);
+    let log = log_after_election(r#"{"id":0,"life":1,"term":0,"leads":true,"commit":0}"#);
     assert_eq!(find_violation(&log), Some(("R8", vec![4, 5])));
-    let commit = after_election(
+    let commit = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":3,"last":9,"log":[[0,0],[1,1]]}"#,
     );
     assert_eq!(find_violation(&commit), Some(("R8", vec![5, 6])));
     // Go may reuse the old server's address after a restart.
-    let restart = after_election(
+    let restart = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":0,"last":9,"log":[[0,0],[1,1]]}"#,
     );
@@ -181,12 +181,12 @@ fn detects_decreasing_term_and_commit_index() {
 
 #[test]
 fn detects_commit_or_applied_index_out_of_range() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":5,"last":3,"log":[[0,0],[1,1]]}"#,
     );
     assert_eq!(find_violation(&log), Some(("R10", vec![5, 6])));
-    let applied = after_election(
+    let applied = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"applied":2,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":2,"applied":3,"last":3,"log":[[0,0],[1,1]]}"#,
     );
@@ -195,7 +195,7 @@ fn detects_commit_or_applied_index_out_of_range() {
 
 #[test]
 fn detects_state_machine_divergence() {
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"applied":2,"sum":"ab"}
            {"id":2,"life":1,"term":1,"commit":2,"applied":2,"sum":"ac"}"#,
     );
@@ -205,13 +205,13 @@ fn detects_state_machine_divergence() {
 #[test]
 fn allows_snapshot_relative_indexes() {
     // Indexes are relative to the snapshot, which covers entries 1 to 10.
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":10,"last":24,"log":[[0,0],[1,1],[8,3]]}
            {"id":0,"life":1,"term":3,"leads":true,"commit":10,"last":14,"log":[[0,3]]}
            {"id":1,"life":1,"term":3,"commit":10,"last":24,"log":[[0,0],[1,1],[8,3]]}"#,
     );
     assert_eq!(find_violation(&log), None);
-    let placeholder = after_election(
+    let placeholder = log_after_election(
         r#"{"id":0,"life":1,"term":1,"leads":true,"commit":10,"last":24,"log":[[0,0],[1,1]]}
            {"id":0,"life":1,"term":1,"leads":true,"commit":10,"last":14,"log":[[0,0],[1,1]]}"#,
     );
@@ -220,14 +220,14 @@ fn allows_snapshot_relative_indexes() {
 
 #[test]
 fn tests_in_one_file_are_checked_separately() {
-    let next = ELECTION
+    let next = ELECTION_LOG
         .replace("\"life\":1", "\"life\":2")
         .replace("\"vote\":0", "\"vote\":1");
     let next = next
         .replace("\"id\":0", "\"id\":9")
         .replace("\"id\":1", "\"id\":0");
     let next = next.replace("\"id\":9", "\"id\":1");
-    let log = |between: &str| dedent(ELECTION) + between + &dedent(&next);
+    let log = |between: &str| dedent(ELECTION_LOG) + between + &dedent(&next);
     for between in [
         "xx  ... Passed --   3.1  3   58   16304    0\n",
         "--- FAIL: TestInitialElection3A (5.01s)\n",
@@ -251,14 +251,14 @@ fn new_run_starts_when_all_servers_are_empty() {
             )
         })
     };
-    let second = ELECTION
+    let second = ELECTION_LOG
         .replace("\"life\":1", "\"life\":2")
         .replace("\"vote\":0", "\"vote\":2");
     let second = second.replace(
         "\"id\":0,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
         "\"id\":2,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
     );
-    let log = dedent(ELECTION) + &blank(2).collect::<String>() + &dedent(&second);
+    let log = dedent(ELECTION_LOG) + &blank(2).collect::<String>() + &dedent(&second);
     assert_eq!(find_violation(&log), None);
 }
 
@@ -268,13 +268,13 @@ fn duplicate_server_names_are_not_a_violation() {
         {"id":0,"life":8,"term":1,"vote":1,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
         {"id":1,"life":8,"term":1,"vote":1,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
         {"id":1,"life":1,"term":1,"vote":0,"leads":false,"commit":1,"last":1,"log":[[0,0],[1,1]]}"#;
-    assert_eq!(find_violation(&after_election(other)), None);
+    assert_eq!(find_violation(&log_after_election(other)), None);
 }
 
 #[test]
 fn allows_vote_left_over_from_previous_term() {
     // The implementation stores the vote's term separately and never clears the vote.
-    let log = after_election(
+    let log = log_after_election(
         r#"{"id":1,"life":1,"term":2,"vote":0}
            {"id":1,"life":1,"term":2,"vote":2}"#,
     );
@@ -284,7 +284,7 @@ fn allows_vote_left_over_from_previous_term() {
 }
 
 #[test]
-fn converts_run_to_trace_with_proof_moments() {
+fn converts_log_to_trace_and_marks_proof_lines() {
     let log = dedent(
         r#"{"us":10,"id":0,"life":1,"term":1,"vote":0,"leads":true,"last":2,"log":[[0,0],[1,1]]}
            {"us":20,"id":1,"life":1,"term":1,"vote":0,"last":1,"log":[[0,0],[1,1]]}
@@ -305,7 +305,7 @@ fn converts_run_to_trace_with_proof_moments() {
 
 #[test]
 fn lines_without_timestamps_are_one_ms_apart() {
-    let run = logged_run(&after_election(r#"{"id":0,"life":2,"term":3}"#));
+    let run = logged_run(&log_after_election(r#"{"id":0,"life":2,"term":3}"#));
     assert!(!run.has_times && run.moments.is_empty());
     assert_eq!(run.end_us, 5_000);
     let trace = String::from_utf8_lossy(&run.lines);

@@ -9,12 +9,12 @@ pub(crate) fn dedent(text: &str) -> String {
     lines.map(|line| format!("{line}\n")).collect()
 }
 
-/// The English text of a message.
+/// Translates a message to English.
 pub(crate) fn en(message: &Message) -> String {
     log_check::locale(Lang::En).translate(message)
 }
 
-/// The Chinese text of a message.
+/// Translates a message to Chinese.
 pub(crate) fn zh(message: &Message) -> String {
     log_check::locale(Lang::Zh).translate(message)
 }

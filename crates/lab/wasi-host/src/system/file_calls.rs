@@ -11,15 +11,15 @@ const OUTPUT_FDS: [u32; 2] = [1, 2];
 /// File descriptor of standard input; see [`System::push_stdin`].
 const STDIN_FD: u32 = 0;
 /// File descriptor of `/`, the only preopened directory.
-const ROOT: u32 = 3;
+const ROOT_FD: u32 = 3;
 
 /// WASI `filetype` values.
-const DEVICE: u8 = 2;
-const DIRECTORY: u8 = 3;
-const FILE: u8 = 4;
+const FILETYPE_CHARACTER_DEVICE: u8 = 2;
+const FILETYPE_DIRECTORY: u8 = 3;
+const FILETYPE_REGULAR_FILE: u8 = 4;
 
 /// Size of a `dirent`, excluding the name that follows it.
-const ENTRY_SIZE: usize = 24;
+const DIRENT_SIZE: usize = 24;
 
 impl System {
     /// Writes to a file. Standard output and standard error are line-buffered.
@@ -66,7 +66,7 @@ impl System {
     ) -> Result {
         let mut bytes = Vec::new();
         gather(memory, list, &mut bytes)?;
-        self.files.write(file, at, &bytes, self.time_of_day())?;
+        self.files.write(file, at, &bytes, self.wall_clock_ns())?;
         memory.write_u32(result_ptr, length_u32(bytes.len()));
         Ok(())
     }
@@ -131,21 +131,21 @@ impl System {
     /// Closes a file descriptor. The standard streams stay open.
     pub fn fd_close(&mut self, file: u32) -> Result {
         match file {
-            0..ROOT => Ok(()),
+            0..ROOT_FD => Ok(()),
             _ => self.files.close(file),
         }
     }
 
     /// Implements `fd_sync` and `fd_datasync`, which only validate the file descriptor.
     pub fn fd_sync(&self, file: u32) -> Result {
-        self.files.stat_open(file).map(drop)
+        self.files.stat_fd(file).map(drop)
     }
 
     /// Reports the file type. The standard streams are character devices.
     pub fn fd_fdstat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         let kind = match file {
-            0..ROOT => DEVICE,
-            _ => file_type(&self.files.stat_open(file)?),
+            0..ROOT_FD => FILETYPE_CHARACTER_DEVICE,
+            _ => file_type(&self.files.stat_fd(file)?),
         };
         memory.write(at, &[0; 24]);
         memory.write(at, &[kind]);
@@ -156,8 +156,8 @@ impl System {
     pub fn fd_filestat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         memory.write(at, &[0; 64]);
         match file {
-            0..ROOT => memory.write(at.wrapping_add(16), &[DEVICE]),
-            _ => write_stat(memory, at, &self.files.stat_open(file)?),
+            0..ROOT_FD => memory.write(at.wrapping_add(16), &[FILETYPE_CHARACTER_DEVICE]),
+            _ => write_stat(memory, at, &self.files.stat_fd(file)?),
         }
         Ok(())
     }
@@ -184,11 +184,15 @@ impl System {
             if bytes.len() >= size {
                 break;
             }
-            let mut entry = [0; ENTRY_SIZE];
+            let mut entry = [0; DIRENT_SIZE];
             entry[..4].copy_from_slice(&node.number.to_le_bytes());
             entry[8..12].copy_from_slice(&node.number.to_le_bytes());
             entry[16..20].copy_from_slice(&length_u32(name.len()).to_le_bytes());
-            entry[20] = if node.is_dir { DIRECTORY } else { FILE };
+            entry[20] = if node.is_dir {
+                FILETYPE_DIRECTORY
+            } else {
+                FILETYPE_REGULAR_FILE
+            };
             bytes.extend(entry);
             bytes.extend(name);
         }
@@ -201,7 +205,7 @@ impl System {
 
     /// Describes the only preopened directory.
     pub fn fd_prestat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
-        if file != ROOT {
+        if file != ROOT_FD {
             return Err(FileError::NotOpen);
         }
         memory.write_u32(at, 0);
@@ -222,7 +226,7 @@ impl System {
         name: [u32; 2],
         at: u32,
     ) -> Result {
-        let stat = self.files.stat(&self.path(memory, dir, name)?)?;
+        let stat = self.files.stat(&self.resolve_path(memory, dir, name)?)?;
         memory.write(at, &[0; 64]);
         write_stat(memory, at, &stat);
         Ok(())
@@ -238,7 +242,7 @@ impl System {
         flags: [u32; 2],
         result_ptr: u32,
     ) -> Result {
-        let path = self.path(memory, dir, name)?;
+        let path = self.resolve_path(memory, dir, name)?;
         memory.write_u32(result_ptr, self.files.open(path, flags[0], flags[1])?);
         Ok(())
     }
@@ -250,7 +254,7 @@ impl System {
         dir: u32,
         name: [u32; 2],
     ) -> Result {
-        let path = self.path(memory, dir, name)?;
+        let path = self.resolve_path(memory, dir, name)?;
         self.files.create_dir(path)
     }
 
@@ -262,7 +266,7 @@ impl System {
         name: [u32; 2],
         is_dir: bool,
     ) -> Result {
-        let path = self.path(memory, dir, name)?;
+        let path = self.resolve_path(memory, dir, name)?;
         self.files.remove(&path, is_dir)
     }
 
@@ -273,13 +277,13 @@ impl System {
         from: (u32, [u32; 2]),
         to: (u32, [u32; 2]),
     ) -> Result {
-        let from = self.path(memory, from.0, from.1)?;
-        let to = self.path(memory, to.0, to.1)?;
+        let from = self.resolve_path(memory, from.0, from.1)?;
+        let to = self.resolve_path(memory, to.0, to.1)?;
         self.files.rename(&from, &to)
     }
 
     /// Reads a name from the program's memory and resolves it to a full path.
-    fn path(
+    fn resolve_path(
         &self,
         memory: &impl Memory,
         dir: u32,
@@ -288,12 +292,16 @@ impl System {
         let [at, size] = name;
         let mut name = Vec::new();
         memory.read(at, size, &mut name);
-        self.files.path(dir, &name)
+        self.files.resolve_path(dir, &name)
     }
 }
 
 fn file_type(stat: &Stat) -> u8 {
-    if stat.node.is_dir { DIRECTORY } else { FILE }
+    if stat.node.is_dir {
+        FILETYPE_DIRECTORY
+    } else {
+        FILETYPE_REGULAR_FILE
+    }
 }
 
 fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
@@ -355,20 +363,20 @@ fn gather(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::system;
+    use super::super::tests::new_system;
     use super::*;
 
-    const NAME: u32 = 400;
+    const NAME_ADDRESS: u32 = 400;
 
     /// Writes a name to memory and returns its address and length.
-    fn name(memory: &mut Vec<u8>, name: &str) -> [u32; 2] {
-        memory.write(NAME, name.as_bytes());
-        [NAME, length_u32(name.len())]
+    fn write_name(memory: &mut Vec<u8>, name: &str) -> [u32; 2] {
+        memory.write(NAME_ADDRESS, name.as_bytes());
+        [NAME_ADDRESS, length_u32(name.len())]
     }
 
     fn open(system: &mut System, memory: &mut Vec<u8>, path: &str, flags: u32) -> u32 {
-        let path = name(memory, path);
-        let opened = system.path_open(memory, ROOT, path, [flags, 0], 0);
+        let path = write_name(memory, path);
+        let opened = system.path_open(memory, ROOT_FD, path, [flags, 0], 0);
         assert_eq!(opened, Ok(()));
         memory.read_u32(0)
     }
@@ -382,7 +390,7 @@ mod tests {
 
     #[test]
     fn stdin_is_consumed_by_reads() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         system.push_stdin(b"crash 1\n");
         let mut read = |size| {
             let list = write_iovec(&mut memory, 200, size);
@@ -398,7 +406,7 @@ mod tests {
 
     #[test]
     fn file_write_and_read_round_trip() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         let file = open(&mut system, &mut memory, "tmp/log", 1);
         memory.write(100, b"hello");
         let list = write_iovec(&mut memory, 100, 5);
@@ -430,7 +438,7 @@ mod tests {
 
     #[test]
     fn readdir_lists_directory_entries() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         for path in ["a/one", "a/three"] {
             open(&mut system, &mut memory, path, 1);
         }
@@ -447,24 +455,27 @@ mod tests {
             (&memory[124..127], &memory[151..156]),
             (b"one".as_slice(), b"three".as_slice())
         );
-        assert_eq!((memory.read_u32(116), memory[120]), (3, FILE));
+        assert_eq!(
+            (memory.read_u32(116), memory[120]),
+            (3, FILETYPE_REGULAR_FILE)
+        );
         let first = memory.read_u32(100).into();
         // A truncated entry is returned again by the next call.
         assert_eq!(list(&system, &mut memory, 30, 0), 30);
         assert_eq!(list(&system, &mut memory, 200, first), 24 + 5);
-        let path = name(&mut memory, "a/three");
+        let path = write_name(&mut memory, "a/three");
         assert_eq!(
-            system.path_filestat_get(&mut memory, ROOT, path, 100),
+            system.path_filestat_get(&mut memory, ROOT_FD, path, 100),
             Ok(())
         );
-        assert_eq!(memory[116], FILE);
-        assert_eq!(system.path_remove(&memory, ROOT, path, false), Ok(()));
+        assert_eq!(memory[116], FILETYPE_REGULAR_FILE);
+        assert_eq!(system.path_remove(&memory, ROOT_FD, path, false), Ok(()));
         assert_eq!(list(&system, &mut memory, 200, first), 0);
     }
 
     #[test]
     fn invalid_addresses_and_sizes_do_not_panic() {
-        let (mut system, mut memory) = system();
+        let (mut system, mut memory) = new_system();
         let file = open(&mut system, &mut memory, "a", 1);
         for at in [500, u32::MAX] {
             for list in [
@@ -477,14 +488,14 @@ mod tests {
                     let _ = system.fd_read(&mut memory, file, list, at);
                 }
             }
-            let _ = system.path_filestat_get(&mut memory, ROOT, [at, at], at);
+            let _ = system.path_filestat_get(&mut memory, ROOT_FD, [at, at], at);
             let _ = system.fd_filestat_get(&mut memory, file, at);
-            let _ = system.fd_readdir(&mut memory, ROOT, [at, at], 0, at);
+            let _ = system.fd_readdir(&mut memory, ROOT_FD, [at, at], 0, at);
         }
         assert!(
             system
                 .files
-                .stat_open(file)
+                .stat_fd(file)
                 .is_ok_and(|stat| stat.size < 1_000)
         );
     }

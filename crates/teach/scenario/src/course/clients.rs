@@ -60,12 +60,13 @@ pub(super) struct Client {
 }
 
 impl Client {
-    /// The first client reuses the page's client ID, so its operations appear in the UI.
+    /// Returns the client's ID. The first client reuses the ID of the UI's client, so its
+    /// operations appear in the UI.
     const fn id(&self) -> ClientId {
         ClientId::new(UI_CLIENT.get() + self.index)
     }
 
-    fn key(&self, value: u64) -> Bytes {
+    fn scan_key(&self, value: u64) -> Bytes {
         Bytes::from(format!("{} {value:08}", self.index))
     }
 
@@ -73,14 +74,14 @@ impl Client {
         Bytes::from(self.index.to_string())
     }
 
-    fn value(&self) -> Bytes {
+    fn next_value(&self) -> Bytes {
         Bytes::from(format!("x {} {} y", self.index, self.written))
     }
 
     /// Returns a command that reads everything this client has written.
     fn read_command(&self) -> Command {
         match self.mix {
-            Mix::Scan => Command::scan(self.key(0), self.key(self.written), SCAN_LIMIT),
+            Mix::Scan => Command::scan(self.scan_key(0), self.scan_key(self.written), SCAN_LIMIT),
             Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.own_key()),
         }
     }
@@ -174,13 +175,13 @@ impl Runner {
             self.clients = (0..count).map(client).collect();
         }
         if faults.has("unreliable") {
-            self.make_unreliable()?;
+            self.make_network_unreliable()?;
         }
         // Membership changes and partitions already trigger snapshots. Without them, disconnect a
         // store so that it falls behind.
         if faults.has("snapshots") && !faults.has("members") && !faults.has("partitions") {
             let store = self.random_store();
-            self.disconnect(vec![store])?;
+            self.set_disconnected_stores(vec![store])?;
         }
         if mix == Mix::Append && is_new {
             for index in 0..self.clients.len() {
@@ -206,10 +207,10 @@ impl Runner {
 
     /// Clears all faults and waits for the pending requests to complete.
     pub(super) fn clear_faults(&mut self) -> Outcome {
-        self.restart_all()?;
+        self.heal_and_restart_all()?;
         let settings = self.settings();
-        self.set("loss_permille", 0)?;
-        self.set("latency_ms_max", settings.latency_ms_min)?;
+        self.change_setting("loss_permille", 0)?;
+        self.change_setting("latency_ms_max", settings.latency_ms_min)?;
         self.sim().conductor_mut().set_client_loss(0);
         self.sleep_ms(ELECTION_TIMEOUT_MS)?;
         self.wait_for_clients()
@@ -218,7 +219,7 @@ impl Runner {
     /// Verifies each client's writes and deletes the keys written by the scan workload.
     pub(super) fn check_clients(&mut self) -> Outcome {
         if self.clients.iter().any(|client| client.mix == Mix::OneKey) {
-            return self.check_one_key();
+            return self.check_single_key_appends();
         }
         for index in 0..self.clients.len() {
             let command = self.clients[index].read_command();
@@ -234,7 +235,7 @@ impl Runner {
             for index in 0..self.clients.len() {
                 let client = &self.clients[index];
                 if value < client.written {
-                    let command = Command::delete(client.key(value));
+                    let command = Command::delete(client.scan_key(value));
                     self.send_request(index, command)?;
                 }
             }
@@ -250,7 +251,7 @@ impl Runner {
             self.submit(request, None)?
         } else {
             let client = self.clients[index].id();
-            self.sim().conductor_mut().drive(client, request)
+            self.sim().conductor_mut().submit_as_client(client, request)
         };
         self.clients[index].in_flight = Some((command, operation));
         Ok(())
@@ -261,7 +262,7 @@ impl Runner {
         let pause = MAX_PAUSE_MS * self.clients.len() as u64;
         for index in 0..self.clients.len() {
             if let Some((command, operation)) = self.clients[index].in_flight.clone() {
-                match self.outcome(self.clients[index].id(), operation) {
+                match self.operation_outcome(self.clients[index].id(), operation) {
                     None => continue,
                     Some(OperationState::Done { result, .. }) => {
                         let pause = self.rng.below(pause + 1);
@@ -292,9 +293,9 @@ impl Runner {
         let count = self.clients.len() as u64;
         let shared = Bytes::from(self.rng.below(count).to_string());
         let client = &mut self.clients[index];
-        let value = client.value();
+        let value = client.next_value();
         Some(match client.mix {
-            Mix::Scan if writes => Command::put(client.key(client.written), value),
+            Mix::Scan if writes => Command::put(client.scan_key(client.written), value),
             Mix::Append if writes => Command::Append {
                 key: client.own_key(),
                 value,
@@ -323,7 +324,7 @@ impl Runner {
     }
 
     /// Checks that each append appears exactly once and that each client's appends are in order.
-    fn check_one_key(&mut self) -> Outcome {
+    fn check_single_key_appends(&mut self) -> Outcome {
         let CommandResult::Get { value } = self.must_execute(&Command::get("k"))? else {
             return Err("a get returned the wrong type of result".to_owned());
         };
@@ -350,13 +351,13 @@ impl Runner {
     }
 
     /// Makes the network unreliable, using the parameters of the test's course.
-    pub(super) fn make_unreliable(&mut self) -> Outcome {
+    pub(super) fn make_network_unreliable(&mut self) -> Outcome {
         let settings = self.settings();
         if settings.preset == Preset::TinyKv {
-            return self.set("loss_permille", LOSS_PERMILLE.0);
+            return self.change_setting("loss_permille", LOSS_PERMILLE.0);
         }
-        self.set("loss_permille", LOSS_PERMILLE.1)?;
-        self.set("latency_ms_max", settings.latency_ms_min + MAX_DELAY_MS)?;
+        self.change_setting("loss_permille", LOSS_PERMILLE.1)?;
+        self.change_setting("latency_ms_max", settings.latency_ms_min + MAX_DELAY_MS)?;
         self.sim().conductor_mut().set_client_loss(LOSS_PERMILLE.1);
         Ok(())
     }
@@ -375,20 +376,21 @@ impl Runner {
             })?;
         }
         if faults.has("churn") {
-            self.churn()?;
+            self.inject_churn()?;
         }
         let ms = if self.has_sessions() { 1_000 } else { 500 } + self.rng.below(200);
         Ok(self.deadline_in_ms(ms))
     }
 
-    /// Randomly disconnects, reconnects and crashes up to one store each.
-    fn churn(&mut self) -> Outcome {
+    /// Randomly disconnects one store, reconnects one and crashes one. Each of the three happens
+    /// with its own probability.
+    fn inject_churn(&mut self) -> Outcome {
         let (lost, back, dead) = (
             self.random_store(),
             self.random_store(),
             self.random_store(),
         );
-        let mut isolated = self.disconnected();
+        let mut isolated = self.disconnected_stores();
         if self.rng.chance(200) {
             isolated.push(lost);
         }
@@ -396,7 +398,7 @@ impl Runner {
             isolated.retain(|id| *id != back);
             self.start_if_down(back)?;
         }
-        self.disconnect(isolated)?;
+        self.set_disconnected_stores(isolated)?;
         if self.rng.chance(200) && !self.is_down(dead) {
             self.act(Action::Crash { store: dead })?;
         }
@@ -417,7 +419,8 @@ impl Runner {
         Ok(())
     }
 
-    /// Adds or removes a random peer, one change at a time. Returns the time of the next call.
+    /// Adds or removes a random peer, one change at a time. Returns the time at which to call this
+    /// again.
     fn change_members(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
         let frame = self.frame();
         let version = |id| {
@@ -461,7 +464,7 @@ impl Runner {
         let crashes = mode == "crash";
         for round in 0..rounds {
             if !crashes && round == 200 {
-                self.set("reorder_permille", 600)?;
+                self.change_setting("reorder_permille", 600)?;
             }
             let leader = self.leaders().last().map(|leader| leader.id);
             if let Some(leader) = leader {
@@ -472,13 +475,13 @@ impl Runner {
                 .rng
                 .below(if is_long { ELECTION_TIMEOUT_MS / 2 } else { 13 });
             self.sleep_ms(ms)?;
-            let mut isolated = self.disconnected();
+            let mut isolated = self.disconnected_stores();
             if let Some(store) = leader {
                 if crashes {
                     self.act(Action::Crash { store })?;
                 } else if self.rng.chance(500) {
                     isolated.push(store);
-                    self.disconnect(isolated.clone())?;
+                    self.set_disconnected_stores(isolated.clone())?;
                 }
             }
             let stores = self.frame().stores;
@@ -491,9 +494,9 @@ impl Runner {
                 self.start_if_down(random)?;
             } else if left < 3 {
                 isolated.retain(|id| *id != random);
-                self.disconnect(isolated)?;
+                self.set_disconnected_stores(isolated)?;
             }
         }
-        self.set("reorder_permille", 0)
+        self.change_setting("reorder_permille", 0)
     }
 }

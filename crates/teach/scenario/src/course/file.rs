@@ -14,7 +14,8 @@ use crate::{Changes, ReadError, file::deserialize_changes};
 struct File {
     /// The name of the course.
     course: String,
-    /// Lab suffixes of the test names, each followed by its equivalents from other years.
+    /// Groups of equivalent test name suffixes. Each group starts with the lab suffix used in this
+    /// file, followed by the suffixes that other years of the course use.
     #[serde(default)]
     labs: Vec<Vec<String>>,
     /// Settings for all tests.
@@ -85,8 +86,9 @@ const fn default_times() -> usize {
 /// # Errors
 ///
 /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
-pub fn read(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError> {
-    let file: File = toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
+pub fn parse_tests(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError> {
+    let file: File =
+        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, &error))?;
     let tests = file.tests.iter().map(|test| {
         test.expand(&file).map_err(|problem| {
             let at = text.find(&format!("{:?}", test.name)).unwrap_or(0);

@@ -25,9 +25,7 @@ fn to_bytes(text: &str) -> Bytes {
 
 fn check_at_most(count: u64, max: &str) -> Outcome {
     let is_within_limit = count <= parse_number(max)?;
-    is_within_limit
-        .then_some(())
-        .ok_or(format!("it was {count}"))
+    is_within_limit.then_some(()).ok_or(format!("got {count}"))
 }
 
 impl Runner {
@@ -50,16 +48,16 @@ impl Runner {
         }
         match tokens[..] {
             ["disconnect", ref more @ ..] => {
-                let isolated = [self.disconnected(), parse_store_list(more)?].concat();
-                self.disconnect(isolated)
+                let isolated = [self.disconnected_stores(), parse_store_list(more)?].concat();
+                self.set_disconnected_stores(isolated)
             }
             ["connect", ref back @ ..] => {
-                let (mut isolated, back) = (self.disconnected(), parse_store_list(back)?);
+                let (mut isolated, back) = (self.disconnected_stores(), parse_store_list(back)?);
                 isolated.retain(|id| !back.contains(id));
-                self.disconnect(isolated)
+                self.set_disconnected_stores(isolated)
             }
-            ["heal"] => self.disconnect(Vec::new()),
-            ["start", "all"] => self.restart_all(),
+            ["heal"] => self.set_disconnected_stores(Vec::new()),
+            ["start", "all"] => self.heal_and_restart_all(),
             ["start", count] => self.submit_commands(parse_number(count)?, None),
             ["start", count, "via", via] => {
                 self.submit_commands(parse_number(count)?, Some(parse_store(via)?))
@@ -75,7 +73,7 @@ impl Runner {
             ["must", ref rest @ ..] => self.execute_must(rest),
             ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
             ["they", "are", "answered"] => self.wait_for_background_requests(),
-            ["unreliable", "network"] => self.make_unreliable(),
+            ["unreliable", "network"] => self.make_network_unreliable(),
             ["clients", count, ref faults @ ..] => self.run_workload(parse_number(count)?, faults),
             ["calm"] => self.clear_faults(),
             ["figure", "8", rounds, "rounds", mode] => {
@@ -95,7 +93,7 @@ impl Runner {
             [at, "has", key, "=", value] => parse_store(at).and_then(|at| {
                 let (what, value) = (format!("{at} has {key} = {value}"), to_bytes(value));
                 self.wait_until(&what, |runner| {
-                    Ok(runner.value_on(at, key.as_bytes()).as_ref() == Some(&value))
+                    Ok(runner.value_on_store(at, key.as_bytes()).as_ref() == Some(&value))
                 })
             }),
             [at, "lacks", key] => parse_store(at).and_then(|at| {
@@ -103,10 +101,10 @@ impl Runner {
                 self.wait_until(&what, |runner| Ok(runner.lacks_key(at, key.as_bytes())))
             }),
             ["logs", "<=", max, unit] => {
-                parse_number(max).and_then(|max| self.check_logs(max, unit))
+                parse_number(max).and_then(|max| self.check_log_sizes(max, unit))
             }
             ["states", "<=", max, "bytes"] => {
-                parse_number(max).and_then(|max| self.check_states(max))
+                parse_number(max).and_then(|max| self.check_state_sizes(max))
             }
             ["messages", "<=", max] => check_at_most(self.step_counts().messages, max),
             ["entries", "<=", max] => check_at_most(self.step_counts().entries, max),
@@ -115,11 +113,11 @@ impl Runner {
             ["each", "client", "finds", "its", "writes"] => self.check_clients(),
             ["linearizable"] => match self.frame().checks.history.verdict {
                 HistoryVerdict::Broken(unplaced) => {
-                    Err(format!("nothing explains {:?}", unplaced.operation))
+                    Err(format!("cannot linearize {:?}", unplaced.operation))
                 }
                 HistoryVerdict::Linearizable => Ok(()),
                 HistoryVerdict::Undecided { .. } | HistoryVerdict::Unchecked => {
-                    Err("inconclusive: the linearizability check reached no verdict".to_owned())
+                    Err("the linearizability check was inconclusive".to_owned())
                 }
             },
             _ => return None,
@@ -157,7 +155,8 @@ impl Runner {
         Ok(out)
     }
 
-    /// Implements the equivalents of the course's `Must*` helpers.
+    /// Executes a `must` line, which corresponds to one of TinyKV's `Must*` test helpers, such as
+    /// `MustPut`.
     fn execute_must(&mut self, tokens: &[&str]) -> Outcome {
         match *tokens {
             ["put", key, "=", value] => {
@@ -189,7 +188,7 @@ impl Runner {
                 .try_for_each(|on| self.add_peer(on)),
             [what @ ("remove" | "lead"), ref on @ ..] => {
                 let mut on = parse_store_list(on)?.into_iter();
-                on.try_for_each(|on| self.remove_or_transfer(what, on))
+                on.try_for_each(|on| self.remove_peer_or_transfer_leader(what, on))
             }
             _ => Err("unknown instruction".to_owned()),
         }
@@ -216,7 +215,7 @@ impl Runner {
             parse_store(via)?,
         );
         let conductor = self.sim().conductor_mut();
-        let operation = conductor.drive_via(client, command, Some(via));
+        let operation = conductor.submit_as_client_via(client, command, Some(via));
         self.waiting.push((client, operation));
         Ok(())
     }
@@ -225,9 +224,9 @@ impl Runner {
         let waiting = self.waiting.clone();
         let mut states = waiting
             .into_iter()
-            .map(|(client, it)| self.outcome(client, it));
+            .map(|(client, it)| self.operation_outcome(client, it));
         match states.find_map(|state| state) {
-            Some(state) => Err(format!("a request ended without a quorum: {state:?}")),
+            Some(state) => Err(format!("a request completed without a quorum: {state:?}")),
             None => Ok(()),
         }
     }
@@ -241,8 +240,8 @@ impl Runner {
                 .allow_any_store(*client, *operation);
         }
         for (client, operation) in waiting {
-            self.wait_until("an answer", |runner| {
-                match runner.outcome(client, operation) {
+            self.wait_until("a response", |runner| {
+                match runner.operation_outcome(client, operation) {
                     None => Ok(false),
                     Some(OperationState::Done { .. }) => Ok(true),
                     Some(state) => Err(format!("a request ended as {state:?}")),

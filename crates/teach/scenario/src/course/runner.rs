@@ -29,7 +29,7 @@ pub(super) const TIMEOUT_MS: u64 = 10_000;
 pub(super) const ELECTION_TIMEOUT_MS: u64 = 1_000;
 /// Time to wait for a proposal to commit before retrying it, in virtual milliseconds.
 const COMMIT_TIMEOUT_MS: u64 = 2_000;
-/// Default value size.
+/// Default size of a generated value, in bytes.
 pub(super) const VALUE_BYTES: usize = 4;
 /// Interval between checks for stopped stores, in virtual milliseconds.
 const POLL_INTERVAL_MS: u64 = 250;
@@ -80,7 +80,7 @@ impl Runner {
             entries: 0,
             step: Counts::default(),
         };
-        // Let the stores boot.
+        // Give the stores time to start.
         runner.sim().run_ms(50);
         if let Some(name) = bug {
             for store in runner.stores() {
@@ -94,11 +94,11 @@ impl Runner {
 
     /// Starts the next step and returns its start time.
     pub(super) fn begin_step(&mut self) -> VirtualTime {
-        self.step = self.counts();
+        self.step = self.total_counts();
         self.now()
     }
 
-    fn counts(&mut self) -> Counts {
+    fn total_counts(&mut self) -> Counts {
         // Take a frame to count the entries delivered since the last one.
         drop(self.frame());
         Counts {
@@ -110,7 +110,7 @@ impl Runner {
 
     /// Returns the counters relative to the start of the step.
     pub(super) fn step_counts(&mut self) -> Counts {
-        let (now, before) = (self.counts(), self.step);
+        let (now, before) = (self.total_counts(), self.step);
         Counts {
             ms: now.ms - before.ms,
             messages: now.messages - before.messages,
@@ -161,10 +161,10 @@ impl Runner {
         StoreId::new(1 + self.rng.below(stores))
     }
 
-    // Time.
+    // Advancing virtual time.
 
-    /// Advances time by `ms`. Fails if a store has stopped, as a panic would fail the original
-    /// test.
+    /// Advances time by `ms`. Fails if a store has stopped unexpectedly, because a panic would also
+    /// fail the original test.
     pub(super) fn sleep_ms(&mut self, ms: u64) -> Outcome {
         self.sim().run_ms(ms);
         let now = self.now();
@@ -200,7 +200,7 @@ impl Runner {
         Ok(())
     }
 
-    // Actions.
+    // Performing actions and injecting faults.
 
     pub(super) fn act(&mut self, action: Action) -> Outcome<ActionOutcome> {
         self.sim().act(action).map_err(|misuse| misuse.to_string())
@@ -212,13 +212,13 @@ impl Runner {
         self.run.execute(&line).map_err(|error| error.to_string())
     }
 
-    pub(super) fn set(&mut self, name: &str, value: u64) -> Outcome {
+    pub(super) fn change_setting(&mut self, name: &str, value: u64) -> Outcome {
         let name = name.to_owned();
         self.act(Action::Set { name, value }).map(drop)
     }
 
-    /// Isolates each store in `away` and reconnects all others.
-    pub(super) fn disconnect(&mut self, isolated: Vec<StoreId>) -> Outcome {
+    /// Isolates each store in `isolated` and reconnects all others.
+    pub(super) fn set_disconnected_stores(&mut self, isolated: Vec<StoreId>) -> Outcome {
         self.isolated = isolated;
         let stores = self.stores();
         let (isolated, connected): (Vec<_>, Vec<_>) = stores
@@ -232,13 +232,13 @@ impl Runner {
             .map(drop)
     }
 
-    pub(super) fn disconnected(&self) -> Vec<StoreId> {
+    pub(super) fn disconnected_stores(&self) -> Vec<StoreId> {
         self.isolated.clone()
     }
 
     /// Heals the network and restarts all crashed stores.
-    pub(super) fn restart_all(&mut self) -> Outcome {
-        self.disconnect(Vec::new())?;
+    pub(super) fn heal_and_restart_all(&mut self) -> Outcome {
+        self.set_disconnected_stores(Vec::new())?;
         for store in self.frame().stores {
             if store.life == ProcessStatus::Crashed {
                 self.act(Action::Start { store: store.id })?;
@@ -247,7 +247,7 @@ impl Runner {
         Ok(())
     }
 
-    // Leaders.
+    // Finding leaders and followers.
 
     /// Returns the connected stores that are in the leader role, sorted by term.
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
@@ -279,7 +279,7 @@ impl Runner {
                 return Ok(leader.id);
             }
         }
-        Err("nobody leads".to_owned())
+        Err("no leader".to_owned())
     }
 
     /// Returns a connected store other than `leader`.
@@ -289,9 +289,9 @@ impl Runner {
         follower.ok_or_else(|| "no other store is connected".to_owned())
     }
 
-    // Commands.
+    // Submitting client commands.
 
-    /// Submits a command through the page's client.
+    /// Submits a command through the UI's client.
     pub(super) fn submit(
         &mut self,
         command: Command,
@@ -304,7 +304,7 @@ impl Runner {
     }
 
     /// Returns the outcome of an operation, or `None` while it is pending.
-    pub(super) fn outcome(
+    pub(super) fn operation_outcome(
         &mut self,
         client: ClientId,
         operation: OperationId,
@@ -324,7 +324,7 @@ impl Runner {
             let operation = self.submit(command.clone(), None)?;
             let state = loop {
                 self.sleep_ms(5)?;
-                if let Some(state) = self.outcome(cluster::UI_CLIENT, operation) {
+                if let Some(state) = self.operation_outcome(cluster::UI_CLIENT, operation) {
                     break state;
                 }
                 if self.now() >= end {
@@ -355,7 +355,8 @@ impl Runner {
         Ok(())
     }
 
-    /// Submits a new command to the current leader, retrying until `wanted` stores have applied it.
+    /// Submits a new command to the current leader, retrying until `expected` stores have applied
+    /// it.
     pub(super) fn reach_agreement(&mut self, expected: u64, bytes: usize) -> Outcome {
         let end = self.deadline_in_ms(TIMEOUT_MS);
         let (key, command) = self.generate_put(bytes);
@@ -371,7 +372,7 @@ impl Runner {
                 if self.count_replicas_with(&key) >= expected {
                     return Ok(());
                 }
-                let state = self.outcome(cluster::UI_CLIENT, operation);
+                let state = self.operation_outcome(cluster::UI_CLIENT, operation);
                 if matches!(
                     state,
                     Some(OperationState::Failed { .. } | OperationState::NeverSent { .. })
@@ -383,7 +384,7 @@ impl Runner {
         Err(format!("{expected} stores failed to agree on a command"))
     }
 
-    // Store state.
+    // Inspecting the state of stores.
 
     /// Returns the store's peers, or an empty list if the store is down.
     pub(super) fn peers(&mut self, store: StoreId) -> Vec<PeerView> {
@@ -392,7 +393,7 @@ impl Runner {
     }
 
     /// Returns the store's in-memory value for `key`.
-    pub(super) fn value_on(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
+    pub(super) fn value_on_store(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
         let peers = self.peers(store).into_iter();
         let mut data = peers.flat_map(|peer| peer.data);
         data.find(|(_, held, _)| held == key)
@@ -402,12 +403,12 @@ impl Runner {
     fn count_replicas_with(&mut self, key: &[u8]) -> u64 {
         let stores = self.stores().into_iter();
         stores
-            .filter(|id| self.value_on(*id, key).is_some())
+            .filter(|id| self.value_on_store(*id, key).is_some())
             .count() as u64
     }
 
     /// Returns the rows on the store's disk.
-    fn rows(&mut self, store: StoreId) -> Vec<Row> {
+    fn disk_rows(&mut self, store: StoreId) -> Vec<Row> {
         let disk = self.sim().disk(store);
         disk.map_or_else(Vec::new, |disk| disk.image().rows)
     }
@@ -415,12 +416,15 @@ impl Runner {
     /// Returns whether the store has the key neither in memory nor on disk.
     pub(super) fn lacks_key(&mut self, store: StoreId, expected: &[u8]) -> bool {
         let is_data_row = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == expected);
-        let is_on_disk = self.rows(store).iter().any(|row| is_data_row(&row.key));
-        !is_on_disk && self.value_on(store, expected).is_none()
+        let is_on_disk = self
+            .disk_rows(store)
+            .iter()
+            .any(|row| is_data_row(&row.key));
+        !is_on_disk && self.value_on_store(store, expected).is_none()
     }
 
-    /// Checks that no log exceeds `most` entries or bytes, depending on `unit`.
-    pub(super) fn check_logs(&mut self, max: u64, unit: &str) -> Outcome {
+    /// Checks that no log exceeds `max` entries or bytes, depending on `unit`.
+    pub(super) fn check_log_sizes(&mut self, max: u64, unit: &str) -> Outcome {
         for store in self.stores() {
             for peer in self.peers(store) {
                 let length = match unit {
@@ -435,10 +439,10 @@ impl Runner {
         Ok(())
     }
 
-    /// Checks that no store uses more than `most` bytes for data and sessions.
-    pub(super) fn check_states(&mut self, max: u64) -> Outcome {
+    /// Checks that no store uses more than `max` bytes for data and sessions.
+    pub(super) fn check_state_sizes(&mut self, max: u64) -> Outcome {
         for store in self.stores() {
-            let rows = self.rows(store).into_iter();
+            let rows = self.disk_rows(store).into_iter();
             let is_state = |table| matches!(table, Table::Data | Table::Sessions);
             let rows = rows.filter(|row| is_state(row.key.table()));
             let bytes: u64 = rows.map(|row| row.value.bytes.len() as u64).sum();
@@ -449,7 +453,7 @@ impl Runner {
         Ok(())
     }
 
-    // Membership.
+    // Changing membership and leadership.
 
     /// Returns whether the region has a peer on `store`, according to the scheduler.
     fn has_peer(&mut self, store: StoreId) -> bool {
@@ -477,7 +481,7 @@ impl Runner {
     }
 
     /// Removes the peer on `store` or transfers leadership to it, retrying until that succeeds.
-    pub(super) fn remove_or_transfer(&mut self, what: &str, store: StoreId) -> Outcome {
+    pub(super) fn remove_peer_or_transfer_leader(&mut self, what: &str, store: StoreId) -> Outcome {
         let mut sent_at = None;
         self.wait_until(&format!("{what} {store}"), |runner| {
             let leader = runner.leaders().last().map(|leader| leader.id);

@@ -12,7 +12,7 @@ use crate::{
     update::{ClusterMsg, Msg, PastMsg},
 };
 
-/// The groups of the cluster's menu.
+/// The commands of the cluster menu, grouped into sections.
 pub static CLUSTER_MENU: [&[&Definition]; 3] = [
     &[
         &NEW_CLUSTER,
@@ -68,7 +68,7 @@ pub static RESET_TO_URL: Definition = Definition {
     })
 };
 
-/// Opens the form of a new cluster.
+/// Opens the form for creating a new cluster.
 pub static NEW_CLUSTER: Definition = Definition {
     id: "new-cluster",
     allowed_by: Some(Permission::Settings),
@@ -78,7 +78,7 @@ pub static NEW_CLUSTER: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
 };
 
-/// Continues from the shown past moment as a new cluster.
+/// Starts a new cluster from the past state that is being viewed.
 pub static CONTINUE: Definition = Definition {
     id: "continue",
     icon: "move",

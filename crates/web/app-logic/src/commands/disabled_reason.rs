@@ -7,9 +7,9 @@ use types::{frame::WhyTopic, id::StoreId};
 pub enum DisabledReason {
     /// No cluster is open yet.
     NotOpen,
-    /// A moment of the past is shown.
+    /// The user is viewing a past state, which is read-only.
     InThePast,
-    /// No moment of the past is shown.
+    /// The command requires a past state, but the user is viewing the present.
     InThePresent,
     /// The user's own servers do not support the command.
     OwnServers,
@@ -41,11 +41,11 @@ pub enum DisabledReason {
     IsLeader,
     /// The peer is the only one in the region.
     OnlyPeer,
-    /// Its peer is a learner, which has no vote.
+    /// The store's peer is a learner, which cannot vote.
     Learner,
     /// The other peers do not form a quorum without this one.
     NeededForQuorum,
-    /// If this peer were removed, too few of the other voters would run.
+    /// Removing this peer would leave too few running voters for a quorum.
     TooFewLeft,
     /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
     VotersGone,
@@ -53,7 +53,7 @@ pub enum DisabledReason {
     Changing,
     /// The selected stores are already the voters.
     SameVoters,
-    /// No store is chosen.
+    /// No store is selected as a voter.
     NoVoters,
     /// The cluster's members cannot change.
     FixedMembers,
@@ -91,15 +91,15 @@ pub enum DisabledReason {
     KeyOutside,
     /// The region has no keys, so it cannot be split in half.
     NoKeys,
-    /// The link has this property already.
+    /// The link already has the requested setting.
     LinkUnchanged,
     /// The message is no longer in flight.
     Arrived,
-    /// The user holds the message already.
+    /// The message is already held by the user.
     AlreadyHeld,
-    /// The message's link is clogged.
+    /// The message is held by a clogged link, so it cannot be delivered individually.
     Clogged,
-    /// Both copies of the message are in flight.
+    /// The message was already duplicated, and both copies are still in flight.
     AlreadyDuplicated,
 }
 
@@ -117,7 +117,7 @@ impl DisabledReason {
         }
     }
 
-    /// The locale key of its text.
+    /// The locale key of the text that describes this reason.
     #[must_use]
     pub const fn key(self) -> &'static str {
         match self {

@@ -17,9 +17,9 @@ use crate::{
 pub type LinkCommand = Definition<Links>;
 
 /// The latency of a slow link, in milliseconds.
-const SLOW: LinkChange = LinkChange::Latency(200);
+const SLOW_LATENCY: LinkChange = LinkChange::Latency(200);
 /// The loss rate of a lossy link, in thousandths.
-const LOSSY: LinkChange = LinkChange::Loss(300);
+const LOSSY_RATE: LinkChange = LinkChange::Loss(300);
 
 /// The commands in the link menu.
 pub static ON_LINKS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &RESET_LINK];
@@ -30,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|state, links| state.change_links_msg(links, SLOW))
+    ..Definition::new(|state, links| state.change_links_msg(links, SLOW_LATENCY))
 };
 
 /// Drops a fraction of the messages.
@@ -39,10 +39,10 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY))
+    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY_RATE))
 };
 
-/// Drops all messages in the opposite direction.
+/// Makes the links one-way by dropping all messages in the reverse direction.
 pub static ONE_WAY: LinkCommand = LinkCommand {
     id: "one-way",
     allowed_by: Some(Permission::Partition),
@@ -52,16 +52,16 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
         let lost: Vec<Way> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
             Links::Of(store) => {
-                let ways = state.ways(links).into_iter();
+                let ways = state.directed_links(links).into_iter();
                 ways.filter(|(_, to)| *to == store).collect()
             }
         };
-        let mut ways = state.blocked().to_vec();
+        let mut ways = state.blocked_links().to_vec();
         let new = lost
             .into_iter()
-            .filter(|way| !state.blocked().contains(way));
+            .filter(|way| !state.blocked_links().contains(way));
         ways.extend(new);
-        if ways.len() == state.blocked().len() {
+        if ways.len() == state.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
         small_sort::sort_by_key(&mut ways, |way| *way);
@@ -96,7 +96,8 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
 };
 
 impl State {
-    /// Where a store's menu opens: at the position of the open menu, or else at the store.
+    /// The position for a store's menu: that of the open store menu if there is one, otherwise the
+    /// store's position on the stage.
     pub(super) fn menu_position(&self, store: StoreId) -> (f64, f64) {
         if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
             return (x, y);
@@ -133,7 +134,7 @@ mod tests {
     fn link_presets_apply_and_reset() {
         let mut frame = frame(1_000);
         let default = LinkPlan::from_settings(&frame.settings);
-        let lossy = LOSSY.on(default);
+        let lossy = LOSSY_RATE.on(default);
         let (from, to, plan) = (S1, S2, lossy);
         frame.links = vec![LinkOverride { from, to, plan }];
         let mut state = open_page(frame);
@@ -141,7 +142,7 @@ mod tests {
         let slow = |from, to, plan| Action::Link {
             from,
             to,
-            plan: Some(SLOW.on(plan)),
+            plan: Some(SLOW_LATENCY.apply_to(plan)),
         };
         let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
         assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);

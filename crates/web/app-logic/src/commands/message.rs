@@ -91,7 +91,7 @@ pub static DROP: MessageCommand = MessageCommand {
 };
 
 impl State {
-    /// The message that `handling` sends to [`State::update`].
+    /// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
     fn handling_msg(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
         self.message_actions(message, handling)?;
         Ok(Msg::Message(MessageMsg::Handle(message, handling)))
@@ -101,7 +101,7 @@ impl State {
     ///
     /// # Errors
     ///
-    /// Returns the reason if it is currently disabled.
+    /// Returns the reason if the operation is currently disabled.
     pub(crate) fn message_actions(
         &self,
         key: MessageKey,
@@ -113,7 +113,7 @@ impl State {
         let actions = match (handling, holder) {
             (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
             (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
-            // A message of the user's own servers cannot arrive early.
+            // Messages between the user's own servers cannot be delivered early.
             (Handling::Deliver, None) if self.watched.is_some() => {
                 return Err(DisabledReason::OwnServers);
             }
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn message_actions_depend_on_holder() {
+    fn message_actions_depend_on_hold_state() {
         let free = open_page(paused_frame(vec![message(1, 100, 2_000)]));
         let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
         assert_eq!(actions(&free, Handling::Deliver), deliver);
@@ -226,7 +226,7 @@ mod tests {
         );
     }
 
-    fn press(state: &mut State, name: &str) -> Vec<Action> {
+    fn press_key(state: &mut State, name: &str) -> Vec<Action> {
         let press = KeyPress {
             key: name.to_owned(),
             modified: false,
@@ -239,14 +239,14 @@ mod tests {
     }
 
     #[test]
-    fn keys_cycle_through_and_drop_messages() {
+    fn shortcuts_cycle_through_and_drop_messages() {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
         let mut state = open_page(paused_frame(all));
         let nth = |state: &State| state.selected_message().map(|(id, _)| id.nth);
         for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
-            assert_eq!(press(&mut state, name), []);
+            assert_eq!(press_key(&mut state, name), []);
             assert_eq!(nth(&state), Some(expected), "{name}");
         }
         let (id, duplicate) = key(&message(1, 0, 0));
@@ -256,9 +256,9 @@ mod tests {
             duplicate,
             action,
         };
-        assert_eq!(press(&mut state, "Delete"), [action]);
+        assert_eq!(press_key(&mut state, "Delete"), [action]);
         assert_eq!(state.overlay, None);
-        assert_eq!(press(&mut state, "Delete"), []);
+        assert_eq!(press_key(&mut state, "Delete"), []);
     }
 
     #[test]

@@ -40,8 +40,8 @@ use crate::{
     update::Msg,
 };
 
-/// The commands that also work on the user's own servers, by their ids.
-const FOR_OWN_SERVERS: [&str; 11] = [
+/// The ids of the commands that also work on the user's own servers.
+const OWN_SERVER_COMMANDS: [&str; 11] = [
     "crash",
     "start",
     "isolate",
@@ -55,7 +55,7 @@ const FOR_OWN_SERVERS: [&str; 11] = [
     "drop",
 ];
 /// Additional commands that the user's TinyKV stores support.
-const FOR_OWN_STORES: [&str; 6] = [
+const OWN_STORE_COMMANDS: [&str; 6] = [
     "split",
     "compact",
     "lead",
@@ -68,22 +68,22 @@ const FOR_OWN_STORES: [&str; 6] = [
 pub struct Definition<T = ()> {
     /// The id used for `data-testid` and in the search.
     pub id: &'static str,
-    /// The name of its icon.
+    /// The name of the command's icon.
     pub icon: &'static str,
-    /// The locale key of its label.
+    /// The locale key of the command's label.
     pub label: &'static str,
-    /// Its key in uppercase, as browsers name it. Empty if it has none.
+    /// The shortcut key in uppercase, using the browser's key name. Empty if there is none.
     pub shortcut: &'static str,
     /// The locale key of the confirmation prompt, for destructive commands.
     pub question: Option<&'static str>,
     /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
-    /// The locale key of the feed line for this command. Empty unless it always performs the same
-    /// action on one store.
+    /// The locale key of the event feed line for this command. Empty unless the command always
+    /// performs the same action on one store.
     pub done: &'static str,
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
     pub allowed_by: Option<Permission>,
-    /// The precondition for running it.
+    /// The precondition for running the command.
     pub needs: Needs,
     /// Returns the message to dispatch, or why the command is disabled.
     pub run: fn(&State, T) -> Result<Msg, DisabledReason>,
@@ -95,9 +95,9 @@ pub struct Toggled<T> {
     pub when: fn(&State, T) -> bool,
     /// The id used for `data-testid`.
     pub id: &'static str,
-    /// The name of its icon.
+    /// The name of the command's icon.
     pub icon: &'static str,
-    /// The locale key of its label.
+    /// The locale key of the command's label.
     pub label: &'static str,
 }
 
@@ -121,7 +121,8 @@ fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     all.into_iter().chain(groups).flatten().copied()
 }
 
-/// The store command whose id matches the action's name, and the action's store.
+/// Finds the store command whose id matches the action's name, and returns it with the target
+/// store.
 #[must_use]
 pub fn for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
     let name: &'static str = action.into();
@@ -133,16 +134,17 @@ pub fn for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
 /// When a command is available.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Needs {
-    /// Always.
+    /// The command is always available.
     Nothing,
-    /// While a cluster is open.
+    /// The command requires an open cluster.
     OpenCluster,
-    /// While a cluster is open and the present is shown, because it changes the cluster.
+    /// The command changes the cluster, so it requires an open cluster and is disabled while a past
+    /// state is shown.
     Present,
 }
 
 impl<T> Definition<T> {
-    /// The defaults of a command that changes the cluster.
+    /// Creates a definition with the defaults for a command that changes the cluster.
     const fn new(run: fn(&State, T) -> Result<Msg, DisabledReason>) -> Self {
         Self {
             id: "",
@@ -160,7 +162,7 @@ impl<T> Definition<T> {
 }
 
 impl Definition {
-    /// The global command for this definition.
+    /// Creates the command for this definition, which has no target.
     #[must_use]
     pub const fn command(&'static self) -> Command {
         Command::Global(self)
@@ -168,7 +170,7 @@ impl Definition {
 }
 
 impl Definition<StoreId> {
-    /// The command for one store.
+    /// Binds this definition to a target store.
     #[must_use]
     pub const fn on(&'static self, store: StoreId) -> Command {
         Command::Store(self, store)
@@ -176,7 +178,7 @@ impl Definition<StoreId> {
 }
 
 impl Definition<MessageKey> {
-    /// The command for one message in flight.
+    /// Binds this definition to an in-flight message.
     #[must_use]
     pub const fn on(&'static self, message: MessageKey) -> Command {
         Command::Message(self, message)
@@ -184,7 +186,7 @@ impl Definition<MessageKey> {
 }
 
 impl Definition<Links> {
-    /// The command for these links.
+    /// Binds this definition to the target links.
     #[must_use]
     pub const fn on(&'static self, links: Links) -> Command {
         Command::Links(self, links)
@@ -205,7 +207,7 @@ pub enum Command {
 }
 
 impl Command {
-    /// The id in test ids and in the search.
+    /// The id used for `data-testid` and in the search.
     #[must_use]
     pub const fn id(&self) -> &'static str {
         match self {
@@ -236,7 +238,7 @@ impl Command {
         }
     }
 
-    /// The same command for `store`.
+    /// Retargets a command for a store, or for all of its links, to `store`.
     #[must_use]
     pub const fn on(self, store: StoreId) -> Self {
         match self {
@@ -269,16 +271,16 @@ impl fmt::Debug for Command {
     }
 }
 
-/// A command as buttons and menus show it now.
+/// The current label, icon and availability of a command, for rendering buttons and menus.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CommandView {
     /// The id used for `data-testid`.
     pub id: &'static str,
-    /// The name of its icon.
+    /// The name of the command's icon.
     pub icon: &'static str,
-    /// The locale key of its label.
+    /// The locale key of the command's label.
     pub label: &'static str,
-    /// Its key, in upper case; empty if it has none.
+    /// The shortcut key in uppercase. Empty if there is none.
     pub shortcut: &'static str,
     /// The locale key of the confirmation prompt, if any.
     pub question: Option<&'static str>,
@@ -313,7 +315,7 @@ impl State {
         stores.iter().flat_map(on).chain(global).collect()
     }
 
-    /// `command` as buttons and menus show it now.
+    /// Returns the current label, icon and availability of `command`.
     #[must_use]
     pub fn command(&self, command: Command) -> CommandView {
         match command {
@@ -340,7 +342,7 @@ impl State {
     /// # Errors
     ///
     /// Returns the reason if the command has since become disabled.
-    pub fn confirmed(&self, command: Command) -> Result<Msg, DisabledReason> {
+    pub fn confirmed_msg(&self, command: Command) -> Result<Msg, DisabledReason> {
         match command {
             Command::Global(definition) => self.run_checked(definition, ()),
             Command::Store(definition, store) => self.run_checked(definition, store),
@@ -385,10 +387,10 @@ impl State {
         }
         match definition.needs {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
-            Needs::Present if self.acts_on_own_servers() => {
-                let is_for_stores =
-                    self.scheduler().is_some() && FOR_OWN_STORES.contains(&definition.id);
-                match is_for_stores || FOR_OWN_SERVERS.contains(&definition.id) {
+            Needs::Present if self.can_act_on_own_servers() => {
+                let is_for_stores = self.scheduler_status().is_some()
+                    && OWN_STORE_COMMANDS.contains(&definition.id);
+                match is_for_stores || OWN_SERVER_COMMANDS.contains(&definition.id) {
                     true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),
                 }

@@ -38,7 +38,7 @@ pub static HEAL: Definition = Definition {
     icon: "heal",
     label: "tool-heal",
     shortcut: "H",
-    ..Definition::new(|state, ()| match state.is_cut() {
+    ..Definition::new(|state, ()| match state.is_partitioned() {
         true => Ok(Msg::Network(NetworkMsg::Heal)),
         false => Err(DisabledReason::NoPartition),
     })
@@ -51,18 +51,18 @@ pub static CUT_SCHEDULER: Definition = Definition {
     icon: "partition",
     label: "action-cut-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| state.is_scheduler_cut(),
+        when: |state, ()| state.is_scheduler_isolated(),
         id: "cut-scheduler",
         icon: "heal",
         label: "action-join-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.scheduler() {
+    ..Definition::new(|state, ()| match state.scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Act(state.cut_scheduler())),
+        Some(_) => Ok(Msg::Act(state.toggle_scheduler_links())),
     })
 };
 
-/// Blocks all links between a store and all others.
+/// Isolates a store by blocking its links to all other stores.
 pub static ISOLATE: StoreCommand = StoreCommand {
     id: "isolate",
     allowed_by: Some(Permission::Partition),
@@ -78,7 +78,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     )
 };
 
-/// Drops everything that a store sends. It still receives.
+/// Drops all outgoing messages of a store. Incoming messages are unaffected.
 pub static DROP_SENT: StoreCommand = StoreCommand {
     id: "mute",
     allowed_by: Some(Permission::Partition),
@@ -87,7 +87,7 @@ pub static DROP_SENT: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| Ok(Msg::Act(state.block_links(|from, _| from == store))))
 };
 
-/// Drops everything that is sent to a store. It still sends.
+/// Drops all incoming messages of a store. Outgoing messages are unaffected.
 pub static DROP_RECEIVED: StoreCommand = StoreCommand {
     id: "deafen",
     allowed_by: Some(Permission::Partition),
@@ -101,7 +101,7 @@ impl State {
     /// already blocked.
     pub(crate) fn block_links(&self, predicate: impl Fn(StoreId, StoreId) -> bool) -> Action {
         let stores = self.stores();
-        let mut ways = self.blocked().to_vec();
+        let mut ways = self.blocked_links().to_vec();
         for &from in &stores {
             let others = stores
                 .iter()
@@ -113,12 +113,13 @@ impl State {
         Action::Block { ways }
     }
 
-    /// Blocks or unblocks every link of the scheduler, and does not change links between stores.
-    fn cut_scheduler(&self) -> Action {
+    /// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
+    /// are unaffected.
+    fn toggle_scheduler_links(&self) -> Action {
         let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
-        let mut ways = self.blocked().to_vec();
+        let mut ways = self.blocked_links().to_vec();
         ways.retain(|way| !is_scheduler_link(way));
-        if !self.is_scheduler_cut() {
+        if !self.is_scheduler_isolated() {
             ways.extend(self.scheduler_links());
         }
         small_sort::sort_by_key(&mut ways, |way| *way);

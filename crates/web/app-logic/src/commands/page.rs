@@ -44,7 +44,7 @@ pub static OWN_LOG: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::OwnLog)))
 };
 
-/// Shows *Run your own Raft*. An embed has no room for it.
+/// Opens *Run your own Raft*. Not available in embeds, which are too small for it.
 pub static OWN_RAFT: Definition = Definition {
     id: "own-raft",
     icon: "play",

@@ -27,7 +27,7 @@ pub static WITH_PEER: &[&StoreCommand] =
 /// The commands for a store that has no peer of the region.
 pub static WITHOUT_PEER: &[&StoreCommand] = &[&ADD_PEER];
 
-/// Opens the form that asks for the key of a split.
+/// Opens the form that asks for a split key.
 pub static SPLIT: Definition = Definition {
     id: "split",
     allowed_by: Some(Permission::Regions),
@@ -91,7 +91,7 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
         let region = state.shown_region()?;
         state.voter_on(region, store)?;
         state.ensure_not_paused(store)?;
-        // A deposed leader may not know of its successor.
+        // Check the store's own role, because a deposed leader may still act as the leader.
         match state.store(store).map(|own| (own.peer, own.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
             Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
@@ -152,7 +152,8 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
         peer_on(state.shown_region()?, from)?;
         state.ensure_membership_can_change()?;
         state.ensure_scheduler_up()?;
-        // Any other reason concerns a target store, but the menu would show it for `from`.
+        // Report any remaining failure as `NoTargetStore`. The specific reason describes a target
+        // store, but the menu would attribute it to `from`.
         moves
             .find(Result::is_ok)
             .ok_or(DisabledReason::NoTargetStore)??;
@@ -296,7 +297,7 @@ impl State {
         if !is_majority(existing.count(), voters.len()) {
             return Err(DisabledReason::VotersGone);
         }
-        match is_majority(self.running_voters(voters), voters.len()) {
+        match is_majority(self.count_running_voters(voters), voters.len()) {
             true => Ok(()),
             false => Err(DisabledReason::TooFewLeft),
         }
@@ -328,16 +329,16 @@ impl State {
         if self.process_state(StoreId::SCHEDULER) == Some(ProcessStatus::Paused) {
             return Err(DisabledReason::SchedulerPaused);
         }
-        if self.is_scheduler_cut() {
+        if self.is_scheduler_isolated() {
             return Err(DisabledReason::SchedulerCut);
         }
         let leader = self.region_leader()?;
         let ways = [(leader, StoreId::SCHEDULER), (StoreId::SCHEDULER, leader)];
-        if ways.iter().any(|way| self.blocked().contains(way)) {
+        if ways.iter().any(|way| self.blocked_links().contains(way)) {
             return Err(DisabledReason::SchedulerCut);
         }
         let all = self.stores();
-        let mut groups = self.cut().iter();
+        let mut groups = self.active_partition().iter();
         let group = groups.find(|group| group.contains(&leader));
         match self.has_quorum(group.unwrap_or(&all)) {
             true => Ok(()),
@@ -353,7 +354,7 @@ impl State {
         }
     }
 
-    /// Checks that the store runs and is not paused.
+    /// Checks that the store is running and not paused.
     fn ensure_not_paused(&self, store: StoreId) -> Result<(), DisabledReason> {
         self.ensure_up(store)?;
         match self.process_state(store) {
@@ -367,7 +368,7 @@ impl State {
         leader.ok_or(DisabledReason::NoLeader)
     }
 
-    /// The store of the leader, if it is not `store`.
+    /// Returns the leader's store, or an error if there is no leader or `store` is the leader.
     fn leader_other_than(&self, store: StoreId) -> Result<StoreId, DisabledReason> {
         match self.region_leader()? {
             leader if leader == store => Err(DisabledReason::IsLeader),

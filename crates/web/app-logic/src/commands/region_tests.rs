@@ -172,7 +172,7 @@ fn split_key_must_be_empty_or_inside_region() {
 }
 
 #[test]
-fn without_scheduler_leader_handles_requests_needing_no_id() {
+fn without_scheduler_only_id_allocating_requests_fail() {
     for (scheduler, reason) in [
         (None, DisabledReason::NoScheduler),
         (Some(ProcessStatus::Crashed), DisabledReason::SchedulerDown),
@@ -280,10 +280,10 @@ fn scheduler_crashes_and_starts_like_store() {
 }
 
 #[test]
-fn only_stores_with_peer_vote() {
+fn only_stores_with_a_peer_count_as_voters() {
     let state = open_page(two_regions());
     assert_eq!(state.count_voters(&[S1, S2, S4]), 2);
-    assert_eq!((state.voters(), state.quorum()), (3, 2));
+    assert_eq!((state.voter_count(), state.quorum()), (3, 2));
 }
 
 #[test]
@@ -295,7 +295,10 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
         store.expect("S2 should exist").life = status;
         let state = open_page(frame);
         assert!(!state.has_quorum(&[S1, S2]));
-        assert_eq!((state.running_voters(&[S1, S2]), state.voters()), (1, 3));
+        assert_eq!(
+            (state.count_running_voters(&[S1, S2]), state.voter_count()),
+            (1, 3)
+        );
     }
 }
 
@@ -429,7 +432,7 @@ fn remove_peer_does_not_advise_restarting_wiped_stores() {
 }
 
 #[test]
-fn disabled_reasons_describe_the_store_of_the_menu() {
+fn disabled_reason_refers_to_command_target() {
     let mut frame = two_regions();
     frame.stores[1].peer = None;
     frame.stores[1].regions = 0;

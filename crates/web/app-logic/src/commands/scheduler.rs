@@ -14,8 +14,8 @@ use crate::{
 /// The scheduler's menu.
 pub static ON_SCHEDULER: &[&Definition] = &[&SCHEDULER_POWER, &CUT_SCHEDULER, &BALANCE, &REPAIR];
 
-/// The scheduler counts a silent store as lost after this many virtual milliseconds.
-const LOST_AFTER_MS: u64 = 10_000;
+/// The scheduler considers an unresponsive store down after this many virtual milliseconds.
+const STORE_DOWN_TIMEOUT_MS: u64 = 10_000;
 
 /// Crashes the scheduler, or starts it again.
 pub static SCHEDULER_POWER: Definition = Definition {
@@ -24,12 +24,12 @@ pub static SCHEDULER_POWER: Definition = Definition {
     icon: "power",
     label: "action-crash-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| !state.scheduler().is_some_and(is_alive),
+        when: |state, ()| !state.scheduler_status().is_some_and(is_alive),
         id: "scheduler-power",
         icon: "restart",
         label: "action-start-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.scheduler() {
+    ..Definition::new(|state, ()| match state.scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
         Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
     })
@@ -51,7 +51,10 @@ pub static BALANCE: Definition = Definition {
     ..Definition::new(|state, ()| {
         state.ensure_scheduler_up()?;
         let on = u64::from(!is_balancing(state));
-        Ok(set_msg([("balance_region", on), ("balance_leader", on)]))
+        Ok(change_settings_msg([
+            ("balance_region", on),
+            ("balance_leader", on),
+        ]))
     })
 };
 
@@ -74,12 +77,14 @@ pub static REPAIR: Definition = Definition {
         state.ensure_scheduler_up()?;
         let settings = state.settings();
         if settings.repair {
-            return Ok(set_msg([("repair", 0)]));
+            return Ok(change_settings_msg([("repair", 0)]));
         }
         Ok(
             match settings.store_down_ms == Settings::default().store_down_ms {
-                true => set_msg([("store_down_ms", LOST_AFTER_MS), ("repair", 1)]),
-                false => set_msg([("repair", 1)]),
+                true => {
+                    change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)])
+                }
+                false => change_settings_msg([("repair", 1)]),
             },
         )
     })
@@ -127,7 +132,7 @@ fn is_balancing(state: &State) -> bool {
     settings.balance_region || settings.balance_leader
 }
 
-fn set_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
+fn change_settings_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
     Msg::Cluster(ClusterMsg::Set(settings.to_vec()))
 }
 

@@ -15,11 +15,11 @@ use crate::{
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyPress {
-    /// The key, as browsers name it.
+    /// The key name, as in `KeyboardEvent.key`.
     pub key: String,
-    /// Whether Control, Alt or the system key was down.
+    /// Whether Control, Alt or Meta was pressed.
     pub modified: bool,
-    /// Whether Alt alone was down.
+    /// Whether Alt was the only modifier pressed.
     pub alt: bool,
     /// Whether the browser repeats the press because the key is held down.
     pub held: bool,
@@ -29,9 +29,9 @@ pub struct KeyPress {
 /// The kind of element that has the focus.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Focus {
-    /// An element that takes text.
+    /// A text input.
     Text,
-    /// An element that Enter and Space press.
+    /// An element that is activated by Enter or Space.
     Button,
     /// Anything else. A store's button counts here, because Space must play or pause instead of
     /// pressing it.
@@ -41,13 +41,13 @@ pub enum Focus {
 /// The message for a key press, or `None` if the browser should handle it.
 #[must_use]
 pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
-    // Only steps through time repeat while their key is held down.
+    // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // The cluster is hidden, so shortcuts must not change it.
-    let is_hidden = state.setup.own_raft && !state.shows_watched();
+    let is_hidden = state.setup.own_raft && !state.shows_watched_run();
     if is_hidden && state.overlay.is_none() && !is_search {
         return None;
     }
@@ -115,8 +115,8 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     }
 }
 
-/// The user may type faster than the form opens. Its only field gets the characters typed before it
-/// has the focus.
+/// Forwards a key press to the split key field, so that input typed before the field receives focus
+/// is not lost.
 fn type_split_key(key: &str, state: &State) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
@@ -178,7 +178,7 @@ fn presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
         _ if !state.presenter.on => None,
         "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(Present::Next)),
         "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(Present::Previous)),
-        // The button for a black screen on a presentation remote.
+        // Presentation remotes send one of these keys for their "blank screen" button.
         "." | "b" | "B" => Some(Msg::Time(TimeMsg::PlayOrPause)),
         _ => None,
     }
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn held_key_repeats_only_for_steps() {
+    fn only_step_shortcuts_auto_repeat() {
         let state = ready_page();
         for (key, repeats) in [("a", false), ("k", false), (" ", false), (".", true)] {
             let mut press = press(key, Focus::Page);

@@ -19,10 +19,11 @@ use crate::{
 /// A command that targets a store.
 pub type StoreCommand = Definition<StoreId>;
 
-/// The commands that come first.
+/// The most common commands, shown at the top of a store's menu.
 pub static COMMON: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
 
-/// The commands that need a further choice, which a store's menu shows inline.
+/// The commands that take an argument (a target store or a bug), whose options a store's menu lists
+/// inline.
 pub(super) static WITH_CHOICE: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
 
 /// The commands that schedule a crash at a critical point.
@@ -223,7 +224,7 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| Ok(toggle_clock_rate(state, store, ClockRate::DOUBLE)))
 };
 
-/// Flips a bit in the row of a store's last entry.
+/// Flips a bit in the disk row that holds a store's last log entry.
 pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     id: "corrupt-row",
     allowed_by: Some(Permission::Disks),
@@ -265,8 +266,8 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
         if state.stores().len() < 2 {
             return Err(DisabledReason::LastStore);
         }
-        // Membership decides. A store that is down may keep peers that were removed, and after a
-        // reload it has reported none of its peers.
+        // Check region membership rather than the peers that the store reports. A store that is
+        // down may still have removed peers, and after a reload it has not reported any peers yet.
         let mut regions = state.frame.iter().flat_map(|frame| &frame.regions);
         if state.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
             state.ensure_membership_can_change()?;

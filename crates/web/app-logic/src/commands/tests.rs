@@ -54,7 +54,7 @@ pub(crate) fn dispatch_actions(state: &mut State, msg: Msg) -> Vec<Action> {
     actions(&state.update(Event::Msg(msg), 0.0))
 }
 
-/// The actions among these effects.
+/// Extracts the cluster actions from `effects`.
 pub(crate) fn actions(effects: &[Effect]) -> Vec<Action> {
     let action = |effect: &Effect| match effect {
         Effect::Send(message) => match &**message {
@@ -164,7 +164,7 @@ fn pause_toggles_to_resume() {
 }
 
 #[test]
-fn mute_and_deafen_add_to_blocked_links() {
+fn drop_sent_and_drop_received_add_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.stores.truncate(3);
     frame.blocked = vec![(S2, S1)];
@@ -178,7 +178,8 @@ fn mute_and_deafen_add_to_blocked_links() {
     let deafen = state
         .availability(commands::DROP_RECEIVED.on(s3))
         .expect("command is available");
-    // No frame shows the first command yet, but it counts.
+    // The second command must preserve the links blocked by the first, although no frame reflects
+    // them yet.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
     assert_eq!(
         dispatch_actions(&mut state, deafen),
@@ -220,7 +221,7 @@ fn one_way_partition_blocks_far_side_senders() {
 }
 
 #[test]
-fn line_partitions_only_if_it_separates_stores() {
+fn drawn_line_creates_partition_only_between_stores() {
     let mut state = open_page(frame_with_scheduler());
     let draw = |state: &mut State, from: Point, to: Point| {
         state.update(
@@ -251,7 +252,7 @@ fn line_partitions_only_if_it_separates_stores() {
 }
 
 #[test]
-fn canceled_line_clears_selection_unless_click() {
+fn canceled_partition_drag_clears_selection() {
     let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -277,7 +278,7 @@ fn canceled_line_clears_selection_unless_click() {
 }
 
 #[test]
-fn short_drag_is_not_line() {
+fn short_drag_does_not_draw_partition_line() {
     let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -318,7 +319,7 @@ fn cutting_scheduler_preserves_other_links() {
     assert!(ways.contains(&(S1, S2)) && ways.len() == 2 * all.len() + 1);
     frame.blocked.clone_from(ways);
     let mut state = open_page(frame.clone());
-    assert!(state.is_scheduler_cut());
+    assert!(state.is_scheduler_isolated());
     let join = state
         .availability(commands::CUT_SCHEDULER.command())
         .expect("command is available");
@@ -428,7 +429,7 @@ fn learner_has_no_vote() {
     let state = open_page(frame);
     let s5 = StoreId::new(5);
     assert!(state.is_learner(s5) && !state.is_learner(S1));
-    assert_eq!((state.voters(), state.quorum()), (4, 3));
+    assert_eq!((state.voter_count(), state.quorum()), (4, 3));
     assert_eq!(state.count_voters(&[S1, s5]), 1);
 }
 
@@ -497,7 +498,7 @@ fn queued_action_sees_result_of_previous_action() {
     }
     receive(FromConductor::Frame(Box::new(frame_with_scheduler())));
     assert_eq!(
-        (state.process_state(S1), state.is_cut()),
+        (state.process_state(S1), state.is_partitioned()),
         (Some(ProcessStatus::Up), false)
     );
 }
@@ -576,7 +577,7 @@ fn store_commands_are_searchable_with_text_and_permission() {
     let (mut found, locale) = (BTreeSet::new(), english());
     for command in state.commands(&[S1, S2]) {
         found.insert(command.id());
-        if let Ok(Msg::Act(action)) = state.confirmed(command) {
+        if let Ok(Msg::Act(action)) = state.confirmed_msg(command) {
             let key = variants::describe_action(&action).key;
             assert!(locale.has(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));

@@ -20,7 +20,7 @@ macro_rules! until {
     };
 }
 
-/// The commands that start virtual time and pause it at an event, one for each kind of event.
+/// The commands that run the cluster until an event occurs, one for each kind of event.
 pub static RUN_UNTIL: &[&Definition] = until! {
     "until-leader", "transfer": Until(Leader);
     "until-vote", "vote": Until(Vote);
@@ -48,7 +48,7 @@ pub static PLAY: Definition = Definition {
     shortcut: "Space",
     needs: Needs::OpenCluster,
     toggled: Some(Toggled {
-        when: |state, ()| state.running(),
+        when: |state, ()| state.is_running(),
         id: "play",
         icon: "pause",
         label: "transport-pause",

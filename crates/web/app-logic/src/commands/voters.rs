@@ -1,5 +1,5 @@
-//! The change of several voters at once, with joint consensus. The user chooses the new voters on
-//! the stage.
+//! The command that changes several voters at once using joint consensus. The user selects the new
+//! voters on the stage.
 
 use types::{action::Action, id::StoreId, store::AdminCommand};
 
@@ -103,7 +103,7 @@ mod tests {
     }
 
     /// A region on the first three of five stores, or on all five in the given joint configuration.
-    fn three_of_five(joint: Option<JointVoters>) -> Frame {
+    fn frame_with_three_voters(joint: Option<JointVoters>) -> Frame {
         let mut frame = frame(1_000);
         if joint.is_none() {
             frame.region.peers.truncate(3);
@@ -123,7 +123,7 @@ mod tests {
         frame
     }
 
-    fn press(state: &mut State, key: &str) -> Vec<Effect> {
+    fn press_key(state: &mut State, key: &str) -> Vec<Effect> {
         let press = KeyPress {
             key: key.to_owned(),
             modified: false,
@@ -137,14 +137,14 @@ mod tests {
 
     #[test]
     fn voter_change_by_keyboard_pauses_in_joint_config() {
-        let mut state = open_page(three_of_five(None));
-        press(&mut state, "j");
+        let mut state = open_page(frame_with_three_voters(None));
+        press_key(&mut state, "j");
         assert_eq!(
             state.change_voters_action(),
             Err(DisabledReason::SameVoters)
         );
         for key in ["1", "2", "4", "5"] {
-            press(&mut state, key);
+            press_key(&mut state, key);
         }
         let Ok(Action::Admin { store, request }) = state.change_voters_action() else {
             panic!("voter change should be available")
@@ -152,7 +152,7 @@ mod tests {
         let voters = stores([3, 4, 5]).into();
         assert_eq!(store.get(), 1);
         assert_eq!(request.command, AdminCommand::ChangeVoters { voters });
-        let effects = press(&mut state, "Enter");
+        let effects = press_key(&mut state, "Enter");
         let pauses = |effect: &Effect| match effect {
             Effect::Send(message) => matches!(&**message,
                 ToConductor::Run(Run::Until(until)) if until.event == UntilEvent::Members),
@@ -163,14 +163,14 @@ mod tests {
     }
 
     #[test]
-    fn invalid_voter_change_has_reason() {
+    fn invalid_voter_change_reports_reason() {
         let chosen = |frame: Frame, voters: &[u64]| {
             let mut state = open_page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
             state.partition.voters = voters.collect();
             state.change_voters_action().err()
         };
-        let whole = three_of_five(None);
+        let whole = frame_with_three_voters(None);
         assert_eq!(chosen(whole.clone(), &[4, 5]), None);
         assert_eq!(chosen(whole.clone(), &[]), Some(DisabledReason::NoVoters));
         let mut down = whole.clone();
@@ -178,14 +178,14 @@ mod tests {
         assert_eq!(chosen(down.clone(), &[1, 4]), None);
         assert_eq!(chosen(down, &[3, 4]), Some(DisabledReason::TooFewLeft));
         let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
-        let joint = three_of_five(Some(JointVoters { old, new }));
+        let joint = frame_with_three_voters(Some(JointVoters { old, new }));
         assert_eq!(chosen(joint, &[1]), Some(DisabledReason::Changing));
     }
 
     #[test]
     fn joint_config_requires_both_majorities() {
         let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
-        let mut frame = three_of_five(Some(JointVoters { old, new }));
+        let mut frame = frame_with_three_voters(Some(JointVoters { old, new }));
         let entry = |index| EntryBrief {
             index: LogIndex::new(index),
             term: Term::new(6),
@@ -215,7 +215,7 @@ mod tests {
         let missing = progress
             .sets
             .each_ref()
-            .map(|set| (set.count(), set.missing()));
+            .map(|set| (set.count(), set.missing_for_majority()));
         assert_eq!(missing, [(3, 0), (1, 1)]);
         let explanation = state
             .explain_entry(StoreId::new(1), last)

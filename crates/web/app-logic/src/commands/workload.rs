@@ -11,7 +11,7 @@ use crate::{
 /// The commands that appear only in the workload dialog.
 pub(super) static IN_DIALOG: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
 
-/// Opens the form of a workload.
+/// Opens the workload dialog.
 pub static WORKLOAD: Definition = Definition {
     id: "workload",
     allowed_by: Some(Permission::Client),
@@ -20,7 +20,7 @@ pub static WORKLOAD: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Workload)))
 };
 
-/// Starts the workload in the form, replacing any running one.
+/// Starts the workload configured in the dialog, replacing any running one.
 pub static START_WORKLOAD: Definition = Definition {
     id: "start-workload",
     allowed_by: Some(Permission::Client),
@@ -42,7 +42,7 @@ pub static STOP_WORKLOAD: Definition = Definition {
 };
 
 impl State {
-    /// Whether a workload runs at the shown moment.
+    /// Whether a workload is running in the displayed frame.
     #[must_use]
     pub fn has_workload(&self) -> bool {
         let frame = self.frame.as_ref();

@@ -1,4 +1,4 @@
-//! Texts for facts.
+//! Localized descriptions of facts, the events that stores report.
 
 use types::{
     action::CrashMoment,
@@ -15,7 +15,7 @@ use types::{
 
 use crate::i18n::{Message, format::display_bounds, injected_bugs};
 
-/// The name of a fact in attributes.
+/// The fact's variant name, for use in HTML attributes.
 #[must_use]
 pub fn name(body: &FactBody) -> &'static str {
     match body {
@@ -341,8 +341,8 @@ const fn transfer_end_key(end: TransferEnd) -> &'static str {
     }
 }
 
-/// Why a read may be answered. An injected bug may allow a read without a valid reason. So the text
-/// states the evidence, not a conclusion.
+/// Describes the evidence on which a read was confirmed. The text does not claim that the read is
+/// safe, because an injected bug may confirm it without valid evidence.
 fn describe_read(evidence: &ReadEvidence) -> Message {
     match evidence {
         ReadEvidence::Round { needed, answered } => with_voter_count(
@@ -365,7 +365,7 @@ fn with_voter_count(key: &'static str, voters: impl ExactSizeIterator<Item = boo
         .with("voters", all)
 }
 
-/// The members of the group now.
+/// Describes the current membership of the Raft group.
 fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
     let list = |ids: &[PeerId]| {
         let names: Vec<String> = ids.iter().map(|peer| peer_name(peers, *peer)).collect();
@@ -382,8 +382,8 @@ fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
         .with("outgoing", list(&conf_state.outgoing))
 }
 
-/// The evidence for a commit. An injected bug may commit without a quorum, or beyond what the
-/// leader reported.
+/// Describes the evidence for a commit. An injected bug may commit without a quorum, or beyond the
+/// commit index that the leader reported.
 fn describe_commit(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
     match evidence {
         CommitEvidence::Quorum {
@@ -668,7 +668,7 @@ mod tests {
     }
 
     #[test]
-    fn fact_text_states_evidence() {
+    fn commit_and_read_texts_report_actual_evidence() {
         let peers = frame(0).region.peers;
         let texts = locale(Lang::En);
         let translate = |fact: &RaftFact| texts.translate(&describe_raft_fact(fact, &peers, 50));

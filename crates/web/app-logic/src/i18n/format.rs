@@ -9,7 +9,7 @@ use types::store::ColumnFamily;
 /// Maximum number of characters shown of a message.
 pub const MAX_MESSAGE_CHARS: usize = 240;
 
-/// A key with its column family in front, unless that is the default one.
+/// Formats a key, prefixed with its column family unless that is the default one.
 #[must_use]
 pub fn display_key(cf: ColumnFamily, key: &[u8]) -> String {
     family_prefix(cf) + &display_bytes(key)
@@ -24,13 +24,13 @@ pub fn family_prefix(cf: ColumnFamily) -> String {
     }
 }
 
-/// Bytes in hexadecimal without spaces.
+/// Formats bytes as hexadecimal without spaces.
 #[must_use]
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Bytes in hexadecimal, in pairs. The middle of long values is left out.
+/// Formats bytes as pairs of hexadecimal digits, eliding the middle of long values.
 #[must_use]
 pub fn hex_short(bytes: &[u8]) -> String {
     let pairs = |part: &[u8]| {
@@ -59,8 +59,8 @@ pub fn shorten(text: &str, limit: usize) -> String {
     format!("{} … {}", part(begin), part(end))
 }
 
-/// The first element that occurs twice in a value. Course test clients append elements such as `x 0
-/// 1 y`.
+/// Finds the first element that occurs twice in a value. The clients of course tests append
+/// elements such as `x 0 1 y`.
 #[must_use]
 pub fn find_duplicate(value: &str) -> Option<&str> {
     let elements = || value.split_inclusive('y').enumerate();
@@ -80,14 +80,14 @@ pub fn format_size(bytes: u64) -> String {
     }
 }
 
-/// A speed in thousandths as a factor: `0.01×`, `1×`.
+/// Formats a speed, given in thousandths, as a factor such as `0.01×` or `1×`.
 #[must_use]
 pub fn format_speed(permille: u32) -> String {
     let text = format!("{}.{:03}", permille / 1_000, permille % 1_000);
     format!("{}×", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// A measured speed in thousandths as a factor, rounded to the digits that are meaningful.
+/// Formats a measured speed, given in thousandths, as a factor rounded to its significant digits.
 #[must_use]
 pub fn format_measured_speed(permille: u32) -> String {
     format_speed(match permille {
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn repeated_finds_duplicate_append() {
+    fn find_duplicate_detects_repeated_append() {
         let once: String = (0..50).map(|nth| format!("x 1 {nth} y")).collect();
         assert_eq!(find_duplicate(&once), None);
         assert_eq!(find_duplicate(&format!("{once}x 1 3 y")), Some("x 1 3 y"));
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn number_formats() {
+    fn numbers_and_speeds_are_formatted() {
         assert_eq!(group_digits(1_842), "1\u{2009}842");
         assert_eq!(group_digits(999), "999");
         assert_eq!(seconds(42_318_900), "42.318");

@@ -2,7 +2,7 @@
 
 use super::{Locale, Message};
 
-/// The bugs by chapter: the locale key of its heading, and their names.
+/// The bugs grouped by chapter. Each item holds the heading's locale key and the bug names.
 pub const CHAPTERS: [(&str, &[&str]); 5] = [
     (
         "bugs-election",
@@ -97,7 +97,7 @@ pub fn title(name: &str) -> Message {
     Message::new(key(name))
 }
 
-/// A sentence on the effect of an injected bug.
+/// Describes the effect of an injected bug in one sentence.
 #[must_use]
 pub fn symptom(locale: &Locale, name: &str) -> String {
     locale.attribute(&key(name), "symptom").unwrap_or_default()

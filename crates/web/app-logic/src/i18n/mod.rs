@@ -1,4 +1,4 @@
-//! Every text on the page, from `www/locales`.
+//! Localization of the UI. The strings are in `www/locales`.
 
 mod admin;
 pub mod facts;
@@ -10,8 +10,8 @@ pub mod verdicts;
 
 pub use i18n::{Arg, Lang, Locale, Message};
 
-/// The English texts that a visitor sees at first are compiled in. The others are fetched after the
-/// first frame, and other languages when the user chooses them.
+/// The English strings needed for the first render, which are compiled in. The rest are fetched
+/// after the first frame, and other languages when the user selects them.
 #[cfg(not(test))]
 const EN: &str = include_str!("../../../../../www/locales/en.ftl");
 #[cfg(test)]
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn both_languages_have_the_same_keys_and_values() {
+    fn both_languages_have_same_keys_and_variables() {
         assert_eq!(message_keys(EN), message_keys(ZH));
         assert_eq!(message_variables(EN), message_variables(ZH));
         for lang in [Lang::En, Lang::Zh] {
@@ -101,7 +101,8 @@ mod tests {
         ),
     ];
 
-    /// Everything that the page explains as a term: fields, columns, roles, messages and settings.
+    /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
+    /// settings.
     fn explained_terms() -> BTreeSet<String> {
         let mut text = String::new();
         read_sources(
@@ -122,7 +123,7 @@ mod tests {
                 found.extend(key.map(str::to_owned));
             }
         }
-        // These are a note on a value, and the test ids of text fields.
+        // Exclude matches that are not terms: a value annotation and the test ids of text fields.
         found.retain(|key| key != "field-of-ticks" && !key.contains('{'));
         let roles = [
             Role::Follower,
@@ -264,7 +265,7 @@ mod tests {
         for spec in types::settings::TABLE {
             let key = format!("settings-{}", spec.name.replace('_', "-"));
             assert!(message_keys(EN).contains(&key), "{key}");
-            // The form explains these two settings with the text beside them.
+            // These two settings need no `help` attribute, because the form describes them inline.
             let is_plain = ["stores", "preset"].contains(&spec.name);
             for lang in [Lang::En, Lang::Zh] {
                 let help = locale(lang).attribute(&key, "help");
@@ -284,7 +285,8 @@ mod tests {
             .into_iter()
             .filter(|key| key.starts_with("bug-"))
             .collect();
-        // The finder also shows bugs of stores, which have only a name.
+        // Check only one direction: the locale also has titles for store bugs that appear only in
+        // the symptom finder.
         let unknown: Vec<_> = named.difference(&known).collect();
         assert_eq!(unknown, Vec::<&String>::new());
         for lang in [Lang::En, Lang::Zh] {

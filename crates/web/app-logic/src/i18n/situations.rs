@@ -1,4 +1,4 @@
-//! Texts that are only true in some situations, and the choice between them.
+//! Selects UI strings whose wording depends on the current state.
 
 use types::frame::{OperationFrame, OperationState};
 
@@ -6,11 +6,12 @@ use super::Message;
 use crate::state::State;
 
 impl State {
-    /// Where an operation was sent, or what it waits for. `None` if that is not known.
+    /// Describes where an operation was sent or what it is waiting for. Returns `None` if neither
+    /// is known.
     #[must_use]
     pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Message> {
         let is_open = |other: &OperationFrame| other.state == OperationState::Open;
-        if is_open(operation) && !self.running() {
+        if is_open(operation) && !self.is_running() {
             return Some(Message::new("operation-paused"));
         }
         if let Some(store) = operation.asked {
@@ -64,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn ended_operation_does_not_look_for_the_leader() {
+    fn finished_unsent_operation_has_no_detail_text() {
         let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
         for end in [
             OperationState::NeverSent { at },
@@ -75,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn operation_of_a_session_waits_for_the_previous_one() {
+    fn session_operation_is_shown_as_queued() {
         let mut frame = frame(1_000);
         frame.settings.set("sessions", "on").expect("a setting");
         let queued = operation(2, OperationState::Open, 0);
@@ -85,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn reset_of_an_exercise_starts_at_its_scene() {
+    fn reset_prompt_mentions_scene_in_exercise() {
         let mut state = open_page(frame(1_000));
         assert_eq!(state.reset_question(), "confirm-reset");
         state.host.scene = protocol::scene::Scene::parse("\"campaign S1\"");

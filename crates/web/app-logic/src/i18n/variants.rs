@@ -29,7 +29,7 @@ fn strip_key_prefix(key: &'static str) -> &'static str {
     key.split_once('-').map_or(key, |(_, name)| name)
 }
 
-/// The name of a role.
+/// The untranslated identifier of a role.
 #[must_use]
 pub fn role_name(role: Role) -> &'static str {
     strip_key_prefix(role_key(role))
@@ -130,7 +130,7 @@ pub const fn preset_key(preset: Preset) -> &'static str {
     }
 }
 
-/// The name of the reason why a message was lost.
+/// The untranslated identifier of the reason why a message was lost.
 #[must_use]
 pub const fn loss_name(reason: LossReason) -> &'static str {
     match reason {
@@ -142,7 +142,7 @@ pub const fn loss_name(reason: LossReason) -> &'static str {
     }
 }
 
-/// The name of a message's holder. Empty if it is not held.
+/// The untranslated identifier of what is holding a message back. Empty if it is not held.
 #[must_use]
 pub fn holder_name(held: Option<Held>) -> &'static str {
     match held.map(|held| held.by) {
@@ -264,7 +264,7 @@ fn message_misuse(key: &'static str, id: OutputId) -> Message {
     Message::new(key).with("message", id.to_string())
 }
 
-/// The name of a misuse.
+/// The untranslated identifier of the reason why an action was rejected.
 #[must_use]
 pub fn misuse_name(misuse: &Misuse) -> &'static str {
     misuse.into()
@@ -444,7 +444,7 @@ pub fn describe_open_error(error: &OpenError) -> Message {
     }
 }
 
-/// The name and the texts of a notice. A stopped store has a text of its own.
+/// Returns the identifier and the messages of a notice from the conductor.
 #[must_use]
 pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     match notice {
@@ -471,7 +471,7 @@ pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     }
 }
 
-/// The name and the texts of a notice of the page.
+/// Returns the identifier and the messages of a page notice.
 #[must_use]
 pub fn describe_page_notice(notice: &PageNotice) -> (&'static str, Vec<Message>) {
     match notice {
@@ -533,7 +533,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> (&'static str, Vec<Message>)
     }
 }
 
-/// The name of where the disks are stored.
+/// The untranslated identifier of the disks' storage backend.
 #[must_use]
 pub const fn disk_kind_name(kind: &DiskKind) -> &'static str {
     match kind {

@@ -1,5 +1,5 @@
-//! Texts for what the checkers found. Every match is exhaustive, so that a new variant needs a
-//! text.
+//! Localized descriptions of checker results. Every match is exhaustive, so that a new variant
+//! without a description fails to compile.
 
 use types::{
     id::{PeerId, StoreId},
@@ -125,7 +125,7 @@ fn result_text(result: &types::store::CommandResult) -> String {
     }
 }
 
-/// One step of a trace.
+/// Describes one event of a trace.
 #[must_use]
 pub fn describe_step(seen: &TraceEvent, region: &Region) -> Message {
     let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
@@ -248,7 +248,7 @@ mod tests {
         assert_eq!(quorum(Some((2, 3))), "S2 committed entry 7 too early.");
         assert_eq!(
             translate(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
-            "S2 became leader in term 6, but S1 already was."
+            "S2 and S1 both became leader in term 6."
         );
         assert_eq!(
             translate(Invariant::KeyCoverage, 0, None, None),

@@ -1,4 +1,4 @@
-//! The client's form, with which the user reads and writes keys.
+//! The client form, which lets the user read and write keys.
 
 use bytes::Bytes;
 use types::{
@@ -47,13 +47,13 @@ pub enum Field {
     Limit,
     /// The column family.
     Family,
-    /// The store that gets the command.
+    /// The store to send the command to.
     Via,
 }
 
 impl Field {
-    /// The command that Enter sends in this field. It never writes a value that the user did not
-    /// type.
+    /// The command to send when the user presses Enter in this field. Only the value fields trigger
+    /// a write.
     #[must_use]
     pub const fn kind(self) -> CommandKind {
         match self {

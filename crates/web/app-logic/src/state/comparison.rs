@@ -1,4 +1,4 @@
-//! A run with an injected bug and the same run with the correct rules, on one time axis.
+//! Side-by-side comparison of a run with an injected bug and the same run without it.
 
 use std::rc::Rc;
 
@@ -12,14 +12,14 @@ use types::{
 
 use super::{Phase, State, setup::Setup};
 
-/// The stage of each run, in pixels.
+/// The size of each run's stage, in pixels.
 const STAGE_SIZE: (f64, f64) = (360.0, 270.0);
 /// The visible width of a timeline, in pixels.
 const TIMELINE_WIDTH: f64 = 760.0;
 /// The time span shown before and after the divergence, in microseconds.
 const MARGIN_US: u64 = 500_000;
 
-/// Two runs, the one with the bug first.
+/// A pair of runs to compare. The first has the injected bug.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Comparison {
     pub runs: [ComparedRun; 2],
@@ -36,7 +36,8 @@ pub struct ComparedRun {
 }
 
 impl Comparison {
-    /// Shows what followed from the first difference, or the end if there is none.
+    /// Creates a comparison positioned shortly after the first divergence, or at the end if the
+    /// runs are identical.
     pub(crate) fn new(compared: Compared, page: &State) -> Self {
         let Compared { runs, difference } = compared;
         let mut comparison = Self {
@@ -49,13 +50,13 @@ impl Comparison {
             None => (end, end.since(begin)),
         };
         for run in &mut comparison.runs {
-            run.state.dock.viewport.hold(shown);
+            run.state.dock.viewport.pin_right_edge(shown);
             run.state
                 .dock
                 .viewport
                 .zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
-        comparison.show(shown);
+        comparison.seek_to(shown);
         comparison
     }
 
@@ -75,7 +76,7 @@ impl Comparison {
     }
 
     /// Seeks both runs to `at`.
-    pub(crate) fn show(&mut self, at: VirtualTime) {
+    pub(crate) fn seek_to(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
             let next = run.frames.partition_point(|frame| frame.now <= at);
             run.state.frame = run.frames.get(next.saturating_sub(1)).cloned();
@@ -148,7 +149,7 @@ mod tests {
                 .collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
-        comparison.show(VirtualTime::new(1_000));
+        comparison.seek_to(VirtualTime::new(1_000));
         assert_eq!(different(&comparison), [[], []]);
     }
 }

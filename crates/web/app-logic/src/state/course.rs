@@ -1,4 +1,4 @@
-//! The course tests that the page can play, and the one that is shown.
+//! The state of the course test list and of the open test.
 
 use protocol::course::{CourseRun, CourseTest};
 use symptoms::Course;
@@ -22,9 +22,9 @@ pub struct CourseTests {
 /// The course test that is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenTest {
-    /// Its position in the list.
+    /// The test's index in [`CourseTests::all`].
     pub nth: usize,
-    /// Whether its bug is injected.
+    /// Whether the test runs with its bug injected.
     pub has_bug: bool,
     /// The result, or `None` while the test is running.
     pub run: Option<Box<CourseRun>>,
@@ -55,24 +55,24 @@ impl State {
 
     /// The position of the first test of `course` that fails with this injected bug.
     #[must_use]
-    pub fn test_with(&self, bug: &str, course: Course) -> Option<usize> {
+    pub fn find_test_for_bug(&self, bug: &str, course: Course) -> Option<usize> {
         let has_bug = |test: &CourseTest| test.bug.as_ref().is_some_and(|known| known.name == bug);
         let mut tests = self.course.all.iter();
         tests.position(|test| test.course == course.name() && has_bug(test))
     }
 
-    /// The step of the course test at the shown moment, counted from 0.
+    /// The zero-based step of the course test at the displayed time.
     #[must_use]
     pub fn test_step(&self) -> Option<usize> {
         let run = self.shown_test()?.0.run.as_ref()?;
         let now = self.frame.as_ref()?.now;
         let step = run.step_starts.iter().rposition(|begin| *begin <= now);
-        // The machines start before the first step.
+        // Attribute the startup time before the first step to step 0.
         Some(step.unwrap_or(0))
     }
 
     /// The start time of the failing step, or `None` if the shown test passed.
-    pub(crate) fn failed_step(&self) -> Option<VirtualTime> {
+    pub(crate) fn failed_step_start(&self) -> Option<VirtualTime> {
         let run = self.shown_test()?.0.run.as_ref()?;
         run.step_starts
             .last()

@@ -44,9 +44,9 @@ pub const PARAMETERS: [&str; 19] = [
 /// A part of the page that an embed can show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part {
-    /// The stores in their ring.
+    /// The diagram of the stores, arranged in a ring.
     Stage,
-    /// A lane for each store.
+    /// The timeline, with one lane per store.
     Timeline,
     /// The logs of all stores.
     Log,
@@ -54,7 +54,7 @@ pub enum Part {
     Client,
     /// The inspector for the selected store.
     Inspector,
-    /// Single steps, speeds and the reset. The play button is always there.
+    /// The step, speed and reset controls. The play button is always shown.
     Controls,
 }
 
@@ -102,11 +102,11 @@ pub struct Options {
     pub is_paused: bool,
     /// The speed, in thousandths of real time. `None` uses the default.
     pub speed: Option<u32>,
-    /// Virtual time pauses when this happens for the first time.
+    /// The event whose first occurrence pauses virtual time.
     pub until: Option<Until>,
     /// The region to show. Defaults to the first one.
     pub region: Option<RegionId>,
-    /// Whether the text is larger.
+    /// Whether to use a larger font size.
     pub is_large: bool,
     /// The reader's goal, written as scenario conditions.
     pub goal: Option<String>,
@@ -126,7 +126,7 @@ impl Options {
 
     /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
-    pub fn show(&self) -> Option<String> {
+    pub fn show_parameter(&self) -> Option<String> {
         let names = PARTS.iter().filter(|(_, part)| self.parts.contains(part));
         let names: Vec<&str> = names.map(|(name, _)| *name).collect();
         (!names.is_empty()).then(|| names.join("+"))
@@ -140,7 +140,7 @@ impl Setup {
         match name {
             "scenario" if is_file(text) => self.options.file = Some(text.to_owned()),
             "playlist" => self.options.playlist = Some(text.to_owned()),
-            // Older links have `scene`.
+            // `scene` is the former name of this parameter, which older links still use.
             "scenario" | "scene" => {
                 let parse = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
@@ -233,7 +233,7 @@ fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
     values.filter(|values| !values.is_empty())
 }
 
-/// The event with this name at which virtual time can pause.
+/// Parses the name of an event at which virtual time can pause.
 pub(super) fn parse_until(name: &str) -> Option<Until> {
     lookup(&UNTIL_EVENTS, name).map(UntilEvent::anywhere)
 }
@@ -267,7 +267,7 @@ pub struct Host {
     pub(crate) scene: Option<protocol::scene::Scene>,
     /// The live cluster's position in that scene.
     pub(crate) part: Option<ScenePart>,
-    /// How to resume when the embed is visible again. `None` stays paused.
+    /// The run mode to restore when the embed is visible again, or `None` to stay paused.
     pub(crate) resumes: Option<protocol::Run>,
     /// The event at which virtual time pauses next.
     pub(crate) awaited: Option<Until>,
@@ -370,7 +370,7 @@ mod tests {
             let errors = url(text).errors;
             assert_eq!(errors.len(), 1, "{text}: {errors:?}");
         }
-        // An attribute without a value.
+        // An attribute without a value enables the setting.
         assert!(url("pre_vote=").settings.pre_vote.or(false));
         assert_eq!(url("utm_source=a&utm_source=b").errors, []);
     }

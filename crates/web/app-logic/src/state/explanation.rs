@@ -14,7 +14,7 @@ use crate::state::{
 /// The subject of an explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Topic {
-    /// A term of the page, by its locale key.
+    /// A technical term in the UI, identified by its locale key.
     Term(String),
     /// An entry in the log of a store.
     Entry(StoreId, LogIndex),
@@ -32,7 +32,7 @@ pub struct Explanation {
     pub is_above: bool,
 }
 
-/// Why an entry is committed, or not yet.
+/// The reason why an entry is or is not committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommitStatus {
     /// Committed, and this store knows it.
@@ -41,20 +41,20 @@ pub enum CommitStatus {
     CommittedElsewhere,
     /// There is no leader, and only leaders commit.
     NoLeader,
-    /// The leader of a later term does not have it.
+    /// The leader of a later term does not have the entry.
     Contradicted(StoreId, Term),
     /// The entry is from an earlier term than the leader's. The leader does not count replicas for
     /// such entries.
     EarlierTerm(StoreId, Term),
     /// Like `EarlierTerm`, and also not yet persisted by a quorum.
     EarlierTermNoQuorum(StoreId, Term),
-    /// Too few voters have it on disk.
+    /// Too few voters have persisted the entry.
     AwaitingDisks,
-    /// Enough voters have it on disk, but the leader has not received all their replies.
+    /// A quorum has persisted the entry, but the leader has not received enough acknowledgments.
     AwaitingReplies(StoreId),
 }
 
-/// An entry, the voters that hold it on their disks, and why it is committed or not.
+/// An entry with its replication count and commit status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EntryExplanation {
     pub entry: EntryBrief,
@@ -69,7 +69,7 @@ impl State {
     /// Whether the entry that replaced `entry` on `store` is committed, or `None` if it was not
     /// replaced.
     #[must_use]
-    pub fn is_replaced(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
+    pub fn is_replacement_committed(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
         let current = self.explain_entry(store, entry.index)?;
         let is_committed = matches!(
             current.status,
@@ -131,8 +131,8 @@ impl State {
     }
 }
 
-/// Whether a log can hold exactly this entry. A frame contains only the newest entries, so an older
-/// entry counts as present.
+/// Whether the store's log may contain `entry`. A frame includes only the newest entries, so older
+/// ones are assumed to be present.
 fn may_contain(store: &StoreFrame, entry: &EntryBrief) -> bool {
     match slot(store, entry.index) {
         Slot::Entry(other) => other.term == entry.term,

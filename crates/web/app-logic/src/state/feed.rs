@@ -32,7 +32,7 @@ const SAMPLE_INTERVAL_US: u64 = 250_000;
 pub struct Line {
     /// A stable number for the line. Newer lines have higher numbers.
     pub number: u64,
-    /// When it happened.
+    /// The virtual time of the event.
     pub at: VirtualTime,
     /// The event. For a repeated event, the latest occurrence.
     pub what: What,
@@ -45,7 +45,7 @@ pub struct Line {
 pub struct Repeats {
     /// The total number of occurrences.
     pub count: u64,
-    /// The first of the events.
+    /// The first occurrence.
     pub first: Box<FactFrame>,
 }
 
@@ -58,14 +58,14 @@ pub enum Kind {
     Elections,
     /// Entries, commits and snapshots.
     Log,
-    /// Starts, members and regions.
+    /// Store starts, membership changes and region changes.
     Members,
 }
 
 impl Kind {
     pub const ALL: [Self; 4] = [Self::User, Self::Elections, Self::Log, Self::Members];
 
-    /// The name in attributes.
+    /// The identifier used in HTML attributes.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -213,7 +213,7 @@ impl Feed {
         };
         record(&frame.region);
         frame.regions.iter().for_each(|entry| record(&entry.region));
-        // A region can change twice between two frames.
+        // Also scan the facts, because a peer may be added and removed between two frames.
         for fact in &frame.facts {
             if let FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } =
                 &fact.fact.body
@@ -223,7 +223,7 @@ impl Feed {
         }
     }
 
-    /// Adds an action of the user. `blocked` are the links that were blocked then.
+    /// Records a user action. `blocked` lists the links that were blocked before the action.
     pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
         let only_in = |these: &[Way], others: &[Way]| {
             let new = these.iter().filter(|way| !others.contains(way));
@@ -240,7 +240,7 @@ impl Feed {
         self.push(at, what);
     }
 
-    /// Records that a store has been late since `at`.
+    /// Records that a store's worker has been unresponsive since `at`.
     pub fn record_late(&mut self, at: VirtualTime, store: StoreId) {
         self.push(at, What::Late(store));
     }
@@ -253,13 +253,14 @@ impl Feed {
         };
     }
 
-    /// Adds a fact to the line of the same event, or in a new line.
+    /// Merges a fact into a recent line for the same kind of event, or adds a new line.
     fn record_fact(&mut self, fact: &FactFrame) {
         let new = group_key(fact);
         for line in self.lines.iter_mut().take(GROUP_WINDOW) {
             let before = match &mut line.what {
                 What::Fact(before) => before,
-                // These lines only mean that this computer is busy.
+                // These lines only indicate CPU load on the user's machine, so they do not end a
+                // group.
                 What::Late(_) | What::Skipped(_) => continue,
                 What::Action(_) | What::Links { .. } => break,
             };
@@ -308,7 +309,7 @@ impl Feed {
     }
 }
 
-/// Whether a fact gets a line. Facts that every write causes do not.
+/// Whether a fact is shown in the feed. High-frequency facts, such as appends, are omitted.
 fn is_listed(body: &FactBody) -> bool {
     match body {
         FactBody::Started { .. }
@@ -434,7 +435,7 @@ mod tests {
     }
 
     #[test]
-    fn line_names_removed_store_and_both_majorities() {
+    fn vote_line_shows_removed_store_and_joint_counts() {
         let (mut feed, mut frame) = (Feed::default(), frame(1));
         feed.record(&frame);
         let removed = frame.region.peers.remove(1);
@@ -455,7 +456,7 @@ mod tests {
         });
         assert_eq!(
             english().translate(&facts::describe(&fact, &frame, &feed.peers)),
-            "got a vote from S2: it has 2 of 3 old voters and 0 of 4 new voters"
+            "got a vote from S2: 2 of 3 old and 0 of 4 new voters so far"
         );
     }
 

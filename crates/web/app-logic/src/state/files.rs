@@ -7,12 +7,12 @@ use protocol::scene::ScenarioFile;
 use super::{
     State,
     embed::Options,
-    setup::{Setup, cluster_named, default_settings},
+    setup::{Setup, default_settings, parse_cluster_name},
 };
 
 /// Placeholder URL for the file that the user last dropped or selected.
 pub const OWN_FILE: &str = "own";
-/// The cluster in which a page shows an exercise.
+/// The name of the cluster that a full page uses for exercises.
 const EXERCISE_CLUSTER: &str = "exercise";
 
 /// The files that the page has read.
@@ -22,9 +22,9 @@ pub struct Files {
     pub(crate) is_requested: bool,
     /// The number of pending downloads.
     pub(crate) awaited: usize,
-    /// The file that the live cluster began with.
+    /// The scenario file that initialized the live cluster.
     pub live: Option<Rc<ScenarioFile>>,
-    /// The file of the other run that was opened last.
+    /// The scenario file of the most recently opened recording.
     pub(crate) shown: Option<Rc<ScenarioFile>>,
     /// The chapters of the playlist; empty without one.
     pub chapters: Vec<Chapter>,
@@ -48,7 +48,7 @@ pub fn is_file(text: &str) -> bool {
 }
 
 /// Formats `&name=value` with percent-encoding. Returns an empty string for `None`.
-pub(crate) fn parameter(name: &str, value: Option<&str>) -> String {
+pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     let Some(value) = value else {
         return String::new();
     };
@@ -77,9 +77,9 @@ impl Setup {
             simulated: Some(true),
             ..self.clone()
         };
-        let cluster = cluster_named(EXERCISE_CLUSTER).unwrap_or_else(|_| self.named.clone());
-        let goal = parameter("goal", self.options.goal.as_deref());
-        setup.url(&cluster, default_settings()) + &parameter("scenario", Some(file)) + &goal
+        let cluster = parse_cluster_name(EXERCISE_CLUSTER).unwrap_or_else(|_| self.named.clone());
+        let goal = url_param("goal", self.options.goal.as_deref());
+        setup.url(&cluster, default_settings()) + &url_param("scenario", Some(file)) + &goal
     }
 
     /// This setup without its exercise options.
@@ -111,7 +111,8 @@ impl State {
         self.scene.is_some() || self.files.shown.is_some()
     }
 
-    /// Whether the link to the shown moment is the solution of an exercise.
+    /// Whether the exercise's goal is reached and the present is shown, so that a share link is a
+    /// valid submission.
     #[must_use]
     pub fn can_submit(&self) -> bool {
         self.host.is_reached == Some(true) && self.past.is_none()

@@ -24,7 +24,7 @@ pub struct Finder {
     pub ruled_out: Vec<String>,
     /// The active demo.
     pub guide: Option<Guide>,
-    /// The title and the steps of the demonstration that begins as soon as there is a leader.
+    /// The title and the demo to start as soon as there is a leader.
     pub waiting: Option<(String, Demo)>,
     /// The sequence number of the latest query.
     pub(crate) query_number: u32,
@@ -33,11 +33,11 @@ pub struct Finder {
 /// An injected bug and the steps that show it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Guide {
-    /// The title: what is wrong in the code.
+    /// The title, which describes the mistake in the code.
     pub title: String,
     /// The bug and its steps.
     pub demo: Demo,
-    /// The store that the steps are about.
+    /// The store that the steps act on.
     pub store: StoreId,
     /// The stores that have the bug.
     pub stores: Vec<StoreId>,
@@ -45,7 +45,7 @@ pub struct Guide {
     pub done: usize,
     /// The number of keys that the demo has written.
     pub(crate) written: u64,
-    /// The leader that removes itself. The demonstration drops its last messages.
+    /// The leader that is removing its own peer. The demo drops its last messages.
     pub(crate) leaving: Option<StoreId>,
 }
 
@@ -58,14 +58,14 @@ impl Finder {
 
     /// The expanded symptom.
     #[must_use]
-    pub fn found(&self) -> Option<&Found> {
+    pub fn expanded_symptom(&self) -> Option<&Found> {
         self.answer.as_ref()?.found.get(self.symptom?)
     }
 
     /// The expanded cause.
     #[must_use]
     pub fn cause(&self) -> Option<&Cause> {
-        self.found()?.causes.get(self.cause?)
+        self.expanded_symptom()?.causes.get(self.cause?)
     }
 
     /// Stores an answer. The checklist survives if the symptoms are the same, for example when the
@@ -87,21 +87,25 @@ impl Finder {
     pub(crate) fn expand(&mut self, symptom: Option<usize>) {
         self.symptom = symptom;
         self.cause = self
-            .found()
+            .expanded_symptom()
             .and_then(|found| (found.causes.len() == 1).then_some(0));
     }
 
-    /// The causes of the selected symptom that a run can show, each with its position.
+    /// The causes of the expanded symptom that have a replayable demo, each with its index.
     #[must_use]
-    pub fn demonstrable(&self) -> Vec<(usize, &Cause)> {
-        let causes = self.found().into_iter().flat_map(|found| &found.causes);
+    pub fn demonstrable_causes(&self) -> Vec<(usize, &Cause)> {
+        let causes = self
+            .expanded_symptom()
+            .into_iter()
+            .flat_map(|found| &found.causes);
         let numbered = causes.enumerate();
         let can_replay = |demo: &Demo| !demo.is_fatal;
         let can_replay = |cause: &Cause| cause.demo.as_ref().is_some_and(can_replay);
         numbered.filter(|(_, cause)| can_replay(cause)).collect()
     }
 
-    /// Whether only a course test can show one of the causes.
+    /// Whether any cause has an injected bug but no demo, so that only a course test can reproduce
+    /// it.
     pub(crate) fn needs_tests(&self) -> bool {
         let found = self.answer.iter().flat_map(|answer| &answer.found);
         let mut causes = found.flat_map(|found| &found.causes);

@@ -12,9 +12,9 @@ use super::{angle, small_sort};
 /// A point or a direction.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Point {
-    /// Grows to the right.
+    /// The horizontal coordinate, increasing to the right.
     pub x: f64,
-    /// Grows downwards.
+    /// The vertical coordinate, increasing downward.
     pub y: f64,
 }
 
@@ -59,7 +59,7 @@ pub struct Place {
     pub store: StoreId,
     /// The center of its dial.
     pub at: Point,
-    /// On which side its card is.
+    /// The side of the dial on which the store's card is drawn.
     pub side: Side,
 }
 
@@ -68,9 +68,9 @@ pub struct Place {
 pub struct Island {
     /// The stores of the group.
     pub stores: Vec<StoreId>,
-    /// Its left edge.
+    /// The x coordinate of the island's left edge.
     pub x: f64,
-    /// Its upper edge.
+    /// The y coordinate of the island's top edge.
     pub y: f64,
     pub width: f64,
     pub height: f64,
@@ -83,7 +83,7 @@ pub struct Room {
     pub height: f64,
     /// Whether store cards shrink to a name below the dial.
     pub small: bool,
-    /// Whether tools are above the stores and a legend is below them.
+    /// Whether space is reserved for the toolbar above the stores and the legend below them.
     pub has_tools: bool,
 }
 
@@ -108,7 +108,7 @@ pub struct Geometry {
 
 /// The lateral offset of a message from its link, in pixels. Each direction uses its own side.
 pub const LANE: f64 = 8.0;
-/// With more stores than this, store cards show less.
+/// Store cards use the compact layout when there are more stores than this.
 pub const COMPACT_ABOVE: usize = 5;
 /// Maximum number of stores that an island lays out in a single arc.
 const MAX_ARC_STORES: usize = 4;
@@ -202,7 +202,7 @@ impl Geometry {
 
     /// The stores on each side of the line through two points.
     #[must_use]
-    pub fn sides(&self, from: Point, to: Point) -> (Vec<StoreId>, Vec<StoreId>) {
+    pub fn split_by_line(&self, from: Point, to: Point) -> (Vec<StoreId>, Vec<StoreId>) {
         let side =
             |at: Point| (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x);
         let (left, right): (Vec<&Place>, Vec<&Place>) =
@@ -227,7 +227,7 @@ impl Geometry {
     /// The fraction of the path from `a` to `b` before the first partition line, or `None` if it
     /// crosses none.
     #[must_use]
-    pub fn partition_share(&self, a: Point, b: Point) -> Option<f64> {
+    pub fn partition_crossing(&self, a: Point, b: Point) -> Option<f64> {
         let edge = PARTITION_WIDTH / 2.0 + 24.0;
         self.partitions
             .iter()
@@ -250,7 +250,7 @@ impl Geometry {
         });
         let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
-        // Before the first layout of the page, the stage has no space.
+        // Clamp to zero, because the stage has no width until the page is first laid out.
         let free = (self.room.width - 2.0 * ISLAND_MARGIN - gap * (count - 1.0)).max(0.0);
         let weight = |group: &Vec<StoreId>| group.len() as f64 + 0.8;
         let total: f64 = groups.iter().map(weight).sum();
@@ -258,25 +258,28 @@ impl Geometry {
         let small = self.room.small;
         let tall = |group: &Vec<StoreId>| match group.len() {
             stores if is_arc(self.room, stores) => stores as f64 * 116.0,
-            stores => outer_count(stores) as f64 * if small { 160.0 } else { 128.0 },
+            stores => outer_column_len(stores) as f64 * if small { 160.0 } else { 128.0 },
         };
         let by_edge = height / groups.iter().map(tall).fold(1.0, f64::max);
-        // In the inner columns each dial has its name below it.
+        // Dials in the inner columns need extra height for the names below them.
         let in_columns = groups
             .iter()
             .filter(|group| !is_arc(self.room, group.len()));
-        let inner = in_columns.map(|group| group.len() - outer_count(group.len()));
+        let inner = in_columns.map(|group| group.len() - outer_column_len(group.len()));
         let inner = inner.max().unwrap_or(0).max(1) as f64;
         let by_partition = (height - 40.0 - inner * NAME_HEIGHT) / (inner * 108.0);
-        // On a small stage the outer column has names between its dials, too.
-        let gaps = groups.iter().map(|group| outer_count(group.len())).max();
+        // On a small stage, the outer column also needs space for names between its dials.
+        let gaps = groups
+            .iter()
+            .map(|group| outer_column_len(group.len()))
+            .max();
         let gaps = gaps.unwrap_or(0).saturating_sub(1) as f64;
         if small {
             let by_names = (height - 102.0 - 20.0 * gaps) / (108.0 + 96.0 * gaps);
             self.dial = self.dial.min(by_names.max(0.5));
         }
         self.dial = self.dial.min(by_edge).min(by_partition).max(0.4);
-        // Each island has space for a dial and its card, if there is enough.
+        // Give each island enough width for a dial and its card, if the stage allows it.
         let min_width = match small {
             true => 0.0,
             false => (CARD_WIDTH + 2.5 * 58.0 * self.dial).min(free / count),
@@ -297,7 +300,8 @@ impl Geometry {
             }
             self.islands.push(island);
         }
-        // The dials of an arc are beside each other, too.
+        // The dials of an arc are offset horizontally, so the island's width also limits their
+        // size.
         let arcs = self.islands.iter();
         let arcs = arcs.filter(|island| is_arc(self.room, island.stores.len()));
         let by_width = arcs
@@ -316,7 +320,7 @@ fn margins(room: Room, cut: bool) -> (f64, f64) {
         (true, false) => (10.0, 8.0),
         (false, true) if !room.has_tools => (20.0, 8.0),
         (false, false) if !room.has_tools => (16.0, 16.0),
-        // The style sheet hides the legend here.
+        // The style sheet hides the legend at this height.
         (false, true) if room.height <= 260.0 => (66.0, 12.0),
         (false, true) => (76.0, 52.0),
         (false, false) => (22.0, 46.0),
@@ -381,15 +385,15 @@ fn place_on_ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -
     stores.iter().enumerate().map(place).collect()
 }
 
-/// How many stores of an island are in its outer column.
-const fn outer_count(stores: usize) -> usize {
+/// The number of stores in an island's outer column.
+const fn outer_column_len(stores: usize) -> usize {
     match stores {
         0..=2 => stores,
         _ => stores.div_ceil(2),
     }
 }
 
-/// Whether this many stores of an island form one arc.
+/// Whether an island with this many stores is laid out as a single arc.
 const fn is_arc(room: Room, stores: usize) -> bool {
     !room.small && stores <= MAX_ARC_STORES
 }
@@ -403,8 +407,8 @@ const fn arc_bulge(stores: usize) -> f64 {
     }
 }
 
-/// One arc that bulges towards the edge of the stage. The store cards are outside it, where no link
-/// runs.
+/// Places an island's stores on an arc that bulges toward the edge of the stage. The store cards go
+/// outside the arc, where no link crosses them.
 fn place_on_arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
     let reach = 58.0 * dial;
     let count = island.stores.len();
@@ -424,8 +428,8 @@ fn place_on_arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
     places
 }
 
-/// Two columns. The outer one has store cards at the edge of the stage. The inner one, near the
-/// partition line, has them below the dials.
+/// Places an island's stores on an arc if they fit, and otherwise in up to two columns. The outer
+/// column has its cards at the edge of the stage, and the inner one has them below the dials.
 fn place_on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<Place> {
     let reach = 58.0 * dial;
     let count = island.stores.len();
@@ -433,7 +437,7 @@ fn place_on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<P
     if is_arc(room, count) && !narrow {
         return place_on_arc(dial, island, first);
     }
-    let two_columns = count > outer_count(count) && island.width > 3.6 * reach;
+    let two_columns = count > outer_column_len(count) && island.width > 3.6 * reach;
     let (outer_side, edge) = match (narrow, first) {
         (true, _) => (Side::Below, reach + if two_columns { 8.0 } else { 0.0 }),
         (false, true) => (Side::Left, CARD_WIDTH + reach),
@@ -513,7 +517,7 @@ mod tests {
     const SMALL_EMBED: Room = room(480.0, 232.0);
     const PHONE: Room = room(390.0, 340.0);
 
-    /// A stage of this size. Narrow ones have the small layout.
+    /// Creates a stage of the given size. Narrow stages use the small layout.
     const fn room(width: f64, height: f64) -> Room {
         Room {
             width,
@@ -652,13 +656,13 @@ mod tests {
             .link_ends(all[0], all[4], 0.0)
             .expect("both stores are placed");
         let share = geometry
-            .partition_share(a, b)
+            .partition_crossing(a, b)
             .expect("link crosses the partition");
         assert!(a.lerp(b, share).x < partition);
     }
 
     #[test]
-    fn dials_stay_inside_islands_beside_lesson() {
+    fn dials_fit_islands_when_lesson_panel_is_open() {
         let room = Room {
             width: 737.0,
             height: 572.0,

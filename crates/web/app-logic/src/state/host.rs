@@ -33,13 +33,13 @@ pub struct Request {
 /// A command from the host page.
 #[derive(Debug, Clone, PartialEq)]
 pub enum HostCommand {
-    /// Changes how virtual time passes.
+    /// Changes the run mode, for example to play or pause.
     Run(Run),
-    /// Shows a moment of the past.
+    /// Seeks to the given virtual time in the past.
     Go(VirtualTime),
     /// Returns to the present.
     GoLive,
-    /// The embed came into view, or out of it.
+    /// Reports whether the embed is in the viewport.
     InView(bool),
     /// Reads the state of the cluster.
     State,
@@ -142,7 +142,7 @@ impl RateLimiter {
 
 /// Adds the protocol prefix to a message for the host page.
 #[must_use]
-pub fn message(json: &str) -> String {
+pub fn add_prefix(json: &str) -> String {
     format!("{PREFIX}{VERSION} {json}")
 }
 
@@ -153,7 +153,7 @@ pub fn response(id: RequestId, result: Result<&str, &str>) -> String {
         Ok(value) => ("value", value.to_owned()),
         Err(reason) => ("error", quote_json(reason)),
     };
-    message(&format!(r#"{{"answer":{id},"{name}":{value}}}"#))
+    add_prefix(&format!(r#"{{"answer":{id},"{name}":{value}}}"#))
 }
 
 /// Quotes `text` as a JSON string. Control characters become spaces.
@@ -171,19 +171,19 @@ pub fn quote_json(text: &str) -> String {
 }
 
 impl State {
-    /// An event for the host page. `detail` is a JSON object.
+    /// Formats an event message for the host page. `detail` is a JSON object.
     #[must_use]
-    pub fn event(&self, name: &str, detail: &str) -> String {
+    pub fn format_event(&self, name: &str, detail: &str) -> String {
         let now = self.frame.as_ref().map_or(0, |frame| frame.now.get());
         let time = decimals(now as f64 / 1e6, 6);
-        message(&format!(
+        add_prefix(&format!(
             r#"{{"event":"{name}","time":{time},"detail":{detail}}}"#
         ))
     }
 
     /// The state of the cluster as JSON, without the time.
     #[must_use]
-    pub fn report(&self) -> String {
+    pub fn state_json(&self) -> String {
         let leader = self.leader();
         let number =
             |number: Option<u64>| number.map_or("null".to_owned(), |value| value.to_string());
@@ -193,7 +193,7 @@ impl State {
             r#"{{"leader":{},"term":{},"commit":{},"broken":{},"stores":[{}]}}"#,
             number(leader.map(|leader| leader.id.get())),
             number(leader.map(|leader| leader.term.get())),
-            self.commit().get(),
+            self.commit_index().get(),
             self.frame
                 .as_deref()
                 .map_or("null".to_owned(), violation_json),
@@ -202,13 +202,13 @@ impl State {
     }
 }
 
-/// The violated invariant, for example `"R7"`.
+/// The violated invariant as a JSON value, for example `"R7"`.
 fn violation_json(frame: &Frame) -> String {
     let is_unlinearizable = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
     let broken = frame.checks.broken.map(|broken| broken.invariant);
     let broken = broken.or(is_unlinearizable.then_some(Invariant::Linearizable));
     broken.map_or("null".to_owned(), |invariant| {
-        format!("\"{}{}\"", invariant.letter(), invariant.number())
+        format!("\"{}{}\"", invariant.label_prefix(), invariant.number())
     })
 }
 
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn quoted_produces_valid_json() {
+    fn quote_json_produces_valid_json() {
         let text = "\"</script>\\\n\u{1}é";
         let read: String = serde_json::from_str(&quote_json(text)).expect("valid JSON");
         assert_eq!(read, "\"</script>\\  é");
@@ -317,7 +317,7 @@ mod tests {
     #[test]
     fn report_is_json_with_all_stores() {
         let state = open_page(frame(1_500_000));
-        let event = state.event("state", &state.report());
+        let event = state.format_event("state", &state.state_json());
         let json = event
             .strip_prefix("raft-playground/1 ")
             .expect("missing prefix");

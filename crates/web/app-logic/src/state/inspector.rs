@@ -8,10 +8,10 @@ use types::{
     view::{RowsView, StoreView},
 };
 
-/// Real milliseconds between two rounds of queries while virtual time passes.
+/// The polling interval while virtual time is running, in real milliseconds.
 const POLL_INTERVAL_MS: f64 = 250.0;
-/// Real milliseconds between two rounds while virtual time is paused. A disk may still finish its
-/// work.
+/// The polling interval while virtual time is paused, in real milliseconds. Polling continues
+/// because pending disk writes may still complete.
 const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
 /// An unanswered query is sent again after this many real milliseconds.
 const QUERY_TIMEOUT_MS: f64 = 2_000.0;
@@ -22,7 +22,7 @@ const MAX_MISSED_QUERIES: u32 = 8;
 /// A tab of the inspector.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Tab {
-    /// Process state, clock, processing time, hash.
+    /// The store's process state, clock, processing time and hash.
     Store,
     /// The state of the raft peer.
     #[default]
@@ -45,7 +45,7 @@ impl Tab {
         Self::Data,
     ];
 
-    /// The name in attributes and locale keys.
+    /// The identifier used in HTML attributes and locale keys.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn running_store_is_silent_after_repeated_timeouts() {
+    fn store_is_unresponsive_after_repeated_timeouts() {
         let mut inspector = Inspector::default();
         for id in 0..=MAX_MISSED_QUERIES {
             assert_eq!(inspector.error, None, "after {id}");

@@ -1,4 +1,4 @@
-//! The page's state of *Run your own Raft*. The lab worker owns the rest.
+//! The UI state of *Run your own Raft*. All other state is kept in the lab worker.
 
 use std::rc::Rc;
 
@@ -20,7 +20,7 @@ pub struct Lab {
     pub view: Rc<View>,
     /// The worker's number for the run that was last opened on the stage.
     pub run_number: u32,
-    /// Whether the worker assumes that this run is still on the stage.
+    /// Whether run `run_number` is still on the stage, as far as the worker has been notified.
     pub(crate) is_staged: bool,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,

@@ -7,14 +7,14 @@ use super::{
     page::{Tool, Verdict},
 };
 
-/// Something that Escape closes.
+/// A UI layer that the Escape key closes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Layer {
     /// A dialog or menu. A click outside closes it, too.
     Overlay,
-    /// A tool of the stage: the partition that is being drawn, or the choice of voters.
+    /// An active stage tool: drawing a partition or selecting voters.
     Tool,
-    /// Two runs side by side, which hide everything below.
+    /// The side-by-side comparison of two runs, which covers the layers below.
     Comparison,
     /// The answer to *Why?*, or the details of a verdict.
     Card,
@@ -24,9 +24,9 @@ pub enum Layer {
     Explanation,
     /// A run that is being opened.
     Job,
-    /// A past moment. Escape does not close a recording, because it could not be reopened.
+    /// The view of a past state. Escape does not close a recording, which could not be reopened.
     Past,
-    /// The welcome shown on a first visit.
+    /// The welcome message shown on a first visit.
     Welcome,
 }
 
@@ -58,13 +58,13 @@ impl State {
             Layer::Card => self.shown_verdict().is_some(),
             Layer::Presentation => self.presenter.on,
             Layer::Explanation => self.explanation.is_some(),
-            Layer::Job => self.awaits_view(),
+            Layer::Job => self.has_pending_view_job(),
             Layer::Past => self.past.is_some() && !self.shows_recording(),
             Layer::Welcome => self.shows_welcome(),
         }
     }
 
-    /// The verdict with visible details.
+    /// The verdict whose details are currently displayed, if any.
     #[must_use]
     pub fn shown_verdict(&self) -> Option<Verdict> {
         // The violated invariant would give away the bug.
@@ -107,7 +107,7 @@ mod tests {
         state.update(Event::Msg(msg), 0.0);
     }
 
-    /// What is open, the topmost first.
+    /// The names of the open layers, topmost first.
     fn open_layers(state: &State) -> Vec<&'static str> {
         let all = [
             ("dialog", state.overlay.is_some()),
@@ -123,7 +123,7 @@ mod tests {
         open.map(|(name, _)| name).collect()
     }
 
-    /// A page with all of these open.
+    /// Creates a page state in which the named layers are open.
     fn page_with_layers(names: &[&str]) -> State {
         let mut state = open_page(frame(9_000));
         let names = names.iter().rev();

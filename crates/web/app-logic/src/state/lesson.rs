@@ -3,7 +3,7 @@
 use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
 use types::frame::Frame;
 
-use super::{State, files::parameter, page::Panel};
+use super::{State, files::url_param, page::Panel};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lessons {
@@ -13,7 +13,7 @@ pub struct Lessons {
     pub open: Option<Box<LessonView>>,
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
-    /// Whether a step ended, or another one began, while the small layout showed another panel.
+    /// Whether the lesson advanced while another panel was open in the small layout.
     pub has_unseen_step: bool,
 }
 
@@ -26,7 +26,7 @@ impl Lessons {
 }
 
 impl State {
-    /// A text of a lesson in the language of the page.
+    /// Returns the translation of `text` for the page's language.
     #[must_use]
     pub fn text<'a>(&self, text: &'a Text) -> &'a str {
         self.appearance.lang.pick(&text.en, &text.zh)
@@ -38,7 +38,7 @@ impl State {
         let open = self.lessons.open.as_ref();
         let step = open.map_or(self.setup.step, |view| view.step);
         let step = (step > 0).then(|| step.saturating_add(1).to_string());
-        parameter("lesson", self.setup.lesson.as_deref()) + &parameter("step", step.as_deref())
+        url_param("lesson", self.setup.lesson.as_deref()) + &url_param("step", step.as_deref())
     }
 
     /// Whether the page shows the panel of a lesson.
@@ -47,7 +47,7 @@ impl State {
         self.setup.lesson.is_some() && !self.presenter.on
     }
 
-    /// Whether the clock and the stage show the preparation of the next step.
+    /// Whether the lesson is shown and is running the setup for its next step.
     #[must_use]
     pub fn is_preparing_step(&self) -> bool {
         let open = self.lessons.open.as_ref().filter(|_| self.shows_lesson());
@@ -77,7 +77,7 @@ impl State {
     }
 }
 
-/// A page with a lesson, for tests.
+/// Lesson fixtures and tests.
 #[cfg(test)]
 pub(crate) mod tests {
     use std::rc::Rc;
@@ -129,7 +129,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn lesson_hides_verdicts_unless_violated() {
+    fn lesson_hides_verdicts_unless_invariant_is_violated() {
         let mut state = in_lesson(StepState::Reading);
         assert!(state.hides_verdicts());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));

@@ -18,7 +18,7 @@ pub enum Links {
     Of(StoreId),
 }
 
-/// A property of a link.
+/// A new value for one property of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkChange {
     /// The latency of every message, in milliseconds.
@@ -33,7 +33,7 @@ pub enum LinkChange {
 
 impl LinkChange {
     /// Copies the property from one plan to another.
-    const fn copy(self, from: &LinkPlan, to: &mut LinkPlan) {
+    const fn copy_property(self, from: &LinkPlan, to: &mut LinkPlan) {
         match self {
             Self::Latency(_) => {
                 to.latency_ms_min = from.latency_ms_min;
@@ -45,9 +45,9 @@ impl LinkChange {
         }
     }
 
-    /// The plan with this property.
+    /// Returns `plan` with this change applied.
     #[must_use]
-    pub const fn on(self, mut plan: LinkPlan) -> LinkPlan {
+    pub const fn apply_to(self, mut plan: LinkPlan) -> LinkPlan {
         match self {
             Self::Latency(ms) => {
                 plan.latency_ms_min = ms;
@@ -62,9 +62,9 @@ impl LinkChange {
 }
 
 impl State {
-    /// The directed links, without those of the scheduler.
+    /// Expands `links` into directed links, excluding those of the scheduler.
     #[must_use]
-    pub fn ways(&self, links: Links) -> Vec<Way> {
+    pub fn directed_links(&self, links: Links) -> Vec<Way> {
         match links {
             Links::One(from, to) => vec![(from, to)],
             Links::Both(one, other) => vec![(one, other), (other, one)],
@@ -80,7 +80,7 @@ impl State {
     /// The link's override, or `None` if it matches the cluster settings.
     #[must_use]
     pub fn link_override(&self, way: Way) -> Option<LinkPlan> {
-        let pending = self.pending(|action| match action {
+        let pending = self.find_pending_action(|action| match action {
             Action::Link { from, to, plan } => ((*from, *to) == way).then_some(*plan),
             _ => None,
         });
@@ -93,16 +93,16 @@ impl State {
         plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
     }
 
-    fn plan(&self, way: Way) -> LinkPlan {
+    fn link_plan(&self, way: Way) -> LinkPlan {
         let own = self.link_override(way);
         own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
-    /// Whether all these links have this property.
+    /// Whether `change` is already in effect on all of `links`.
     #[must_use]
     pub fn all_links_have(&self, links: Links, change: LinkChange) -> bool {
-        let mut ways = self.ways(links).into_iter();
-        ways.all(|way| change.on(self.plan(way)) == self.plan(way))
+        let mut ways = self.directed_links(links).into_iter();
+        ways.all(|way| change.apply_to(self.link_plan(way)) == self.link_plan(way))
     }
 
     /// Toggles a property on the links: sets it, or restores the cluster setting if they all have
@@ -111,11 +111,11 @@ impl State {
         let default = LinkPlan::from_settings(&self.settings());
         let is_set = change.is_some_and(|change| self.all_links_have(links, change));
         let changed = |way: Way| {
-            let mut plan = self.plan(way);
+            let mut plan = self.link_plan(way);
             match change {
                 None => plan = default,
-                Some(change) if is_set => change.copy(&default, &mut plan),
-                Some(change) => plan = change.on(plan),
+                Some(change) if is_set => change.copy_property(&default, &mut plan),
+                Some(change) => plan = change.apply_to(plan),
             }
             let (from, to) = way;
             let action = Action::Link {
@@ -123,22 +123,25 @@ impl State {
                 to,
                 plan: (plan != default).then_some(plan),
             };
-            (plan != self.plan(way)).then_some(action)
+            (plan != self.link_plan(way)).then_some(action)
         };
-        let ways = self.ways(links);
-        let unblock = change.is_none().then(|| self.unblock(&ways)).flatten();
+        let ways = self.directed_links(links);
+        let unblock = change
+            .is_none()
+            .then(|| self.unblock_action(&ways))
+            .flatten();
         ways.into_iter()
             .filter_map(changed)
             .chain(unblock)
             .collect()
     }
 
-    /// Undoes *One way* on these links. Returns `None` if none is blocked or the action is not
-    /// allowed.
-    fn unblock(&self, links: &[Way]) -> Option<Action> {
-        let mut ways = self.blocked().to_vec();
+    /// Returns the action that unblocks `links` in both directions, or `None` if none is blocked or
+    /// the action is not allowed.
+    fn unblock_action(&self, links: &[Way]) -> Option<Action> {
+        let mut ways = self.blocked_links().to_vec();
         ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
-        let is_changed = ways.len() < self.blocked().len();
+        let is_changed = ways.len() < self.blocked_links().len();
         Some(Action::Block { ways }).filter(|action| is_changed && self.allows(action))
     }
 }

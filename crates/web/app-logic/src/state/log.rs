@@ -1,4 +1,4 @@
-//! Compares the logs of a region, as far as a frame contains them.
+//! Compares the logs of a region's peers, using the entries included in a frame.
 //!
 //! A frame contains the newest entries of each log. That is enough: if two logs agree at one index,
 //! they agree on everything before it (log matching, section 5.3 of the paper).
@@ -15,9 +15,9 @@ use crate::state::State;
 pub enum Slot {
     /// The entry was compacted, or is part of a snapshot.
     Compacted,
-    /// This entry.
+    /// The log has this entry at the index.
     Entry(EntryBrief),
-    /// No entry, or none that the frame contains.
+    /// The log has no entry at the index, or the frame does not include it.
     Missing,
 }
 
@@ -54,7 +54,7 @@ impl State {
     /// entries at its end do not count.
     #[must_use]
     pub fn committed_prefix(&self, store: &StoreFrame) -> LogIndex {
-        let commit = self.commit();
+        let commit = self.commit_index();
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
         let up_to_date = stores.filter(|other| other.commit == commit);
         let agreed = up_to_date.filter_map(|other| matching_prefix(store, other));
@@ -65,7 +65,7 @@ impl State {
     /// Whether the log of `store` holds every committed entry.
     #[must_use]
     pub fn has_all_committed(&self, store: &StoreFrame) -> bool {
-        let commit = self.commit();
+        let commit = self.commit_index();
         let holds = self.committed_prefix(store).min(store.durable) == commit;
         store.peer.is_some() && holds && commit > LogIndex::ZERO
     }
@@ -153,8 +153,9 @@ mod tests {
         );
     }
 
-    /// Two stores of five hold an entry of term 6, and so does the leader of term 7.
-    fn figure_8(leader: Option<u64>) -> State {
+    /// Builds a state like Figure 8 of the Raft paper: two of five stores hold an entry of term 6,
+    /// as does the leader of term 7.
+    fn figure_8_state(leader: Option<u64>) -> State {
         let mut stores = vec![
             store_with_log(1, (5, 5), &[6, 6], 6),
             store_with_log(2, (5, 5), &[6, 6], 6),
@@ -181,7 +182,7 @@ mod tests {
     #[test]
     fn earlier_term_entry_is_not_committed_by_counting() {
         let (leader, term) = (StoreId::new(1), Term::new(9));
-        let state = figure_8(Some(1));
+        let state = figure_8_state(Some(1));
         assert_eq!(
             commit_status(&state, 2, 7),
             (4, CommitStatus::EarlierTerm(leader, term))
@@ -190,7 +191,7 @@ mod tests {
             commit_status(&state, 5, 7),
             (1, CommitStatus::Contradicted(leader, term))
         );
-        let mut few = figure_8(Some(1));
+        let mut few = figure_8_state(Some(1));
         for store in &mut Rc::make_mut(few.frame.as_mut().expect("a frame")).stores[2..4] {
             store.durable = LogIndex::new(6);
         }
@@ -200,18 +201,18 @@ mod tests {
         );
         assert_eq!(commit_status(&state, 2, 6), (5, CommitStatus::Committed));
         assert_eq!(
-            commit_status(&figure_8(None), 2, 7),
+            commit_status(&figure_8_state(None), 2, 7),
             (4, CommitStatus::NoLeader)
         );
     }
 
     #[test]
-    fn is_replaced_reports_commit_of_replacement() {
-        let state = figure_8(Some(1));
+    fn replaced_entry_reports_replacement_commit_status() {
+        let state = figure_8_state(Some(1));
         let store = state.store(StoreId::new(2)).expect("a store");
         let replaced = |entry: &EntryBrief, term| {
             let index = entry.index;
-            state.is_replaced(store.id, LogPosition { index, term })
+            state.is_replacement_committed(store.id, LogPosition { index, term })
         };
         let last = store.entries.len() - 1;
         let (committed, open) = (&store.entries[last - 1], &store.entries[last]);
@@ -223,7 +224,7 @@ mod tests {
     #[test]
     fn current_term_entry_waits_for_disks_then_replies() {
         let leader = StoreId::new(5);
-        let mut state = figure_8(Some(5));
+        let mut state = figure_8_state(Some(5));
         assert_eq!(
             commit_status(&state, 5, 7),
             (1, CommitStatus::AwaitingDisks)
@@ -239,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn unpersisted_entry_is_not_held() {
+    fn has_all_committed_ignores_unpersisted_entries() {
         let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
         unsynced.durable = LogIndex::new(6);
         let state = page_with_stores(vec![

@@ -14,7 +14,7 @@ pub fn name((id, duplicate): MessageKey) -> String {
     format!("{id}{}", if duplicate { "'" } else { "" })
 }
 
-/// The message with this [`name`].
+/// Parses a message [`name`] into its key.
 #[must_use]
 pub fn parse_name(name: &str) -> Option<MessageKey> {
     let id = name.trim_end_matches('\'');
@@ -30,7 +30,7 @@ pub fn parse_name(name: &str) -> Option<MessageKey> {
 }
 
 impl State {
-    /// A message, if it is still in flight.
+    /// Looks up a message by key. Returns `None` if it is no longer in flight.
     #[must_use]
     pub fn message(&self, message_key: MessageKey) -> Option<&MessageFrame> {
         let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
@@ -46,7 +46,7 @@ impl State {
         }
     }
 
-    /// Whether the user holds a message.
+    /// Whether the message is on hold at the user's request.
     #[must_use]
     pub fn is_held_by_user(&self, message_key: MessageKey) -> bool {
         let held = self.message(message_key).and_then(|message| message.held);

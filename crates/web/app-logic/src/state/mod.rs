@@ -126,13 +126,13 @@ pub struct ShownBug {
     pub title: String,
     /// The observable effect of the bug.
     pub effect: String,
-    /// The steps of the run.
+    /// The demo that reproduces the bug.
     pub demo: Box<Demo>,
     /// Whether the run has the bug. Otherwise it is the same run with the correct rules.
     pub has_bug: bool,
-    /// The causes from which the user guesses the bug. It is empty if the bug is named.
+    /// The candidate answers for guessing the bug. Empty if the bug is already revealed.
     pub guesses: Vec<Guess>,
-    /// Whether the user has guessed it.
+    /// Whether the user has guessed the bug correctly.
     pub is_guessed: bool,
     /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
     pub is_linked: bool,
@@ -159,12 +159,12 @@ pub struct Guess {
     pub title: String,
     /// The observable effect of this bug.
     pub effect: String,
-    /// Whether the user chose it, although the run has another bug.
+    /// Whether the user picked this answer and it was wrong.
     pub is_wrong: bool,
 }
 
 impl Phase {
-    /// The phase of a new page.
+    /// The phase in which the page starts.
     fn initial(setup: &Setup) -> Self {
         match setup.errors.is_empty() {
             true => Self::Booting,
@@ -178,7 +178,7 @@ impl Phase {
         !matches!(self, Self::Booting | Self::Opening | Self::Open)
     }
 
-    /// The name in attributes and locale keys.
+    /// The identifier used in HTML attributes and locale keys.
     #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
@@ -199,19 +199,19 @@ impl Phase {
 /// Why the page sent a query to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Purpose {
-    /// A command of the client's form.
+    /// To submit a command from the client form.
     Submit,
-    /// A setting of the settings form, by its name.
+    /// To change the named setting from the settings form.
     Setting(&'static str),
-    /// Any other action.
+    /// To perform any other action.
     Act,
     /// To refresh the inspector.
     Inspect,
-    /// The recording, to save it.
+    /// To fetch the recording and save it as a file.
     Recording,
-    /// The disks, to save them.
+    /// To fetch the disk contents and save them as a file.
     Disks,
-    /// To show a moment of the past.
+    /// To show a past state of the cluster.
     Moment,
     /// To compare a run with an injected bug and the same run without it.
     Compare,
@@ -219,17 +219,17 @@ pub enum Purpose {
     Why,
     /// To open a recording from a file.
     OpenRun,
-    /// To show a run again that the user has changed.
+    /// To reload the frames of a run after the user has changed it.
     ReloadFrames,
-    /// To make a link to a moment.
+    /// To create a share link for the displayed time.
     Share,
-    /// To save the run of an exercise for a reload.
+    /// To save an exercise's run so that it survives a page reload.
     Exercise,
     /// To save a run as a scenario.
     Scenario,
     /// To find another schedule for an injected bug.
     Schedule,
-    /// To start another cluster from a moment of the past.
+    /// To start a new cluster from a past state.
     Branch,
     /// An action requested by the host page, with its request id.
     HostAct(RequestId),
@@ -252,11 +252,11 @@ pub enum PageNotice {
     Notice(Notice),
     /// An action was rejected.
     Misuse(Misuse),
-    /// The scheduler got a request, but cannot act on it yet for this reason.
+    /// The scheduler received a request, but cannot act on it yet for this reason.
     Waits(DisabledReason),
     /// An administrative request failed.
     AdminFailed(AdminId, Action, AdminError),
-    /// A store has reached the moment of its planned crash.
+    /// A store reached its scheduled crash point.
     Crashed(StoreId, CrashMoment),
     /// A message could not be read.
     Unreadable(String),
@@ -270,7 +270,7 @@ pub enum PageNotice {
     TooLong,
     /// A recording from a file cannot be shown.
     NoRecording(protocol::ReplayError),
-    /// A moment of the past cannot be shown.
+    /// A past state could not be shown.
     NoMoment(protocol::ReplayError),
     /// The URL refers to something that the cluster or lesson does not have.
     Value(SetupError),
@@ -282,14 +282,14 @@ pub enum PageNotice {
     NotAllowed,
 }
 
-/// How long a store has been late.
+/// Tracks how long a store's worker has been unresponsive.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Lateness {
     pub(crate) since: VirtualTime,
     pub(crate) since_real_ms: f64,
-    /// Whether it has been late long enough to be shown on the stage.
+    /// Whether the delay is long enough to be shown on the stage.
     pub(crate) is_shown: bool,
-    /// Whether the list of events shows it.
+    /// Whether the delay has been added to the event feed.
     pub(crate) is_reported: bool,
 }
 
@@ -302,19 +302,19 @@ pub struct State {
     pub phase: Phase,
     /// Where the disks are stored, or `None` until the cluster is open.
     pub disks: Option<DiskKind>,
-    /// Whether the cluster existed before this page.
+    /// Whether the cluster was restored from an earlier visit rather than newly created.
     pub resumed: bool,
-    /// The frame that is shown: the newest one, or a moment of the past.
+    /// The displayed frame: the newest one, or a past one while the user views history.
     pub frame: Option<Rc<Frame>>,
     /// Set while a past moment is shown.
     pub past: Option<Past>,
     /// The run of the user's own servers that is shown instead of the cluster.
     pub watched: Option<WatchedRun>,
-    /// *Run your own Raft*. It is kept while the cluster is shown.
+    /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
     pub lab: lab::Lab,
     /// The list of recent events.
     pub feed: Feed,
-    /// The history of the stores.
+    /// The history of each store, as shown in the timeline.
     pub timeline: Timeline,
     /// Replicas that make no progress.
     pub stalls: Stalls,
@@ -324,15 +324,15 @@ pub struct State {
     pub shown_bug: Option<ShownBug>,
     /// The dialog that led to the shown run: the symptom finder, or the user's own log.
     pub opened_from: Option<Overlay>,
-    /// The run with the bug beside the same run without it, while the user compares them.
+    /// The open side-by-side comparison of a run with and without its bug, if any.
     pub comparison: Option<Box<Comparison>>,
     /// The stores whose state differs from the other run in a comparison.
     pub(crate) different_stores: Vec<StoreId>,
-    /// The scene that is shown instead of the live run, by its id.
+    /// The id of the scene that is shown instead of the live run.
     pub scene: Option<&'static str>,
     /// The current *Why?* query, if any.
     pub why: Option<Why>,
-    /// The verdict with open details.
+    /// The verdict whose details are open, if any.
     pub verdict: Option<Verdict>,
     pub appearance: Appearance,
     /// Whether this is a first visit and the welcome is still open.
@@ -341,9 +341,9 @@ pub struct State {
     pub details: bool,
     /// The size of the window.
     pub window: Window,
-    /// The store that the panels show.
+    /// The selected store, whose details the panels show.
     pub selected: Option<StoreId>,
-    /// The tool of the stage, and the partition that it draws.
+    /// The active stage tool and its current selection.
     pub partition: PartitionTool,
     /// The dialog or menu that is open.
     pub overlay: Option<Overlay>,
@@ -352,7 +352,7 @@ pub struct State {
     pub forms: Forms,
     /// The state of the *Share* dialog.
     pub share: Share,
-    /// The event that is chosen in the last row of the menu *Run until…*.
+    /// The event selected in the last row of the *Run until…* menu.
     pub until: Until,
     pub client: ClientForm,
     pub inspector: Inspector,
@@ -385,15 +385,15 @@ pub struct State {
     pub files: files::Files,
     /// The state to restore after a reload.
     pub(crate) reload: Reload,
-    /// Whether virtual time passes again when the user leaves *Run your own Raft*.
+    /// Whether to resume the cluster when the user leaves *Run your own Raft*.
     pub(crate) resumes_after_own_raft: bool,
-    /// Actions that no frame shows yet.
+    /// Actions that were sent but are not yet reflected in a frame.
     pub(crate) pending_actions: Vec<PendingAction>,
     /// The speed that the page asked for since the newest frame.
     pub(crate) pending_speed: PendingSpeed,
     /// Measures whether virtual time reaches the requested speed.
     pub(crate) speed_monitor: SpeedMonitor,
-    /// The stores that are late.
+    /// The stores whose workers have not responded in time.
     pub(crate) late_stores: SortedMap<StoreId, Lateness>,
     /// The stores that the scheduler is draining.
     pub(crate) draining: SortedSet<StoreId>,
@@ -483,12 +483,12 @@ impl State {
             next_request_id: 1,
             next_notice: 1,
         };
-        state.follow_url()
+        state.apply_url_options()
     }
 
     /// Reports ignored URL parameters, and opens the symptom finder if the URL has a symptom or a
     /// bug.
-    fn follow_url(mut self) -> Self {
+    fn apply_url_options(mut self) -> Self {
         if !self.setup.ignored.is_empty() {
             self.notify(PageNotice::Ignored(self.setup.ignored.clone()));
         }
@@ -505,7 +505,7 @@ impl State {
     #[must_use]
     pub fn settings(&self) -> Settings {
         match &self.frame {
-            Some(frame) => self.with_pending(frame.settings),
+            Some(frame) => self.with_pending_settings(frame.settings),
             None => self.setup.settings,
         }
     }
@@ -535,10 +535,10 @@ impl State {
         (is_current && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
     }
 
-    /// The groups of the partition; fewer than two without one.
+    /// The groups of the network partition. There are fewer than two if there is no partition.
     #[must_use]
-    pub fn cut(&self) -> &[Vec<StoreId>] {
-        let pending = self.pending(|action| match action {
+    pub fn active_partition(&self) -> &[Vec<StoreId>] {
+        let pending = self.find_pending_action(|action| match action {
             Action::Partition { groups } => Some(groups.as_slice()),
             Action::Heal => Some(&[]),
             _ => None,
@@ -552,7 +552,7 @@ impl State {
     pub fn geometry(&self) -> Geometry {
         let (width, height) = self.window.stage;
         let is_bare = self.presenter.on || self.watched.is_some();
-        // The bar of the past covers the bottom of the stage.
+        // While a past state is shown, the playback bar covers the bottom of the stage.
         let bar = match (&self.past, self.window.small) {
             _ if is_bare => 0.0,
             (None, _) => 0.0,
@@ -561,17 +561,18 @@ impl State {
         };
         let height = height - bar;
         // In an embed, a partition leaves no space for store cards beside the dials.
-        let min_width = if self.cut().len() > 1 { 900.0 } else { 560.0 };
+        let is_partitioned = self.active_partition().len() > 1;
+        let min_width = if is_partitioned { 900.0 } else { 560.0 };
         let room = Room {
             width,
             height,
             small: self.is_stage_small() || self.setup.embed && width < min_width,
             has_tools: !is_bare,
         };
-        Geometry::new(room, self.ring_order().order(), self.cut())
+        Geometry::new(room, self.ring_order().order(), self.active_partition())
     }
 
-    /// The ring with the stores of the shown frame.
+    /// The order of the stores on the ring, updated to match the displayed frame.
     #[must_use]
     pub fn ring_order(&self) -> Ring {
         let mut ring = self.ring.clone();
@@ -593,7 +594,7 @@ impl State {
 
     /// The highest commit index that any store knows.
     #[must_use]
-    pub fn commit(&self) -> LogIndex {
+    pub fn commit_index(&self) -> LogIndex {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
         stores.map(|store| store.commit).max().unwrap_or_default()
     }
@@ -609,21 +610,20 @@ impl State {
         stores.iter().filter(votes).count()
     }
 
-    /// Whether `stores` can elect a leader and commit without the others, counting only those that
-    /// run.
+    /// Whether the running voters among `stores` form a quorum.
     #[must_use]
     pub fn has_quorum(&self, stores: &[StoreId]) -> bool {
         match self.joint_votes(stores) {
             Some(sets) => sets
                 .iter()
                 .all(|(votes, total)| is_majority(*votes, *total)),
-            None => self.running_voters(stores) >= self.quorum(),
+            None => self.count_running_voters(stores) >= self.quorum(),
         }
     }
 
     /// The number of running voters of the shown region among `stores`.
     #[must_use]
-    pub fn running_voters(&self, stores: &[StoreId]) -> usize {
+    pub fn count_running_voters(&self, stores: &[StoreId]) -> usize {
         let mut running = stores.to_vec();
         running.retain(|store| {
             matches!(
@@ -637,16 +637,16 @@ impl State {
     /// The quorum size.
     #[must_use]
     pub fn quorum(&self) -> usize {
-        self.voters() / 2 + 1
+        self.voter_count() / 2 + 1
     }
 
     /// The number of voters in the shown region.
     #[must_use]
-    pub fn voters(&self) -> usize {
+    pub fn voter_count(&self) -> usize {
         self.voting_stores().len()
     }
 
-    /// The stores of the voters of the region that is shown, in order. Some of them may be gone.
+    /// The stores with a voter of the shown region, sorted by id. May include removed stores.
     #[must_use]
     pub fn voting_stores(&self) -> Vec<StoreId> {
         let Some(region) = self.region() else {
@@ -674,7 +674,7 @@ pub fn is_alive(status: &ProcessStatus) -> bool {
     }
 }
 
-/// Frames for tests.
+/// Test fixtures for frames, stores and messages.
 #[cfg(test)]
 pub(crate) mod tests {
     use bytes::Bytes;

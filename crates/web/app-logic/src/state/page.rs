@@ -1,4 +1,4 @@
-//! What is open on the page: panels, dialogs and tools.
+//! The state of the page's panels, dialogs and tools.
 
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, sorted::SortedSet, workload::Workload};
@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{commands::Command, motion::MessageKey};
 
-/// A verdict that has details.
+/// A kind of result whose details the user can open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// An invariant violation.
@@ -20,7 +20,7 @@ pub enum Verdict {
     Why,
 }
 
-/// The tool of the stage, and what was chosen with it.
+/// The active stage tool and its current selection.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct PartitionTool {
     /// The selected tool.
@@ -59,15 +59,15 @@ impl Default for Window {
 pub struct Dock {
     /// The open panel of the dock, or of the small layout.
     pub panel: Panel,
-    /// Whether the user collapsed the dock. With `None`, the window height decides.
+    /// Whether the user collapsed the dock. If `None`, it is collapsed only in short windows.
     pub folded: Option<bool>,
     /// The feed filter.
     pub filter: Filter,
     /// The visible part of the timeline.
     pub viewport: Viewport,
-    /// The workload in its form.
+    /// The values entered in the workload form.
     pub workload: Workload,
-    /// Whether the pointer has dragged the timeline since it was pressed.
+    /// Whether the timeline has been dragged since the pointer button was pressed.
     pub(crate) is_dragged: bool,
 }
 
@@ -75,11 +75,11 @@ pub struct Dock {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Forms {
     pub settings: SettingsForm,
-    /// The name of another cluster.
+    /// The name entered for the new cluster.
     pub new_name: String,
     /// Whether to keep the current cluster when starting a new one.
     pub keeps_cluster: bool,
-    /// The key of a split.
+    /// The key at which to split the region.
     pub split_key: String,
     pub search: Search,
 }
@@ -105,7 +105,7 @@ pub struct Share {
     pub copied: Option<String>,
 }
 
-/// A tool of the stage.
+/// A tool that determines what pointer input on the stage does.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Tool {
     /// Selects stores.
@@ -117,8 +117,8 @@ pub enum Tool {
     Voters,
 }
 
-/// A panel of the dock, or of the small layout. The dock always shows the log and the inspector
-/// beside them.
+/// A tab of the dock or of the small layout. The dock always shows the log and the inspector beside
+/// its tabs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Panel {
     /// The timeline panel.
@@ -137,7 +137,7 @@ pub enum Panel {
 }
 
 impl Panel {
-    /// The panel that a new page shows.
+    /// The panel to show when the page loads.
     #[must_use]
     pub fn initial(setup: &Setup) -> Self {
         match setup.lesson {
@@ -154,7 +154,7 @@ pub enum Overlay {
     StoreMenu(StoreId, f64, f64),
     /// The menu of links, at this position in page pixels.
     LinkMenu(Links, f64, f64),
-    /// The form of a workload.
+    /// The workload dialog.
     Workload,
     /// The menu of a message in flight.
     MessageMenu(MessageKey),
@@ -164,11 +164,11 @@ pub enum Overlay {
     SchedulerMenu,
     /// The dialog that asks the user to confirm a command.
     Confirm(Command),
-    /// The form that asks for the key of a split.
+    /// The form that asks for a split key.
     Split,
     /// The cluster's menu.
     ClusterMenu,
-    /// The form of a new cluster.
+    /// The form for creating a new cluster.
     NewCluster,
     /// The settings of the running cluster.
     Settings,
@@ -178,9 +178,9 @@ pub enum Overlay {
     Shortcuts,
     /// The symptom finder.
     Finder,
-    /// The user's own log.
+    /// The dialog that analyzes a log file from the user.
     OwnLog,
-    /// The link to a moment.
+    /// The *Share* dialog.
     Share,
     /// The list of lessons.
     Lessons,

@@ -1,4 +1,4 @@
-//! The partition that is being drawn, and its groups.
+//! The network partition that the user is drawing, and the groups of stores that it creates.
 
 use types::id::StoreId;
 
@@ -13,7 +13,7 @@ impl State {
     #[must_use]
     pub fn split_groups(&self, far: impl Fn(&StoreId) -> bool) -> Option<Vec<Vec<StoreId>>> {
         let whole = [self.stores()];
-        let groups = match self.cut() {
+        let groups = match self.active_partition() {
             groups if groups.len() > 1 => groups,
             _ => &whole,
         };
@@ -34,12 +34,12 @@ impl State {
     /// The line being drawn, or `None` while it is short enough to count as a click.
     #[must_use]
     pub fn drawn_line(&self) -> Option<PartitionLine> {
-        self.partition.line.filter(is_drawn)
+        self.partition.line.filter(is_long_enough)
     }
 }
 
-/// Whether the line is longer than a click.
-pub(crate) fn is_drawn((from, to): &PartitionLine) -> bool {
+/// Whether the line is long enough to count as a drag rather than a click.
+pub(crate) fn is_long_enough((from, to): &PartitionLine) -> bool {
     from.distance(*to) >= MIN_LINE_LENGTH
 }
 

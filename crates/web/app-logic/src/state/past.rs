@@ -7,10 +7,10 @@ use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violat
 
 use super::{Purpose, State, feed::Feed, ring::Ring, timeline::Timeline};
 
-/// A longer election timeout means that a prepared run is suppressing elections.
-const SLOW_ELECTION_MS: u64 = 10_000;
+/// Election timeouts above this limit are assumed to be set by a script to suppress elections.
+const MAX_NORMAL_ELECTION_MS: u64 = 10_000;
 
-/// A part of a scene.
+/// The position of a moment relative to the key moment of a scene.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ScenePart {
     /// Before the scene's key moment.
@@ -55,7 +55,7 @@ pub(crate) struct LiveRun {
 }
 
 impl Past {
-    /// Whether it is a recording from a file.
+    /// Whether a recorded run is shown, rather than the past of the page's own cluster.
     #[must_use]
     pub const fn is_file(&self) -> bool {
         self.own.is_some()
@@ -115,7 +115,7 @@ impl State {
     pub fn settings_to_continue(&self) -> Option<Settings> {
         let mut settings = self.frame.as_ref()?.settings;
         let timeout_ms = settings.election_ticks * settings.tick_ms;
-        if self.shows_recording() && timeout_ms > SLOW_ELECTION_MS {
+        if self.shows_recording() && timeout_ms > MAX_NORMAL_ELECTION_MS {
             let defaults = Settings::default();
             settings.election_ticks = defaults.election_ticks;
             settings.client_timeout_ms = defaults.client_timeout_ms;
@@ -123,7 +123,7 @@ impl State {
         Some(settings)
     }
 
-    /// Whether a scene is shown that compares logs.
+    /// Whether the shown scene is one that compares the logs of the stores.
     #[must_use]
     pub fn is_log_scene(&self) -> bool {
         let compares_logs = |scene| ["longest-log", "figure-7", "figure-8"].contains(&scene);
@@ -133,7 +133,7 @@ impl State {
     /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
     /// scene or lesson needs the logs.
     #[must_use]
-    pub fn is_folded(&self) -> bool {
+    pub fn is_dock_collapsed(&self) -> bool {
         let lesson = self.lessons.open.as_ref();
         let needs_logs = self.is_log_scene() || lesson.is_some_and(|view| view.lesson.logs);
         let is_low = self.window.low && !needs_logs;

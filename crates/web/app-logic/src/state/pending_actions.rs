@@ -41,9 +41,9 @@ impl State {
 
     /// Whether virtual time is running.
     #[must_use]
-    pub fn running(&self) -> bool {
+    pub fn is_running(&self) -> bool {
         let shown = match &self.past {
-            // The page itself plays a recording.
+            // The page drives the playback of a recording, so the frame's pace does not apply.
             Some(past) if past.is_file() => Some(past.played_ms.is_some()),
             _ => self.frame.as_ref().map(|frame| frame.pace.running),
         };
@@ -62,14 +62,15 @@ impl State {
         self.pending_speed.permille.or(shown).unwrap_or(1_000)
     }
 
-    /// Called once per frame, or once per frame interval while paused.
+    /// Clears the pending speed once the frames must reflect it. Called once per frame, or once per
+    /// frame interval while paused.
     pub(crate) fn age_pending_speed(&mut self) {
         if !std::mem::take(&mut self.pending_speed.is_next_frame_late) {
             self.pending_speed = PendingSpeed::default();
         }
     }
 
-    pub(crate) fn add_pending(&mut self, id: RequestId, action: &Action) {
+    pub(crate) fn add_pending_action(&mut self, id: RequestId, action: &Action) {
         let (action, is_done) = (action.clone(), false);
         self.pending_actions.push(PendingAction {
             request_id: id,
@@ -79,7 +80,7 @@ impl State {
     }
 
     /// Handles the conductor's response to an action. The next frame shows its result.
-    pub(crate) fn acknowledge(&mut self, id: RequestId, is_accepted: bool) {
+    pub(crate) fn acknowledge_action(&mut self, id: RequestId, is_accepted: bool) {
         self.pending_actions
             .retain(|pending| is_accepted || pending.request_id != id);
         let matching = self
@@ -90,27 +91,32 @@ impl State {
     }
 
     /// Drops the pending actions that a new frame reflects.
-    pub(crate) fn drop_applied(&mut self) {
+    pub(crate) fn drop_applied_actions(&mut self) {
         self.pending_actions.retain(|pending| !pending.is_done);
         self.age_pending_speed();
     }
 
-    /// The result of `read` for the newest pending action that it accepts.
-    pub(crate) fn pending<'a, T>(&'a self, read: impl Fn(&'a Action) -> Option<T>) -> Option<T> {
+    /// Applies `read` to the pending actions, newest first, and returns the first `Some` result.
+    pub(crate) fn find_pending_action<'a, T>(
+        &'a self,
+        read: impl Fn(&'a Action) -> Option<T>,
+    ) -> Option<T> {
         self.pending_actions
             .iter()
             .rev()
             .find_map(|pending| read(&pending.action))
     }
 
-    /// The process state of a store or the scheduler, or `None` if it does not exist. A machine
-    /// that is late only briefly counts as running.
+    /// The process state of a store or the scheduler, or `None` if it does not exist. A process
+    /// that lags behind virtual time only briefly counts as running.
     #[must_use]
     pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
         // In a student's cluster, the first server has the same id as the scheduler.
         let status = match self.store(machine) {
             Some(store) => &store.life,
-            None => self.scheduler().filter(|_| machine == StoreId::SCHEDULER)?,
+            None => self
+                .scheduler_status()
+                .filter(|_| machine == StoreId::SCHEDULER)?,
         };
         let is_late = self
             .late_stores
@@ -120,7 +126,7 @@ impl State {
             ProcessStatus::Late if !is_late => &ProcessStatus::Up,
             status => status,
         };
-        let pending = self.pending(|action| match action {
+        let pending = self.find_pending_action(|action| match action {
             Action::Crash { store } if *store == machine => Some(ProcessStatus::Crashed),
             Action::Start { store } if *store == machine => Some(ProcessStatus::Starting),
             Action::Pause { store } if *store == machine => Some(ProcessStatus::Paused),
@@ -133,15 +139,15 @@ impl State {
     /// The name of the bug injected into a store, if any.
     #[must_use]
     pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {
-        let pending = self.pending(|action| match action {
+        let pending = self.find_pending_action(|action| match action {
             Action::Rule { store, name } if *store == shown.id => Some(name.as_deref()),
             _ => None,
         });
         pending.unwrap_or(shown.rules.as_deref())
     }
 
-    /// `settings` with the changes that are still pending.
-    pub(crate) fn with_pending(&self, mut settings: Settings) -> Settings {
+    /// Returns `settings` with the pending changes applied.
+    pub(crate) fn with_pending_settings(&self, mut settings: Settings) -> Settings {
         for pending in &self.pending_actions {
             if let Action::Set { name, value } = &pending.action
                 && let Ok(spec) = SettingSpec::by_name(name)

@@ -17,7 +17,7 @@ impl Options {
 
     /// The value of the `allow` parameter, or `None` if everything is allowed.
     #[must_use]
-    pub fn allow(&self) -> Option<String> {
+    pub fn allow_parameter(&self) -> Option<String> {
         let allowed = self.allowed.as_ref()?;
         let names = PERMISSIONS
             .iter()
@@ -91,7 +91,7 @@ mod tests {
         let mut count = 0;
         for command in state.commands(&[STORE, StoreId::new(2)]) {
             // Skip confirmation dialogs.
-            let Ok(msg) = state.confirmed(command) else {
+            let Ok(msg) = state.confirmed_msg(command) else {
                 continue;
             };
             for action in dispatch_actions(&mut state.clone(), msg) {
@@ -155,9 +155,12 @@ mod tests {
     fn allow_parameter_is_parsed() {
         let parse = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
         let setup = parse("restart crash");
-        assert_eq!(setup.options.allow().as_deref(), Some("crash+restart"));
+        assert_eq!(
+            setup.options.allow_parameter().as_deref(),
+            Some("crash+restart")
+        );
         assert_eq!(parse("none").options.allowed, Some(Vec::new()));
-        assert_eq!(Setup::default().options.allow(), None);
+        assert_eq!(Setup::default().options.allow_parameter(), None);
         // A misspelled name is an error, so it never grants extra permissions.
         assert_eq!(parse("crash restrat").errors.len(), 1);
     }

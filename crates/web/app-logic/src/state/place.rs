@@ -1,4 +1,4 @@
-//! The user's place in the page, which a reload restores.
+//! The view state (layout, selection and shown moment) that is restored after a page reload.
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 use protocol::DiskKind;
@@ -12,15 +12,16 @@ use types::{
 
 use super::{State, inspector::Tab, page::Panel};
 
-/// What the user was looking at. It comes from the browser's storage, so it is untrusted.
+/// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
     pub(crate) layout: Layout,
     pub(crate) selected: Option<StoreId>,
     pub(crate) is_presenting: bool,
-    /// This and the next three fields describe the page's own cluster, even behind a recording.
+    /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
+    /// own cluster, even while a recording is shown.
     pub(crate) is_paused: bool,
-    /// In thousandths of real time.
+    /// The requested speed, in thousandths of real time.
     pub(crate) speed: u32,
     pub(crate) region: RegionId,
     pub(crate) now: VirtualTime,
@@ -44,7 +45,7 @@ pub(crate) struct ShownMoment {
     pub(crate) event: EventId,
     pub(crate) now: VirtualTime,
     pub(crate) region: RegionId,
-    /// `None` for a moment of the page's own cluster.
+    /// The recording that the moment belongs to, or `None` for the page's own cluster.
     pub(crate) recording: Option<ShownRecording>,
 }
 
@@ -53,13 +54,14 @@ pub(crate) struct ShownMoment {
 pub(crate) struct ShownRecording {
     /// The id of a built-in scene. Other runs are reopened only if the URL names them.
     pub(crate) scene: Option<String>,
-    /// The hash at its end, which identifies it.
+    /// The hash of the run at its last frame, which identifies the recording.
     pub(crate) run_hash: u64,
     /// The playback speed that the user chose, in thousandths of real time.
     pub(crate) speed: Option<u32>,
 }
 
-/// An exercise has no disks in the browser, so a reload replays its recording.
+/// The saved run of an exercise. An exercise's disks are not persisted, so the page replays this
+/// recording after a reload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ExerciseRun {
     pub(crate) recording: Vec<u8>,
@@ -82,7 +84,7 @@ pub(crate) struct Reload {
     pub(crate) is_replayed: bool,
     /// The last request for the exercise's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,
-    /// The result of the goal at that request.
+    /// Whether the exercise's goal had been reached or missed when `request` was sent.
     pub(crate) is_reached: Option<bool>,
 }
 
@@ -94,7 +96,7 @@ pub(crate) struct SaveRequest {
 }
 
 impl Place {
-    /// The text for the browser's storage.
+    /// Encodes the place as a string for browser storage.
     #[must_use]
     pub fn encode(&self) -> String {
         BASE64_URL_SAFE_NO_PAD.encode(codec::encode(self))
@@ -159,7 +161,7 @@ impl State {
         })
     }
 
-    /// Whether the browser's storage holds the cluster, so that it outlives the page.
+    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
     #[must_use]
     pub fn is_saved(&self) -> bool {
         match self.disks {
@@ -168,12 +170,12 @@ impl State {
         }
     }
 
-    /// The role of the conductor's worker.
+    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
     #[must_use]
-    pub fn role(&self) -> &'static str {
+    pub fn worker_role(&self) -> &'static str {
         match self.reload.replays_exercise {
             true => "continued",
-            false => self.setup.role(),
+            false => self.setup.worker_role(),
         }
     }
 

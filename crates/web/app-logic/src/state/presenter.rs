@@ -17,9 +17,9 @@ use super::{
 /// A user action in the presenter view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Present {
-    /// Enters the view.
+    /// Enters the presenter view.
     Enter,
-    /// Leaves it.
+    /// Leaves the presenter view.
     Leave,
     /// Goes to the next headline. After the latest one, runs until another appears.
     Next,
@@ -39,19 +39,19 @@ pub struct Presenter {
 }
 
 /// Minimum stage width for cards beside the stores, in pixels.
-const MIN_WIDE_STAGE: f64 = 560.0;
+const MIN_WIDE_STAGE_WIDTH: f64 = 560.0;
 
 impl State {
     /// Whether the stage uses the phone layout. The presenter view keeps its own layout on phones.
     #[must_use]
     pub fn is_stage_small(&self) -> bool {
-        self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE
+        self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE_WIDTH
     }
 
-    /// The events that are important enough for a large sentence, newest first.
+    /// The events that the presenter view shows as headlines, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
         self.feed.lines.iter().filter(|line| match &line.what {
-            // The election itself is an event, too.
+            // Skip the campaign request, because the resulting election gets its own headline.
             What::Action(Action::Admin { request, .. })
                 if request.command == AdminCommand::Campaign =>
             {
@@ -74,7 +74,7 @@ impl State {
 
     /// Whether the scene's own text describes this moment: its key moment or its end.
     #[must_use]
-    pub fn is_scene_point(&self) -> bool {
+    pub fn is_at_scene_key_moment_or_end(&self) -> bool {
         let end = self.past.as_ref().map(|past| past.live.now);
         let is_end = self.frame.as_ref().map(|frame| frame.now) >= end;
         match self.scene_part() {
@@ -105,16 +105,15 @@ impl State {
                     to,
                     evidence: CommitEvidence::Quorum { .. },
                     ..
-                } => self.is_command(*to),
+                } => self.is_client_entry(*to),
                 _ => false,
             },
             _ => false,
         }
     }
 
-    /// Whether the entry at this index holds a client's command, as far as the list of events
-    /// knows.
-    fn is_command(&self, index: LogIndex) -> bool {
+    /// Whether the event feed shows that a client command was proposed at this log index.
+    fn is_client_entry(&self, index: LogIndex) -> bool {
         self.feed.lines.iter().any(|line| match &line.what {
             What::Fact(fact) => {
                 matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)

@@ -78,20 +78,20 @@ impl State {
 
     /// The scheduler's process state, or `None` if there is no scheduler.
     #[must_use]
-    pub fn scheduler(&self) -> Option<&ProcessStatus> {
+    pub fn scheduler_status(&self) -> Option<&ProcessStatus> {
         self.frame.as_ref()?.scheduler.as_ref()
     }
 
     /// Whether a partition or a blocked link separates any stores.
     #[must_use]
-    pub fn is_cut(&self) -> bool {
-        self.cut().len() > 1 || !self.blocked().is_empty()
+    pub fn is_partitioned(&self) -> bool {
+        self.active_partition().len() > 1 || !self.blocked_links().is_empty()
     }
 
     /// The blocked links, from sender to receiver.
     #[must_use]
-    pub fn blocked(&self) -> &[(StoreId, StoreId)] {
-        let pending = self.pending(|action| match action {
+    pub fn blocked_links(&self) -> &[(StoreId, StoreId)] {
+        let pending = self.find_pending_action(|action| match action {
             Action::Block { ways } => Some(ways.as_slice()),
             Action::Heal => Some(&[]),
             _ => None,
@@ -102,9 +102,10 @@ impl State {
 
     /// Whether every link between the scheduler and the stores is blocked.
     #[must_use]
-    pub fn is_scheduler_cut(&self) -> bool {
-        let blocked = self.blocked();
-        self.scheduler().is_some() && self.scheduler_links().all(|way| blocked.contains(&way))
+    pub fn is_scheduler_isolated(&self) -> bool {
+        let blocked = self.blocked_links();
+        self.scheduler_status().is_some()
+            && self.scheduler_links().all(|way| blocked.contains(&way))
     }
 
     pub(crate) fn scheduler_links(&self) -> impl Iterator<Item = (StoreId, StoreId)> {

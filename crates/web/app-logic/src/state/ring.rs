@@ -1,4 +1,5 @@
-//! The order of the stores in their ring. A wiped store returns under another id to its old place.
+//! The order in which the stores are drawn in a circle. A wiped store gets a new id but keeps its
+//! position.
 
 use types::id::StoreId;
 use types::sorted::SortedMap;
@@ -6,7 +7,7 @@ use types::sorted::SortedMap;
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ring {
     order: Vec<StoreId>,
-    /// The stores that are gone, each with the store that replaced it.
+    /// Maps each removed store to the store that replaced it.
     replaced_by: SortedMap<StoreId, StoreId>,
 }
 
@@ -14,7 +15,7 @@ impl Ring {
     /// Updates the ring to the current set of stores.
     pub fn sync(&mut self, stores: &[StoreId]) {
         if self.order.is_empty() {
-            // The ids of the first stores start at 1.
+            // The initial stores have consecutive ids, starting at 1.
             self.order = (1..=stores.len() as u64).map(StoreId::new).collect();
         }
         let order = &self.order;
@@ -43,8 +44,8 @@ impl Ring {
         &self.order
     }
 
-    /// The store that replaced a store that is gone. If the page missed the change, this is the
-    /// newest store.
+    /// The store that replaced `removed`. Falls back to the newest store if the replacement was not
+    /// observed.
     #[must_use]
     pub fn successor_of(&self, removed: StoreId) -> Option<StoreId> {
         let successor = self.replaced_by.get(&removed);
@@ -56,7 +57,7 @@ impl Ring {
 mod tests {
     use super::*;
 
-    fn ids(ids: &[u64]) -> Vec<StoreId> {
+    fn store_ids(ids: &[u64]) -> Vec<StoreId> {
         ids.iter().copied().map(StoreId::new).collect()
     }
 
@@ -69,8 +70,8 @@ mod tests {
             ([2, 4, 5, 6, 7], [7, 2, 6, 4, 5]),
             ([2, 4, 5, 7, 8], [7, 2, 8, 4, 5]),
         ] {
-            ring.sync(&ids(&stores));
-            assert_eq!(ring.order(), ids(&order));
+            ring.sync(&store_ids(&stores));
+            assert_eq!(ring.order(), store_ids(&order));
         }
         let successor = |id| ring.successor_of(StoreId::new(id)).map(StoreId::get);
         assert_eq!([3, 6, 1].map(successor), [Some(8), Some(8), Some(7)]);
@@ -79,18 +80,18 @@ mod tests {
     #[test]
     fn new_ring_infers_position_of_wiped_store() {
         let mut ring = Ring::default();
-        ring.sync(&ids(&[1, 2, 4, 5, 6]));
-        assert_eq!(ring.order(), ids(&[1, 2, 6, 4, 5]));
+        ring.sync(&store_ids(&[1, 2, 4, 5, 6]));
+        assert_eq!(ring.order(), store_ids(&[1, 2, 6, 4, 5]));
         assert_eq!(ring.successor_of(StoreId::new(3)), Some(StoreId::new(6)));
     }
 
     #[test]
     fn added_store_goes_last_and_removal_closes_gap() {
         let mut ring = Ring::default();
-        ring.sync(&ids(&[1, 2, 3]));
-        ring.sync(&ids(&[1, 2, 3, 4]));
-        assert_eq!(ring.order(), ids(&[1, 2, 3, 4]));
-        ring.sync(&ids(&[1, 3, 4]));
-        assert_eq!(ring.order(), ids(&[1, 3, 4]));
+        ring.sync(&store_ids(&[1, 2, 3]));
+        ring.sync(&store_ids(&[1, 2, 3, 4]));
+        assert_eq!(ring.order(), store_ids(&[1, 2, 3, 4]));
+        ring.sync(&store_ids(&[1, 3, 4]));
+        assert_eq!(ring.order(), store_ids(&[1, 3, 4]));
     }
 }

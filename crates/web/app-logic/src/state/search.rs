@@ -8,8 +8,8 @@ pub struct Search {
     pub at: usize,
 }
 
-/// Scores `text` against the query: the number of words that match only inside a word, so lower is
-/// better. Returns `None` if a word is missing.
+/// Scores `text` against `query`. The score is the number of query words that are found only in the
+/// middle of a word, so lower is better. Returns `None` if a query word is not found.
 #[must_use]
 pub fn match_score(query: &str, text: &str) -> Option<usize> {
     let text = text.to_ascii_lowercase();

@@ -1,13 +1,13 @@
-//! The settings in groups, for forms.
+//! Defines how the settings are grouped in forms.
 
 /// A group of settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Group {
-    /// Its name in test ids.
+    /// The group's name, used in the `data-group` attribute.
     pub name: &'static str,
-    /// The locale key of its title.
+    /// The locale key of the group's title.
     pub title: &'static str,
-    /// The names of its settings, in the order of the form.
+    /// The names of the group's settings, in display order.
     pub settings: &'static [&'static str],
 }
 
@@ -95,9 +95,9 @@ mod tests {
     use super::*;
     use crate::i18n::{Locale, english};
 
-    fn table_row(locale: &Locale, name: &str) -> String {
+    fn docs_table_row(locale: &Locale, name: &str) -> String {
         let spec = SettingSpec::by_name(name).expect("a setting");
-        let values = match spec.names() {
+        let values = match spec.option_names() {
             [] => format!("{} to {} {}", spec.min(), spec.max(), spec.unit()),
             names => names.join(", "),
         };
@@ -122,12 +122,17 @@ mod tests {
         locale.add(include_str!("../../../../../www/locales/more.en.ftl"));
         let mut expected = format!(
             "{TABLE_HEADER}{}{}",
-            table_row(&locale, "stores"),
-            table_row(&locale, "preset")
+            docs_table_row(&locale, "stores"),
+            docs_table_row(&locale, "preset")
         );
         for group in GROUPS {
             expected += &format!("\n## {}\n\n{TABLE_HEADER}", locale.t(group.title));
-            expected.extend(group.settings.iter().map(|name| table_row(&locale, name)));
+            expected.extend(
+                group
+                    .settings
+                    .iter()
+                    .map(|name| docs_table_row(&locale, name)),
+            );
         }
         let manual = include_str!("../../../../../docs/reference/settings.md");
         assert!(

@@ -27,7 +27,7 @@ impl SettingsForm {
         self.touched.retain(|(other, _)| other != name);
     }
 
-    /// Discards texts that equal the current settings.
+    /// Discards edits that match the current settings.
     pub fn drop_unchanged(&mut self, in_force: Settings) {
         let untouched = Self::default();
         self.touched

@@ -8,7 +8,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         embed::{self, Options},
-        files::{is_file, parameter},
+        files::{is_file, url_param},
     },
 };
 
@@ -33,8 +33,8 @@ pub struct Setup {
     pub simulated: Option<bool>,
     /// Whether the cluster should be new. If one with this name exists, the page asks what to do.
     pub is_new: bool,
-    /// Whether the page takes the cluster over from another tab. The link from an embed to its own
-    /// tab does that.
+    /// Whether the page takes the cluster over from another tab. Set by the link that opens an
+    /// embed in its own tab.
     pub take_over: bool,
     /// Whether test hooks are enabled.
     pub hooks: bool,
@@ -42,7 +42,7 @@ pub struct Setup {
     pub lang: Option<Lang>,
     /// The theme, if the URL specifies it.
     pub theme: Option<Theme>,
-    /// Whether to show the welcome, if the URL specifies it.
+    /// Whether to show the welcome card, if the URL specifies it.
     pub welcome: Option<bool>,
     /// The scene or recording to open.
     pub run: Option<OtherRun>,
@@ -58,9 +58,9 @@ pub struct Setup {
     pub bug: Option<String>,
     /// Whether the page shows *Run your own Raft* instead of the cluster.
     pub own_raft: bool,
-    /// Whether that page begins with its lesson.
+    /// Whether *Run your own Raft* starts with its lesson.
     pub own_raft_lesson: bool,
-    /// Unknown parameters that resemble no known one.
+    /// Unknown parameters that are ignored because they do not look like a typo of a known one.
     pub ignored: Vec<String>,
     /// Errors found in the URL.
     pub errors: Vec<SetupError>,
@@ -79,19 +79,19 @@ pub enum SetupError {
         /// The known parameter that it resembles.
         meant: &'static str,
     },
-    /// A parameter of the page has an unknown value.
+    /// A page parameter has a value that is not one of the allowed choices.
     Choice {
         name: String,
-        /// The text of the value.
+        /// The value given in the URL.
         text: String,
-        /// The known values.
+        /// The allowed values, formatted for display.
         choices: String,
     },
     /// A duplicate parameter.
     Duplicate(String),
     /// The first parameter has no effect without the second one.
     Requires(&'static str, &'static str),
-    /// The parameter opens another run beside the cluster, and an embed has only one.
+    /// The parameter opens a second run, which embeds do not support.
     NotEmbedded(&'static str),
 }
 
@@ -120,7 +120,7 @@ const PAGE_PARAMETERS: [&str; 10] = [
 impl Setup {
     /// Parses the URL's query parameters.
     pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
-        let named = cluster_named(DEFAULT_CLUSTER).unwrap_or_else(|error| panic!("{error}"));
+        let named = parse_cluster_name(DEFAULT_CLUSTER).unwrap_or_else(|error| panic!("{error}"));
         let mut setup = Self {
             cluster: named.clone(),
             named,
@@ -152,7 +152,7 @@ impl Setup {
             names.push(name.clone());
             match name.as_str() {
                 "" => {}
-                "cluster" => match cluster_named(&text) {
+                "cluster" => match parse_cluster_name(&text) {
                     Ok(cluster) => setup.named = cluster,
                     Err(error) => setup.errors.push(SetupError::Cluster(error.text)),
                 },
@@ -192,7 +192,7 @@ impl Setup {
         setup
     }
 
-    /// The cluster that this kind of page opens for a URL with `cluster` and `settings`.
+    /// Maps the cluster name in the URL to the cluster to open. Embeds use a derived name.
     fn resolve_cluster(&self, cluster: &ClusterName, settings: Settings) -> ClusterName {
         // Names with this prefix were already chosen by the conductor.
         let is_chosen = cluster.as_str().starts_with(EMBED_PREFIX);
@@ -204,9 +204,9 @@ impl Setup {
 
     /// The name prefix for clusters that continue from a moment of this page.
     #[must_use]
-    pub fn stem(&self) -> ClusterName {
+    pub fn cluster_name_prefix(&self) -> ClusterName {
         let stem = if self.embed { EMBED_PREFIX } else { "cluster" };
-        cluster_named(stem).unwrap_or_else(|error| panic!("{error}"))
+        parse_cluster_name(stem).unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// A full page plays a scene as a recording and keeps its own cluster. An embed runs it live.
@@ -233,9 +233,10 @@ impl Setup {
         self.embed && self.lesson.is_none() && is_named
     }
 
-    /// The role of the conductor's worker.
+    /// The role with which the conductor's worker is started: `continued`, `simulated` or
+    /// `conductor`.
     #[must_use]
-    pub fn role(&self) -> &'static str {
+    pub fn worker_role(&self) -> &'static str {
         let is_branch = self.cluster.is_branch() && self.lesson.is_none();
         match (self.is_continued() || is_branch, self.is_simulated()) {
             (true, _) => "continued",
@@ -244,7 +245,7 @@ impl Setup {
         }
     }
 
-    /// This setup with real disks.
+    /// Returns a copy of this setup that uses real disks instead of simulated ones.
     #[must_use]
     pub fn with_real_disks(&self) -> Self {
         Self {
@@ -300,7 +301,8 @@ impl Setup {
         self.parse(name, text, parse, "0, 1").unwrap_or(false)
     }
 
-    /// The URL that opens `cluster` with `settings` in this kind of page. Omits invalid parameters.
+    /// The URL that opens `cluster` with `settings` and keeps the page's other options, such as the
+    /// language and theme. Omits invalid parameters.
     #[must_use]
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
@@ -319,8 +321,8 @@ impl Setup {
             }
         }
         for (name, value) in [
-            ("allow", self.options.allow()),
-            ("show", self.options.show()),
+            ("allow", self.options.allow_parameter()),
+            ("show", self.options.show_parameter()),
         ] {
             if let Some(value) = value {
                 text.push_str(&format!("&{name}={value}"));
@@ -334,7 +336,7 @@ impl Setup {
     #[must_use]
     pub fn lesson_url(&self, lesson: Option<&str>) -> String {
         match lesson {
-            Some(_) => self.lessons_url() + &parameter("lesson", lesson),
+            Some(_) => self.lessons_url() + &url_param("lesson", lesson),
             None => self.plain_url(DEFAULT_CLUSTER),
         }
     }
@@ -346,7 +348,7 @@ impl Setup {
     }
 
     fn plain_url(&self, name: &str) -> String {
-        let cluster = cluster_named(name).unwrap_or_else(|_| self.named.clone());
+        let cluster = parse_cluster_name(name).unwrap_or_else(|_| self.named.clone());
         self.without_exercise().url(&cluster, default_settings())
     }
 
@@ -372,17 +374,17 @@ impl Setup {
     #[must_use]
     pub fn alternate_name(&self) -> ClusterName {
         if self.is_new {
-            return generated_name();
+            return placeholder_cluster_name();
         }
         let text = url(self.named.as_str(), self.settings);
         let text = text.trim_start_matches("?cluster=");
         let name = text.replace(|ch: char| !ch.is_ascii_alphanumeric(), "-");
-        cluster_named(&name).unwrap_or_else(|_| hashed_name("cluster", text))
+        parse_cluster_name(&name).unwrap_or_else(|_| hashed_name("cluster", text))
     }
 
     /// Switches an embed to its next cluster because the current one is open elsewhere. Returns
     /// `false` if none is left.
-    pub fn next_slot(&mut self) -> bool {
+    pub fn advance_embed_slot(&mut self) -> bool {
         if !self.embed {
             return false;
         }
@@ -417,7 +419,8 @@ const fn disks_value(is_simulated: bool) -> &'static str {
     if is_simulated { "simulated" } else { "real" }
 }
 
-/// Accepts a lesson URL or a valid id. The id becomes part of a file's URL.
+/// Accepts a lesson URL or a lesson id. Ids are restricted to lowercase letters and hyphens,
+/// because they become part of a URL.
 fn parse_lesson_id(text: &str) -> Option<String> {
     let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '-';
     let is_id = !text.is_empty() && text.chars().all(is_plain);
@@ -437,8 +440,8 @@ const MAX_EMBED_SLOTS: u32 = 16;
 /// The name prefix of embed clusters.
 const EMBED_PREFIX: &str = "embed";
 
-/// The cluster of an embed. Its own name keeps it apart from the clusters of tabs, and from embeds
-/// with other settings.
+/// The cluster name for an embed. It includes a hash of the settings, so that it does not collide
+/// with the clusters of full pages or of embeds with other settings.
 fn embed_cluster_name(cluster: &str, settings: Settings) -> ClusterName {
     hashed_name(EMBED_PREFIX, &url(cluster, settings))
 }
@@ -449,7 +452,7 @@ fn hashed_name(stem: &str, text: &str) -> ClusterName {
     let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
         (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
     });
-    cluster_named(&format!("{stem}-{hash:08x}")).unwrap_or_else(|error| panic!("{error}"))
+    parse_cluster_name(&format!("{stem}-{hash:08x}")).unwrap_or_else(|error| panic!("{error}"))
 }
 
 /// The parameter that `name` probably misspells.
@@ -467,7 +470,7 @@ pub(super) fn closest_parameter(name: &str) -> Option<&'static str> {
 fn edit_distance(source: &str, target: &str) -> usize {
     let (source, target): (Vec<char>, Vec<char>) =
         (source.chars().collect(), target.chars().collect());
-    // Known names are short, so the start of a longer text is enough.
+    // Known names are short, so truncate long input to bound the cost.
     let source = &source[..source.len().min(100)];
     let mut rows = vec![(0..=target.len()).collect::<Vec<usize>>()];
     for (i, letter) in source.iter().enumerate() {
@@ -491,16 +494,16 @@ pub fn default_settings() -> Settings {
     protocol::scene::default_settings()
 }
 
-/// The setting for the number of replicas of a region.
+/// The name of the setting for the number of replicas per region.
 pub(crate) const REPLICAS: &str = "replicas";
 
-/// A placeholder name that makes the conductor generate one.
+/// A placeholder cluster name that asks the conductor to generate the real name.
 #[must_use]
-pub fn generated_name() -> ClusterName {
-    cluster_named(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
+pub fn placeholder_cluster_name() -> ClusterName {
+    parse_cluster_name(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
 }
 
-pub(super) fn cluster_named(text: &str) -> Result<ClusterName, InvalidClusterName> {
+pub(super) fn parse_cluster_name(text: &str) -> Result<ClusterName, InvalidClusterName> {
     ClusterName::try_from(text.to_owned())
 }
 
@@ -514,10 +517,10 @@ pub fn set_setting(settings: &mut Settings, name: &str, text: &str) -> Result<()
     spec.set(settings, spec.parse(text)?)
 }
 
-/// The single changes that lead from one state of the settings to another. Their order keeps every
-/// state in between valid: for example, a maximum rises before its minimum does.
+/// The individual setting changes that turn `from` into `to`. They are ordered so that every
+/// intermediate state is valid: for example, a maximum is raised before its minimum.
 #[must_use]
-pub fn changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
+pub fn ordered_changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
     let differs = |spec: &SettingSpec| {
         to.get(spec.name)
             .filter(|to| from.get(spec.name) != Some(*to))
@@ -530,7 +533,7 @@ pub fn changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
     while !remaining.is_empty() {
         let apply = |(spec, value): &(&SettingSpec, u64)| {
             let mut next = from;
-            // Both states of the settings are valid, so each value is in its range.
+            // `to` is valid, so the value is in range and this cannot fail.
             let _ = spec.set(&mut next, *value);
             next
         };

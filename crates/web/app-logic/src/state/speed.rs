@@ -5,12 +5,12 @@ use types::frame::{Frame, PendingIo};
 
 use crate::state::State;
 
-/// How long the speed must stay low, or recovered, before the page shows it, in real milliseconds.
+/// How long a slowdown or a recovery must last before the page shows it, in real milliseconds.
 const DEBOUNCE_MS: f64 = 1_500.0;
 /// Minimum interval between updates of the shown speed, in real milliseconds.
 const UPDATE_INTERVAL_MS: f64 = 1_000.0;
 
-/// Virtual time runs slower than requested.
+/// A period in which virtual time runs slower than requested.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Slow {
     /// The measured speed, in thousandths of real time.
@@ -56,10 +56,11 @@ impl SpeedMonitor {
 }
 
 impl State {
-    /// The measured speed and its cause, or `None` unless virtual time is too slow.
+    /// The current slowdown and its cause, or `None` if virtual time keeps up with the requested
+    /// speed.
     #[must_use]
-    pub fn slow(&self) -> Option<Slow> {
-        self.speed_monitor.slow.filter(|_| self.running())
+    pub fn slowdown(&self) -> Option<Slow> {
+        self.speed_monitor.slow.filter(|_| self.is_running())
     }
 
     pub(crate) fn monitor_speed(&mut self, frame: &Frame, real_ms: f64) {

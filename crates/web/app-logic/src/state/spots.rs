@@ -1,5 +1,5 @@
-//! Finds space on the stage beside a partition line: for the tint of its far side, and for a label
-//! on each side.
+//! Computes the layout around a partition line: the shaded area on its far side, and the position
+//! of the label on each side.
 
 use types::id::StoreId;
 
@@ -7,16 +7,16 @@ use crate::state::geometry::{Geometry, Point, Side};
 
 /// The width and height of a label, in pixels.
 const LABEL_SIZE: Point = Point::new(222.0, 48.0);
-/// The distance between the positions that are tried, in pixels.
+/// The spacing of the grid of candidate label positions, in pixels.
 const SEARCH_STEP: f64 = 14.0;
-/// The height at the top and bottom of the stage that other elements use, in pixels.
+/// The top and bottom margins of the stage that are reserved for other elements, in pixels.
 const VERTICAL_MARGINS: (f64, f64) = (62.0, 52.0);
 
 /// A line through two points.
 pub type PartitionLine = (Point, Point);
 
-/// On which side of a line a point is: positive on one side, negative on the other.
-fn side((from, to): PartitionLine, at: Point) -> f64 {
+/// The cross product of the line and the point. Its sign indicates which side the point is on.
+fn side_of_line((from, to): PartitionLine, at: Point) -> f64 {
     (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x)
 }
 
@@ -50,7 +50,10 @@ impl Geometry {
         let mut polygon = Vec::new();
         for (at, corner) in corners.into_iter().enumerate() {
             let next = corners[(at + 1) % corners.len()];
-            let (here, there) = (side(line, corner) * sign, side(line, next) * sign);
+            let (here, there) = (
+                side_of_line(line, corner) * sign,
+                side_of_line(line, next) * sign,
+            );
             if here >= 0.0 {
                 polygon.push(corner);
             }
@@ -69,7 +72,7 @@ impl Geometry {
         let occupied: Vec<Rect> = self.occupied_rects().collect();
         let is_free = |at: &Point| {
             let label = Rect(*at, LABEL_SIZE);
-            let is_beside = |corner: &Point| side(line, *corner) * sign > 0.0;
+            let is_beside = |corner: &Point| side_of_line(line, *corner) * sign > 0.0;
             label.corners().iter().all(is_beside)
                 && !occupied.iter().any(|rect| rect.intersects(label))
         };
@@ -95,7 +98,7 @@ impl Geometry {
 
     fn side_sign(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
         self.centroid(stores)
-            .map_or(1.0, |middle| side(line, middle).signum())
+            .map_or(1.0, |middle| side_of_line(line, middle).signum())
     }
 
     fn centroid(&self, stores: &[StoreId]) -> Option<Point> {
@@ -110,7 +113,7 @@ impl Geometry {
         (count > 0.0).then(|| Point::new(sum(|at| at.x), sum(|at| at.y)))
     }
 
-    /// The boxes of the dials and the store cards.
+    /// The bounding boxes of each store's circle and card.
     fn occupied_rects(&self) -> impl Iterator<Item = Rect> {
         let reach = 54.0 * self.dial;
         self.places.iter().flat_map(move |place| {
@@ -135,7 +138,7 @@ mod tests {
     use super::*;
     use crate::state::geometry;
 
-    fn geometry(stores: u64) -> Geometry {
+    fn stage_geometry(stores: u64) -> Geometry {
         let room = geometry::Room {
             width: 1084.0,
             height: 482.0,
@@ -148,15 +151,18 @@ mod tests {
 
     #[test]
     fn label_is_on_its_side_and_covers_no_store() {
-        let geometry = geometry(5);
+        let geometry = stage_geometry(5);
         let line = (Point::new(380.0, 30.0), Point::new(540.0, 470.0));
-        let (a, b) = geometry.sides(line.0, line.1);
+        let (a, b) = geometry.split_by_line(line.0, line.1);
         for stores in [a, b] {
             let spot = geometry
                 .label_position(line, &stores)
                 .expect("label should fit");
             let at = geometry.place(stores[0]).expect("store is placed").at;
-            assert!(side(line, spot) * side(line, at) > 0.0, "{stores:?}");
+            assert!(
+                side_of_line(line, spot) * side_of_line(line, at) > 0.0,
+                "{stores:?}"
+            );
             let label = Rect(spot, LABEL_SIZE);
             assert!(
                 !geometry.occupied_rects().any(|rect| rect.intersects(label)),
@@ -167,9 +173,9 @@ mod tests {
 
     #[test]
     fn two_sides_cover_whole_stage() {
-        let geometry = geometry(5);
+        let geometry = stage_geometry(5);
         let line = (Point::new(300.0, 0.0), Point::new(300.0, 100.0));
-        let (a, b) = geometry.sides(line.0, line.1);
+        let (a, b) = geometry.split_by_line(line.0, line.1);
         let area = |points: &[Point]| {
             let next = |at: usize| points[(at + 1) % points.len()];
             let cross = |(at, a): (usize, &Point)| a.x * next(at).y - next(at).x * a.y;

@@ -1,5 +1,5 @@
-//! Replicas that make no progress although their stores run and can reach the leader. This violates
-//! no invariant, but the replica may wait forever.
+//! Detects replicas that make no progress even though their stores are running and can reach the
+//! leader. This violates no invariant, but the replica may wait forever.
 
 use types::sorted::SortedMap;
 use types::{
@@ -32,9 +32,9 @@ pub struct Stall {
     /// The store that has the replica, or should have it.
     pub store: StoreId,
     pub need: Need,
-    /// The virtual time of the last change.
+    /// The virtual time at which the replica last made progress.
     pub since: VirtualTime,
-    /// How many snapshots the leader has sent to it since then.
+    /// The number of snapshots that the leader has sent to the replica during the stall.
     pub snapshots: u32,
     last: LogIndex,
 }
@@ -80,7 +80,7 @@ impl Stalls {
 
     /// The replica that has been stalled longest, if it is past the reporting threshold.
     #[must_use]
-    pub fn longest(&self, now: VirtualTime) -> Option<&Stall> {
+    pub fn longest_stall(&self, now: VirtualTime) -> Option<&Stall> {
         let longest = self.waiting.values().min_by_key(|stall| stall.since)?;
         (now.since(longest.since) >= STALL_THRESHOLD_US).then_some(longest)
     }
@@ -151,7 +151,7 @@ mod tests {
         ] {
             let frame = lagging_frame(now, last);
             stalls.record(&frame);
-            let longest = stalls.longest(frame.now);
+            let longest = stalls.longest_stall(frame.now);
             assert_eq!(longest.is_some(), is_reported, "{now}");
             assert!(longest.is_none_or(|stall| (stall.store, stall.need) == (S4, Need::Snapshot)));
         }
@@ -167,7 +167,7 @@ mod tests {
                 stalls.record(&frame);
             }
             stalls
-                .longest(VirtualTime::new(9_000_000))
+                .longest_stall(VirtualTime::new(9_000_000))
                 .map(|stall| stall.need)
         };
         assert_eq!(reported(&|_| {}), Some(Need::Entries));

@@ -1,5 +1,5 @@
-//! What a store itself knows. A partitioned or crashed store may not have seen the newest regions
-//! and members, so the page must not describe it with those.
+//! A store's local view of regions and membership. A partitioned or crashed store may be out of
+//! date, so the page must not describe it using the latest cluster-wide state.
 
 use types::{
     frame::StoreFrame,
@@ -39,8 +39,8 @@ impl State {
         own.collect()
     }
 
-    /// The voters that the store's peer counts. Traces of a student's servers do not report them,
-    /// so there they are those of the region.
+    /// The voters in the configuration of the store's peer. Falls back to the region's voters for a
+    /// student's servers, whose traces do not report a configuration.
     #[must_use]
     pub fn voters_seen_by(&self, store: &StoreFrame) -> Vec<StoreId> {
         let members = store.members.as_ref();
@@ -79,7 +79,7 @@ mod tests {
     const R1: RegionId = RegionId::new(1);
     const R2: RegionId = RegionId::new(2);
 
-    fn stores(ids: &[u64]) -> Vec<StoreId> {
+    fn store_ids(ids: &[u64]) -> Vec<StoreId> {
         ids.iter().copied().map(StoreId::new).collect()
     }
 
@@ -127,11 +127,11 @@ mod tests {
     }
 
     #[test]
-    fn stale_candidate_needs_one_majority() {
+    fn stale_candidate_uses_its_own_voter_set() {
         let mut frame = split_frame();
         let joint = Some(JointVoters {
-            old: stores(&[1, 2, 3]),
-            new: stores(&[3, 4, 5]),
+            old: store_ids(&[1, 2, 3]),
+            new: store_ids(&[3, 4, 5]),
         });
         frame.regions[0].joint.clone_from(&joint);
         frame.stores[0].members = Some(Members {
@@ -141,11 +141,14 @@ mod tests {
         let stale = &mut frame.stores[1];
         (stale.role, stale.term) = (Role::Candidate, Term::new(9));
         stale.members = Some(Members {
-            voters: stores(&[1, 2, 3]),
+            voters: store_ids(&[1, 2, 3]),
             ..Members::default()
         });
         let state = open_page(frame.clone());
-        assert_eq!(state.voters_seen_by(&frame.stores[1]), stores(&[1, 2, 3]));
+        assert_eq!(
+            state.voters_seen_by(&frame.stores[1]),
+            store_ids(&[1, 2, 3])
+        );
         let subject = state.joint_progress().map(|progress| progress.of);
         assert!(matches!(subject, Some(JointSubject::Entry(_))));
     }

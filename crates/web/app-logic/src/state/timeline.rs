@@ -14,7 +14,7 @@ use types::{
     raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
     view::{FactBody, RegionChange},
-    workload::{LoadSample, SAMPLE_US},
+    workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 
 use crate::{
@@ -31,7 +31,7 @@ const MAX_TRACES: usize = 1_500;
 /// Maximum number of marks kept.
 const MAX_MARKS: usize = 160;
 /// Number of consecutive complete frames after which the message history counts as complete.
-const COMPLETE_FRAMES: u32 = 8;
+const MIN_COMPLETE_FRAMES: u32 = 8;
 
 /// The history of a value. Each value holds until the next one.
 #[derive(Debug, Clone, PartialEq)]
@@ -74,7 +74,7 @@ impl<T: PartialEq> Track<T> {
 /// The role of a store in a region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RegionRole {
-    /// The frames did not show it.
+    /// The role is unknown because frames or facts are missing.
     Unknown,
     /// The store has no peer of the region.
     None,
@@ -101,15 +101,16 @@ pub enum ProcessState {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trace {
     pub message: MessageFrame,
-    /// When it arrived or was lost, or `None` while it is in flight.
+    /// When the message arrived or was lost, or `None` while it is in flight.
     pub end: Option<VirtualTime>,
-    /// Whether it was lost at `end`.
+    /// Whether the message was lost, rather than delivered, at `end`.
     pub is_lost: bool,
-    /// Whether the frame contained every message. If not, other messages are missing beside it.
+    /// Whether the frame that reported this message listed all messages. If not, the history is
+    /// incomplete around this time.
     pub is_complete: bool,
 }
 
-/// The history of all stores, as far as frames showed it.
+/// The history of all stores, built from the frames received so far.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Timeline {
     roles: SortedMap<(RegionId, StoreId), Track<RegionRole>>,
@@ -158,7 +159,7 @@ impl Timeline {
         self.seen = Some((frame.event, frame.now));
     }
 
-    /// Adds marks for new lines of the feed that are important enough.
+    /// Adds a timeline mark for each new feed line that is a milestone (see `is_milestone`).
     pub fn add_marks(&mut self, feed: &Feed) {
         let is_new = |line: &&Line| line.number >= self.next_line;
         let new = feed.lines.iter().take_while(is_new);
@@ -175,15 +176,15 @@ impl Timeline {
 
     /// Workload samples, oldest first.
     #[must_use]
-    pub const fn load(&self) -> &VecDeque<LoadSample> {
+    pub const fn load_samples(&self) -> &VecDeque<LoadSample> {
         &self.load
     }
 
-    /// Whether a workload ran at an instant, or in the sample before it. The sample of the newest
-    /// instant is not complete yet.
+    /// Whether a workload was running in the sampling interval that contains `at`, or in the
+    /// previous one. The previous one counts because the newest interval has no sample yet.
     #[must_use]
-    pub fn had_load(&self, at: VirtualTime) -> bool {
-        let number = at.get() / SAMPLE_US;
+    pub fn has_workload_at(&self, at: VirtualTime) -> bool {
+        let number = at.get() / SAMPLE_INTERVAL_US;
         let before = self
             .load
             .partition_point(|sample| sample.number + 1 < number);
@@ -200,7 +201,7 @@ impl Timeline {
 
     /// When the store last became leader of the region, if ever.
     #[must_use]
-    pub fn elected(&self, region: RegionId, store: StoreId) -> Option<VirtualTime> {
+    pub fn last_elected_at(&self, region: RegionId, store: StoreId) -> Option<VirtualTime> {
         let is_leader = |role: &RegionRole| {
             matches!(
                 role,
@@ -217,7 +218,7 @@ impl Timeline {
 
     /// The process states of a store over time.
     #[must_use]
-    pub fn process(&self, store: StoreId) -> Option<&Track<ProcessState>> {
+    pub fn process_history(&self, store: StoreId) -> Option<&Track<ProcessState>> {
         self.processes.get(&store)
     }
 
@@ -225,7 +226,7 @@ impl Timeline {
     /// role of a crashed store, so a role can appear to begin after the crash.
     #[must_use]
     pub fn first_down_after(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
-        let mut spans = self.process(store)?.spans();
+        let mut spans = self.process_history(store)?.spans();
         let down = spans.find(|(_, end, state)| {
             **state == ProcessState::Down && end.is_none_or(|end| end > begin)
         });
@@ -238,7 +239,7 @@ impl Timeline {
         self.missed == 0
     }
 
-    /// The messages of the region that is shown, as far as frames contained them.
+    /// The recorded messages of the shown region.
     #[must_use]
     pub fn traces(&self) -> &VecDeque<Trace> {
         &self.traces
@@ -250,9 +251,8 @@ impl Timeline {
         &self.marks
     }
 
-    /// Handles missing facts. If a store still has the role and term that it had before, it had
-    /// them all the time: a store cannot return to a role in the same term. Otherwise there is a
-    /// gap.
+    /// Marks roles as unknown for a period whose facts were skipped. A store whose role and term
+    /// are unchanged needs no gap, because it cannot return to a role within the same term.
     fn mark_gaps(&mut self, before: VirtualTime, frame: &Frame) {
         for ((region, store), track) in self.roles.iter_mut() {
             let now = frame.stores.iter().find(|now| now.id == *store);
@@ -273,7 +273,7 @@ impl Timeline {
         self.missed = if is_complete {
             self.missed.saturating_sub(1)
         } else {
-            COMPLETE_FRAMES
+            MIN_COMPLETE_FRAMES
         };
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
         // A lost message appears in several consecutive frames.
@@ -298,8 +298,8 @@ impl Timeline {
         self.evict_messages();
     }
 
-    /// Drops the oldest messages beyond the limit. Under load, appends would push an election out
-    /// within two seconds. So votes and snapshots may keep a quarter of the list.
+    /// Drops the oldest messages beyond the limit. Up to a quarter of the capacity is reserved for
+    /// votes and snapshots, because under load appends would evict them within two seconds.
     fn evict_messages(&mut self) {
         let is_rare = |trace: &Trace| {
             use MessageKind::{RequestVote, RequestVoteResponse, Snapshot};
@@ -496,7 +496,7 @@ mod tests {
     }
 
     #[test]
-    fn role_first_seen_after_crash_has_ended() {
+    fn role_of_already_crashed_store_ends_immediately() {
         let mut timeline = Timeline::default();
         for (now, region) in [(1_000, 2), (5_000, 1)] {
             let mut next = frame(now);
@@ -505,7 +505,7 @@ mod tests {
             timeline.record(&next);
         }
         let elected = timeline
-            .elected(R1, S1)
+            .last_elected_at(R1, S1)
             .expect("S1 should have been leader");
         assert_eq!(timeline.first_down_after(S1, elected), Some(elected));
         timeline.record(&frame(9_000));

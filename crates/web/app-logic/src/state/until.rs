@@ -33,9 +33,9 @@ impl State {
         ]
     }
 
-    /// The chosen event, in the region that is shown.
+    /// The stop condition that the user chose, restricted to the shown region.
     #[must_use]
-    pub fn chosen_until(&self) -> Until {
+    pub fn chosen_stop_condition(&self) -> Until {
         let region = self.region().map(|region| region.id);
         Until {
             region,

@@ -33,7 +33,7 @@ pub struct Viewport {
 }
 
 impl Viewport {
-    /// Pixels per second of virtual time. `speed` is in thousandths.
+    /// The scale in pixels per second of virtual time. `speed` is in thousandths of real time.
     #[must_use]
     pub fn scale(&self, speed: u32) -> f64 {
         let default = DEFAULT_SCALE * 1_000.0 / f64::from(speed.max(1));
@@ -48,8 +48,8 @@ impl Viewport {
         self.end
     }
 
-    /// Stops following the newest moment, which is `now`.
-    pub fn hold(&mut self, now: VirtualTime) {
+    /// Pins the right edge at `now`, unless it is already pinned.
+    pub fn pin_right_edge(&mut self, now: VirtualTime) {
         self.end = self.end.or(Some(now));
     }
 
@@ -65,8 +65,8 @@ impl Viewport {
         self.scale = Some(scale.clamp(SCALE_RANGE.0, DEFAULT_SCALE * 10.0));
     }
 
-    /// Follows the newest moment again, at the same scale.
-    pub fn follow(&mut self) {
+    /// Unpins the right edge so that it follows the latest time. Keeps the scale.
+    pub fn follow_latest(&mut self) {
         self.end = None;
     }
 
@@ -111,8 +111,7 @@ impl Viewport {
     }
 }
 
-/// The time between two marks on the axis, in microseconds. Marks are at least `apart` pixels from
-/// each other.
+/// The time between two axis ticks, in microseconds. Ticks are at least `min_gap` pixels apart.
 #[must_use]
 pub fn tick_interval(scale: f64, min_gap: f64) -> u64 {
     let min_step = min_gap / scale * US_PER_SECOND;
@@ -167,7 +166,7 @@ mod tests {
     #[test]
     fn scroll_into_view_stops_at_end_of_run() {
         let mut viewport = Viewport::default();
-        viewport.hold(VirtualTime::new(2_000_000));
+        viewport.pin_right_edge(VirtualTime::new(2_000_000));
         for (at, end) in [(3_000_000, 5_000_000), (9_000_000, 10_000_000)] {
             viewport.scroll_into_view(VirtualTime::new(at), NOW, 1_000, 800.0);
             assert_eq!(viewport.end(), Some(VirtualTime::new(end)));

@@ -23,16 +23,16 @@ const MAX_CAUSES: usize = 6;
 /// Why a store is marked on the stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
-    /// It violated an invariant.
+    /// The store violated an invariant.
     Violation,
-    /// Its state differs from the other run in a comparison.
+    /// The store's state differs between the two runs that are being compared.
     Difference,
 }
 
 impl Line {
     /// The time of the line's latest event.
     #[must_use]
-    pub fn newest(&self) -> VirtualTime {
+    pub fn latest_event_time(&self) -> VirtualTime {
         match &self.what {
             What::Fact(fact) => fact.at,
             _ => self.at,
@@ -41,8 +41,8 @@ impl Line {
 }
 
 impl State {
-    /// The violation, if the shown moment is the one at which it happened, or a later one of the
-    /// past.
+    /// The violation to display, if any. It is hidden before it occurs, and in the live view once
+    /// the cluster has run past it.
     #[must_use]
     pub fn visible_violation(&self) -> Option<&Violation> {
         let (violation, frame) = (self.violation.as_deref()?, self.frame.as_deref()?);
@@ -51,7 +51,7 @@ impl State {
         (has_happened && is_shown).then_some(violation)
     }
 
-    /// Why a store is marked, if it is.
+    /// The reason to highlight `store` on the stage, if any.
     #[must_use]
     pub fn store_mark(&self, store: StoreId) -> Option<Mark> {
         let violation = self.visible_violation();
@@ -120,10 +120,10 @@ impl State {
             return Vec::new();
         };
         let lines = self.feed.lines.iter();
-        let before = lines.filter(|line| line.newest() <= violation.moment.at);
+        let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
-        small_sort::sort_by_key(&mut reasons, |line| (line.newest(), line.number));
+        small_sort::sort_by_key(&mut reasons, |line| (line.latest_event_time(), line.number));
         reasons
     }
 
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
     use crate::{commands::tests::open_page, state::tests::frame};
 
-    /// A page whose second store committed entry 7 alone, at 4,000.
+    /// A page on which store 2 committed entry 7 without a quorum at 4,000 µs.
     fn page_with_violation(now: u64) -> State {
         let mut frame = frame(now);
         let entry = |term| EntryBrief {
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn holders_count_only_matching_entries() {
+    fn replica_count_includes_only_matching_entries() {
         assert_eq!(
             page_with_violation(4_000).replicas_at_violation(),
             Some((1, 5))
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn reasons_exclude_follower_role_changes() {
+    fn violation_causes_exclude_follower_role_changes() {
         let mut state = page_with_violation(4_000);
         let role = |store, at, role| FactFrame {
             store: StoreId::new(store),
@@ -253,7 +253,10 @@ mod tests {
             .feed
             .record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = state.violation_causes();
-        let times: Vec<u64> = reasons.iter().map(|line| line.newest().get()).collect();
+        let times: Vec<u64> = reasons
+            .iter()
+            .map(|line| line.latest_event_time().get())
+            .collect();
         assert_eq!(times, [2_000, 2_900]);
     }
 }

@@ -1,5 +1,5 @@
-//! The voters of the region that is shown. During joint consensus there are two sets of them, and
-//! everything needs a majority of both.
+//! The voters of the shown region. During joint consensus there are two voter sets, and elections
+//! and commits need a majority of each.
 
 use types::{
     frame::{ProcessStatus, StoreFrame},
@@ -48,7 +48,7 @@ impl VoterSet {
 
     /// The number of additional voters needed for a majority.
     #[must_use]
-    pub fn missing(&self) -> usize {
+    pub fn missing_for_majority(&self) -> usize {
         (self.voters.len() / 2 + 1).saturating_sub(self.count())
     }
 }
@@ -60,15 +60,15 @@ impl State {
         self.reported_region()?.joint.as_ref()
     }
 
-    /// During joint consensus, `(running voters among stores, voters)` for the old and the new
-    /// configuration.
+    /// For the old and the new configuration, the number of running voters in `stores` and the
+    /// total number of voters. Returns `None` outside joint consensus.
     #[must_use]
     pub fn joint_votes(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
         let joint = self.joint()?;
         Some([&joint.old, &joint.new].map(|voters| {
             let mut here = stores.to_vec();
             here.retain(|store| voters.contains(store));
-            (self.running_voters(&here), voters.len())
+            (self.count_running_voters(&here), voters.len())
         }))
     }
 
@@ -84,7 +84,8 @@ impl State {
         }
     }
 
-    /// Whether a store is chosen: as a voter, or for the panels.
+    /// Whether a store's button is shown as pressed: the store is selected, or, with the voters
+    /// tool, chosen as a voter.
     #[must_use]
     pub fn is_pressed(&self, store: StoreId) -> bool {
         match self.partition.tool {

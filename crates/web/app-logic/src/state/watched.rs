@@ -1,4 +1,4 @@
-//! A run of the user's own servers on the stage, instead of the cluster.
+//! State for showing a run of the user's own Raft servers in place of the built-in cluster.
 
 use protocol::{RequestId, watched::WatchedMoment};
 use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
@@ -7,7 +7,8 @@ use super::{Phase, State};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct WatchedRun {
-    /// The query that opens it. This query and all later ones end with the run.
+    /// The id of the request that opened the run. This request and all later ones are dropped when
+    /// the run closes.
     pub(crate) request_id: RequestId,
     /// The key moments that explain the run.
     pub moments: Vec<WatchedMoment>,
@@ -21,7 +22,8 @@ pub struct WatchedRun {
     pub command: String,
     /// The time at which the run opens.
     pub(crate) first: VirtualTime,
-    /// The connection to the cluster. The run needs none, so the page works as if it were open.
+    /// The saved connection phase of the built-in cluster. While this run is shown, the page's
+    /// phase is overridden with `Phase::Open`.
     pub(crate) phase: Phase,
     /// Where playback stops. `None` plays to the end.
     pub(crate) until: Option<VirtualTime>,
@@ -35,7 +37,7 @@ impl State {
         run.moments.iter().rfind(|moment| moment.at == frame.now)
     }
 
-    /// The entry that the moments are about, as long as the shown time is near them.
+    /// The log index that the key moments refer to, or `None` if the shown time is not near them.
     #[must_use]
     pub fn watched_entry(&self) -> Option<LogIndex> {
         let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
@@ -51,25 +53,25 @@ impl State {
 
     /// Whether the stage shows a run of the user's own servers.
     #[must_use]
-    pub fn shows_watched(&self) -> bool {
+    pub fn shows_watched_run(&self) -> bool {
         self.watched.is_some() && self.shows_recording()
     }
 
     /// Whether the user can act on the servers of the shown run.
     #[must_use]
-    pub fn acts_on_own_servers(&self) -> bool {
-        self.shows_watched() && self.watched.as_ref().is_some_and(|run| run.can_act)
+    pub fn can_act_on_own_servers(&self) -> bool {
+        self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.can_act)
     }
 
     /// Whether the shown run continues past its end.
     #[must_use]
     pub fn has_live_servers(&self) -> bool {
-        self.shows_watched() && self.watched.as_ref().is_some_and(|run| run.is_live)
+        self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.is_live)
     }
 }
 
 impl WatchedRun {
-    /// The part of the run that the moments are in, with some time around it.
+    /// The time range that covers all key moments, plus a margin.
     pub(crate) fn span(&self) -> (VirtualTime, VirtualTime) {
         let times = || self.moments.iter().map(|moment| moment.at);
         let first = times().min().unwrap_or(self.first);

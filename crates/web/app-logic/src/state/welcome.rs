@@ -1,13 +1,13 @@
-//! The first-visit welcome, which suggests an action based on the cluster's state.
+//! The welcome card for first-time visitors, which suggests an action based on the cluster's state.
 
 use types::{frame::ProcessStatus, id::StoreId};
 
 use super::{Phase, State};
 
-/// The action that the welcome proposes.
+/// The action that the welcome card suggests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FirstStep {
-    /// None yet: the stores are electing a leader.
+    /// Wait for the stores to elect a leader.
     Wait,
     /// Start virtual time.
     Play,
@@ -18,7 +18,7 @@ pub enum FirstStep {
 }
 
 impl State {
-    /// Whether the page shows the welcome.
+    /// Whether the page shows the welcome card.
     #[must_use]
     pub fn shows_welcome(&self) -> bool {
         let is_usable = matches!(self.phase, Phase::Booting | Phase::Opening | Phase::Open);
@@ -27,7 +27,7 @@ impl State {
         self.welcome && is_usable && !self.setup.is_scenario_live() && is_unobstructed
     }
 
-    /// The action to propose now.
+    /// The action that the welcome card should suggest in the current state.
     #[must_use]
     pub fn first_step(&self) -> FirstStep {
         let is_down = |store: &StoreId| {
@@ -37,7 +37,7 @@ impl State {
                 Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_))
             )
         };
-        if self.phase == Phase::Open && !self.running() {
+        if self.phase == Phase::Open && !self.is_running() {
             return FirstStep::Play;
         }
         if !self.has_quorum(&self.stores())

@@ -9,7 +9,7 @@ use crate::state::{PageNotice, State};
 
 /// The first frame of a run reports failures up to this age, in virtual microseconds. Older ones
 /// belong to the history of a scene or a branch.
-const RECENT_US: u64 = 1_000_000;
+const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
 impl State {
     /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
@@ -19,7 +19,7 @@ impl State {
         let previous = previous.filter(|it| it.event.segment == frame.event.segment);
         let is_new = |operation: &&AdminOperation| match previous {
             Some(previous) => !previous.admin.contains(operation),
-            None => frame.now.since(operation.updated_at) <= RECENT_US,
+            None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
         };
         let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
         for AdminOperation {
@@ -38,7 +38,7 @@ impl State {
         }
     }
 
-    /// Removes notices about a waiting scheduler once it can act again.
+    /// Removes the notices about blocked operators once the scheduler is able to run them.
     pub(super) fn clear_wait_notices(&mut self) {
         if self.ensure_scheduler_can_act().is_ok() {
             self.notices
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
     use crate::{commands::tests::open_page, state::tests::frame, update::Event};
 
-    fn with_request(now_us: u64, state: AdminState) -> Frame {
+    fn frame_with_admin_request(now_us: u64, state: AdminState) -> Frame {
         let (region, key) = (RegionId::new(1), None);
         let request = OperatorRequest::Split { region, key };
         let mut frame = frame(0);
@@ -75,8 +75,8 @@ mod tests {
         frame
     }
 
-    fn notices_after(page: &mut State, state: AdminState) -> usize {
-        let frame = FromConductor::Frame(Box::new(with_request(0, state)));
+    fn notice_count_after(page: &mut State, state: AdminState) -> usize {
+        let frame = FromConductor::Frame(Box::new(frame_with_admin_request(0, state)));
         page.update(Event::Conductor(Box::new(frame)), 0.0);
         page.notices.len()
     }
@@ -85,22 +85,22 @@ mod tests {
 
     #[test]
     fn failure_is_reported_once() {
-        let mut page = open_page(with_request(0, AdminState::Pending));
-        assert_eq!(notices_after(&mut page, TIMED_OUT), 1);
+        let mut page = open_page(frame_with_admin_request(0, AdminState::Pending));
+        assert_eq!(notice_count_after(&mut page, TIMED_OUT), 1);
         page.notices.clear();
-        assert_eq!(notices_after(&mut page, TIMED_OUT), 0);
+        assert_eq!(notice_count_after(&mut page, TIMED_OUT), 0);
     }
 
     #[test]
     fn late_completion_removes_notice() {
-        let mut page = open_page(with_request(0, TIMED_OUT));
+        let mut page = open_page(frame_with_admin_request(0, TIMED_OUT));
         assert_eq!(page.notices.len(), 1);
-        assert_eq!(notices_after(&mut page, AdminState::Done), 0);
+        assert_eq!(notice_count_after(&mut page, AdminState::Done), 0);
     }
 
     #[test]
     fn first_frame_ignores_old_failures() {
-        let page = open_page(with_request(2 * RECENT_US, TIMED_OUT));
+        let page = open_page(frame_with_admin_request(2 * MAX_FAILURE_AGE_US, TIMED_OUT));
         assert_eq!(page.notices.len(), 0);
     }
 }

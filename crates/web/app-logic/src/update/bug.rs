@@ -49,7 +49,8 @@ impl State {
                 if let Some(demo) = &result.demo {
                     bug.demo = demo.clone();
                 }
-                // The replay worker has the new run already, and the cluster stays paused.
+                // Discard the effects: the replay worker already has the new run, and the cluster
+                // must stay paused.
                 drop(self.go_live());
                 self.pending_speed = PendingSpeed::default();
                 let effects = self.on_run_opened(Ok(result), real_ms);
@@ -104,7 +105,7 @@ impl State {
     /// Selects the store on which the effect of the bug will be visible, and opens the panel that
     /// shows it.
     fn focus_bug_effect(&mut self, bug: &ShownBug) {
-        let Some(store) = self.store_to_look_at(bug) else {
+        let Some(store) = self.affected_store(bug) else {
             return;
         };
         self.selected = Some(store);
@@ -123,7 +124,7 @@ impl State {
 
     /// The store on which the run shows the effect of its bug.
     #[must_use]
-    pub fn store_to_look_at(&self, bug: &ShownBug) -> Option<StoreId> {
+    pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
         let violation = self.violation.as_ref().map(|violation| violation.store);
         let named = Some(StoreId::new(bug.demo.store));
         let store = violation.or(named)?;
@@ -276,7 +277,7 @@ mod tests {
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
         assert_eq!(state.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
-        assert!(!state.running());
+        assert!(!state.is_running());
         let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
         assert_eq!(closed, expected);

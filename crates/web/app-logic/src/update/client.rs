@@ -9,7 +9,7 @@ use crate::state::{
 /// A user action in the client form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClientMsg {
-    /// Types into a field.
+    /// Sets the text of a form field.
     Edit(Field, String),
     /// Sends a request.
     Submit(CommandKind),

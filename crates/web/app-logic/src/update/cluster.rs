@@ -10,7 +10,7 @@ use types::{
 use super::Effect;
 use crate::state::{
     PageNotice, Phase, Purpose, State,
-    files::parameter,
+    files::url_param,
     page::Overlay,
     ring::Ring,
     setup::{self, default_settings},
@@ -19,7 +19,7 @@ use crate::state::{
 /// A user action on settings or clusters.
 #[derive(Debug, Clone, PartialEq)]
 pub enum ClusterMsg {
-    /// Types into a field of the settings form: the name of the setting, and the text.
+    /// Updates a field of the settings form. Carries the setting's name and the new text.
     EditSetting(String, String),
     /// Commits a field on blur: the setting's name and its final text. A live setting takes effect.
     ApplySetting(String, String),
@@ -29,7 +29,7 @@ pub enum ClusterMsg {
     KeepSettings,
     /// Opens another cluster with the URL's settings.
     OpenAlternate,
-    /// Types the name of a new cluster.
+    /// Sets the name of the new cluster.
     Name(String),
     /// Sets whether to keep the current cluster when a new one starts.
     KeepCurrent(bool),
@@ -48,13 +48,13 @@ pub enum ClusterMsg {
     Reload,
     /// Opens the cluster without the URL's settings.
     OpenPlainUrl,
-    /// Chooses another cluster to delete, or none.
+    /// Selects a saved cluster for deletion, or clears the selection.
     Choose(Option<ClusterName>),
     /// Deletes the chosen cluster.
     Delete,
-    /// Saves the recording.
+    /// Downloads the recording of the run as a file.
     SaveRecording,
-    /// Saves the disks.
+    /// Downloads the disks of all stores as a file.
     SaveDisks,
 }
 
@@ -75,7 +75,7 @@ impl State {
                 settings.into_iter().flat_map(set).collect()
             }
             ClusterMsg::KeepSettings => self.keep_settings(),
-            ClusterMsg::OpenAlternate => self.open_alternate(),
+            ClusterMsg::OpenAlternate => self.open_alternate_cluster(),
             ClusterMsg::Name(text) => {
                 self.forms.new_name = text;
                 Vec::new()
@@ -87,13 +87,13 @@ impl State {
             ClusterMsg::Start => self.start_cluster(),
             // The script of a scene may have changed settings.
             ClusterMsg::Reset { use_url_settings } => {
-                self.reset_with(match use_url_settings || self.host.scene.is_some() {
+                self.reset_cluster(match use_url_settings || self.host.scene.is_some() {
                     true => self.setup.settings,
                     false => self.settings(),
                 })
             }
-            ClusterMsg::TakeOver => self.open(true),
-            ClusterMsg::Restart => self.boot(),
+            ClusterMsg::TakeOver => self.open_cluster(true),
+            ClusterMsg::Restart => self.restart_worker(),
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
             ClusterMsg::OpenPlainUrl => {
                 let setup = &self.setup;
@@ -112,19 +112,21 @@ impl State {
                 let delete = chosen.map(|cluster| Effect::send(ToConductor::Delete(cluster)));
                 delete.into_iter().collect()
             }
-            ClusterMsg::SaveRecording => self.save(Purpose::Recording, Query::Recording),
-            ClusterMsg::SaveDisks => self.save(Purpose::Disks, Query::Disks),
+            ClusterMsg::SaveRecording => {
+                self.request_download(Purpose::Recording, Query::Recording)
+            }
+            ClusterMsg::SaveDisks => self.request_download(Purpose::Disks, Query::Disks),
         }
     }
 
-    fn save(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
+    fn request_download(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
         self.overlay = None;
         let id = self.new_request(purpose);
         // The live cluster's recording already includes the past moment being shown.
         let is_live = query == Query::Recording && !self.shows_recording();
         vec![match is_live {
             true => Effect::send(ToConductor::Query { id, query }),
-            false => self.query(id, query),
+            false => self.query_effect(id, query),
         }]
     }
 
@@ -183,15 +185,15 @@ impl State {
             .filter(|_| self.leader().is_none())
     }
 
-    /// Handles the final text of a field. Live settings take effect as soon as they are valid
-    /// together.
+    /// Commits the text of a settings field. Edits to live settings are applied as soon as the
+    /// whole form is valid.
     pub(crate) fn apply_setting(&mut self, name: String, text: String) -> Vec<Effect> {
         self.forms.settings.edit(name, text);
         let (Some(Overlay::Settings), Ok(wanted)) = (&self.overlay, self.form_settings()) else {
             return Vec::new();
         };
         let mut effects = Vec::new();
-        for (name, value) in setup::changes(self.settings(), wanted) {
+        for (name, value) in setup::ordered_changes(self.settings(), wanted) {
             let action = Action::Set {
                 name: name.to_owned(),
                 value,
@@ -203,9 +205,9 @@ impl State {
 
     /// The name of the cluster to start, or `None` if the entered name is invalid.
     #[must_use]
-    pub fn new_cluster(&self) -> Option<ClusterName> {
+    pub fn new_cluster_name(&self) -> Option<ClusterName> {
         match self.forms.new_name.as_str() {
-            "" => Some(setup::generated_name()),
+            "" => Some(setup::placeholder_cluster_name()),
             typed => ClusterName::try_from(typed.to_owned()).ok(),
         }
     }
@@ -219,11 +221,11 @@ impl State {
         let Ok(settings) = self.form_settings() else {
             return Vec::new();
         };
-        match self.new_cluster() {
+        match self.new_cluster_name() {
             _ if !self.forms.keeps_cluster => {
                 let is_possible = matches!(self.phase, Phase::Open | Phase::CannotOpen(_));
                 match is_possible {
-                    true => self.reset_with(settings),
+                    true => self.reset_cluster(settings),
                     false => Vec::new(),
                 }
             }
@@ -239,7 +241,7 @@ impl State {
     }
 
     /// Wipes every disk and restarts the cluster with `settings`.
-    pub(crate) fn reset_with(&mut self, settings: Settings) -> Vec<Effect> {
+    pub(crate) fn reset_cluster(&mut self, settings: Settings) -> Vec<Effect> {
         self.overlay = None;
         self.inspector.clear();
         self.reset_run_state();
@@ -253,8 +255,8 @@ impl State {
         self.queries
             .retain(|_, purpose| *purpose != Purpose::Exercise);
         if std::mem::take(&mut self.reload).replays_exercise {
-            // This worker would replay the saved run again.
-            return self.boot();
+            // Restart the worker, because the current one would replay the saved run again.
+            return self.restart_worker();
         }
         let is_paused = self.starts_paused();
         let reset = Effect::send(ToConductor::Reset {
@@ -294,7 +296,7 @@ impl State {
             (.., Some(playlist)) => format!(
                 "{}{}&step={}",
                 setup.url(&setup.named, setup.settings),
-                parameter("playlist", Some(playlist)),
+                url_param("playlist", Some(playlist)),
                 self.files.chapter + 1
             ),
         };
@@ -302,7 +304,7 @@ impl State {
     }
 
     /// Opens another cluster with the URL's settings and keeps this one.
-    pub(crate) fn open_alternate(&self) -> Vec<Effect> {
+    pub(crate) fn open_alternate_cluster(&self) -> Vec<Effect> {
         let cluster = self.setup.alternate_name();
         vec![Effect::Navigate(
             self.setup.url(&cluster, self.setup.settings),

@@ -25,13 +25,13 @@ use crate::state::{
     viewport::Viewport,
 };
 
-/// How long a store must be late before the page shows it, in real milliseconds.
+/// How long a store must lag behind virtual time before it is shown as late, in real milliseconds.
 const LATE_THRESHOLD_MS: f64 = 1_000.0;
 /// Maximum number of open notices.
 const MAX_NOTICES: usize = 4;
 
 impl State {
-    /// The effects of a page that has just loaded.
+    /// The effects to perform when the page has just loaded.
     pub fn initial_effects(&mut self) -> Vec<Effect> {
         match self.phase {
             // The worker may have started before the URL was parsed.
@@ -45,13 +45,14 @@ impl State {
         }
     }
 
-    pub(crate) fn boot(&mut self) -> Vec<Effect> {
+    pub(crate) fn restart_worker(&mut self) -> Vec<Effect> {
         self.phase = Phase::Booting;
         self.queries.clear();
         self.pending_actions.clear();
         self.past = None;
         if self.reload.pending.is_some() {
-            // The place is restored on a frame of the new worker.
+            // Drop the old frame, so that the view state is restored only once the new worker sends
+            // a frame.
             self.frame = None;
         }
         self.inspector.clear();
@@ -65,7 +66,7 @@ impl State {
         if self.setup.is_continued() && !self.host.is_ready {
             // A store in the recorded run may have crashed the worker.
             self.abandon_run(error);
-            return self.boot();
+            return self.restart_worker();
         }
         match self.phase {
             Phase::Elsewhere
@@ -91,7 +92,7 @@ impl State {
             FromConductor::Hello { build } if build == BUILD => {
                 // Take over only once, so that another tab can take the cluster back.
                 let take_over = std::mem::take(&mut self.setup.take_over);
-                self.open(take_over)
+                self.open_cluster(take_over)
             }
             FromConductor::Hello { .. } | FromConductor::WrongBuild { .. } => {
                 self.phase = Phase::WrongBuild;
@@ -106,8 +107,8 @@ impl State {
                 self.storage = usage.map(|usage| (usage, None));
                 Vec::new()
             }
-            FromConductor::OpenElsewhere => match self.setup.next_slot() {
-                true => self.boot(),
+            FromConductor::OpenElsewhere => match self.setup.advance_embed_slot() {
+                true => self.restart_worker(),
                 false => {
                     self.phase = Phase::Elsewhere;
                     Vec::new()
@@ -125,7 +126,7 @@ impl State {
             FromConductor::Answer { id, result } => self.on_query_result(id, result),
             FromConductor::Replay { id, result } => self.on_replay_result(id, result, real_ms),
             FromConductor::ReplayAt(now) => {
-                self.job_at = self.job().map(|_| now);
+                self.job_at = self.pending_job().map(|_| now);
                 Vec::new()
             }
             FromConductor::Violated(violation) => {
@@ -193,7 +194,7 @@ impl State {
         self.finder.guide = None;
     }
 
-    pub(crate) fn open(&mut self, take_over: bool) -> Vec<Effect> {
+    pub(crate) fn open_cluster(&mut self, take_over: bool) -> Vec<Effect> {
         self.phase = Phase::Opening;
         self.mark_run_loading();
         if let Some(fetch) = self.fetch_required_file() {
@@ -241,7 +242,7 @@ impl State {
         let Some(frame) = self.stash_live_frame(frame) else {
             return Vec::new();
         };
-        self.drop_applied();
+        self.drop_applied_actions();
         self.track_late_stores(&frame, real_ms);
         self.monitor_speed(&frame, real_ms);
         let is_other_run = self
@@ -262,7 +263,7 @@ impl State {
         if frame.pace.running && self.host.part == Some(ScenePart::Subject) {
             self.host.part = Some(ScenePart::After);
         }
-        self.check_region(&frame);
+        self.validate_url_region(&frame);
         self.notify_planned_crashes(&frame);
         self.report_admin_results(&frame);
         self.feed.record(&frame);
@@ -300,9 +301,9 @@ impl State {
             self.new_request(Purpose::OpenRun);
             effects.push(Effect::FetchRecording(url));
         }
-        effects.extend(self.drop_last_message(real_ms));
+        effects.extend(self.isolate_removed_leader(real_ms));
         effects.extend(self.show_waiting_bug(real_ms));
-        effects.extend(self.inspect(real_ms));
+        effects.extend(self.poll_inspector(real_ms));
         effects.extend(self.stop_at_headline());
         effects.extend(self.report_changes());
         effects
@@ -316,8 +317,9 @@ impl State {
         }
     }
 
-    /// Tracks late stores. On a busy machine any store can be briefly late, so the stage shows it
-    /// only if it persists, and the feed only if it lasts long enough to trigger an election.
+    /// Tracks stores that lag behind virtual time. Brief lag is normal on a busy machine, so the
+    /// stage shows only persistent lag, and the feed reports only lag that exceeds the election
+    /// timeout.
     fn track_late_stores(&mut self, frame: &Frame, real_ms: f64) {
         let (now, settings) = (frame.now, frame.settings);
         let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
@@ -344,7 +346,7 @@ impl State {
 
     fn on_action_result(&mut self, id: RequestId, result: Result<ActionOutcome, Misuse>) {
         let purpose = self.queries.remove(&id);
-        self.acknowledge(id, result.is_ok());
+        self.acknowledge_action(id, result.is_ok());
         self.reload.request = None;
         match (purpose, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
@@ -438,7 +440,7 @@ impl State {
 
     /// Sends an action to the cluster. Open dialogs and menus stay open.
     pub(crate) fn send_action(&mut self, action: Action, purpose: Purpose) -> Vec<Effect> {
-        if self.phase != Phase::Open || self.awaits_scene() {
+        if self.phase != Phase::Open || self.is_preparing_scene() {
             return Vec::new();
         }
         if !self.allows(&action) {
@@ -450,7 +452,7 @@ impl State {
                 _ => Vec::new(),
             };
         }
-        let is_for_own_servers = self.acts_on_own_servers();
+        let is_for_own_servers = self.can_act_on_own_servers();
         if self.is_read_only() && !is_for_own_servers {
             self.notify(PageNotice::InThePast);
             return Vec::new();
@@ -463,7 +465,7 @@ impl State {
         // The run now diverges from the scene.
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
-            let blocked = self.blocked().to_vec();
+            let blocked = self.blocked_links().to_vec();
             self.feed.record_action(now, &action, &blocked);
             self.timeline.add_marks(&self.feed);
         }
@@ -479,7 +481,7 @@ impl State {
             _ => None,
         };
         let id = self.new_request(purpose);
-        self.add_pending(id, &action);
+        self.add_pending_action(id, &action);
         let send = Effect::send(ToConductor::Act { id, action });
         let send = std::iter::once(send).chain(url_update);
         effects.into_iter().chain(send).collect()

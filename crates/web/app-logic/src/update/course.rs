@@ -13,17 +13,17 @@ use crate::state::{
 /// The files with course tests, in `scenarios/course/`.
 pub const FILES: [&str; 2] = ["tinykv.toml", "mit6824.toml"];
 
-/// Plays a course test.
+/// A request to play a course test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PlayTest {
-    /// Its position in the list.
+    /// The index of the test in the list of course tests.
     pub nth: usize,
-    /// Whether to inject its bug.
+    /// Whether to inject the bug that the test is meant to catch.
     pub has_bug: bool,
 }
 
 impl State {
-    /// Requests the course tests, once.
+    /// Requests the list of course tests, unless it has already been requested.
     pub(super) fn fetch_tests(&mut self) -> Option<Effect> {
         let is_requested = std::mem::replace(&mut self.course.is_requested, true);
         (!is_requested).then_some(Effect::FetchTests)

@@ -28,7 +28,7 @@ impl State {
                 self.lessons.has_unseen_step &= panel != Panel::Lesson;
                 self.dock.folded = Some(false);
                 if self.window.small {
-                    // An open verdict covers the panels.
+                    // Close the verdict details, which would cover the panel in the small layout.
                     self.verdict = None;
                 }
             }
@@ -55,6 +55,6 @@ impl State {
             }
             DockMsg::Filter(filter) => self.dock.filter = filter,
         }
-        self.inspect(real_ms)
+        self.poll_inspector(real_ms)
     }
 }

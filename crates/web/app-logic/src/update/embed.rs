@@ -18,8 +18,8 @@ use crate::state::{
 const SCENARIO_SPEED: u32 = 100;
 
 impl State {
-    /// The file that is needed before the cluster can open: a recording, or the scene with its
-    /// settings.
+    /// Fetches the recording or scene file that is needed before the cluster can open. Returns
+    /// `None` if no file is needed.
     pub(super) fn fetch_required_file(&mut self) -> Option<Effect> {
         let options = &self.setup.options;
         if self.setup.is_continued() {
@@ -54,7 +54,7 @@ impl State {
             Err(reason) => self.abandon_run(reason),
         }
         match is_continued {
-            true => self.open(false),
+            true => self.open_cluster(false),
             false => Vec::new(),
         }
     }
@@ -72,17 +72,18 @@ impl State {
     /// Handles the loaded scene file and opens its cluster.
     pub(super) fn on_scene_loaded(&mut self, text: &str) -> Vec<Effect> {
         let Some(scene) = Scene::parse(text) else {
-            // The cluster opens without it.
+            // The file is invalid, so open the cluster without a scenario.
             self.setup.options.scenario = None;
             self.report_host_error("cannot read the scenario file");
-            return self.open(false);
+            return self.open_cluster(false);
         };
         self.setup.settings = scene.settings;
         self.host.scene = Some(scene);
-        self.open(false)
+        self.open_cluster(false)
     }
 
-    /// Whether a cluster opens paused. Nothing may happen before its scene begins.
+    /// Whether the cluster should open paused. A cluster with a scene always does, so that no
+    /// events occur before the scene's script runs.
     pub(super) fn starts_paused(&self) -> bool {
         let was_paused = self
             .reload
@@ -94,7 +95,7 @@ impl State {
 
     /// Whether the cluster is still being prepared for its scene. A step or an action now would
     /// change the starting state of the exercise.
-    pub(super) const fn awaits_scene(&self) -> bool {
+    pub(super) const fn is_preparing_scene(&self) -> bool {
         self.host.scene.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
     }
 
@@ -116,8 +117,8 @@ impl State {
         }
     }
 
-    /// Starts once the script has finished. `result` is `Ok(true)` if the cluster is past the
-    /// scene's key moment.
+    /// Starts the cluster after the scene's script has finished. `result` is `Ok(true)` if the
+    /// cluster is past the scene's key moment.
     pub(super) fn on_script_finished(&mut self, result: Result<bool, String>) -> Vec<Effect> {
         if self.setup.cluster.is_branch() {
             self.reload.is_replayed = true;
@@ -164,7 +165,7 @@ impl State {
         self.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
-    /// Starts with the region, speed, goal and pause state from the URL.
+    /// Applies the region, speed, goal and pause state from the URL, and marks the embed as ready.
     fn start_with_url_options(&mut self) -> Vec<Effect> {
         let options = self.start_options();
         let restored = self
@@ -215,7 +216,7 @@ impl State {
     pub(super) fn report_ready(&mut self) -> Option<Effect> {
         let can_report = self.host.is_ready && self.frame.is_some();
         let is_due = can_report && std::mem::take(&mut self.host.is_ready_pending);
-        is_due.then(|| Effect::PostToHost(self.event("ready", "{}")))
+        is_due.then(|| Effect::PostToHost(self.format_event("ready", "{}")))
     }
 
     /// Pauses virtual time while the embed is not visible.
@@ -223,7 +224,7 @@ impl State {
         self.host.is_hidden = !is_visible;
         match (is_visible, self.host.resumes.take()) {
             (true, Some(run)) => self.run(run),
-            (false, None) if self.running() && self.past.is_none() => {
+            (false, None) if self.is_running() && self.past.is_none() => {
                 let until = self.host.awaited;
                 let pause = self.run(Run::Pause);
                 self.host.resumes = Some(until.map_or(Run::Play, Run::Until));
@@ -237,12 +238,12 @@ impl State {
     }
 
     /// Handles a message from the host page.
-    pub(super) fn on_host(&mut self, message: &str, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn on_host_message(&mut self, message: &str, real_ms: f64) -> Vec<Effect> {
         let Some(request) = host::parse_request(message) else {
             return Vec::new();
         };
         match (self.host.limiter.acquire(real_ms), request) {
-            (Ok(()), Ok(request)) => self.execute(request),
+            (Ok(()), Ok(request)) => self.execute_host_request(request),
             (Ok(()), Err(Rejection { id, reason })) => match id {
                 Some(id) => self.reject_request(id, reason),
                 None => self.report_host_error(reason),
@@ -279,7 +280,7 @@ impl State {
         )]
     }
 
-    fn execute(&mut self, Request { id, command }: Request) -> Vec<Effect> {
+    fn execute_host_request(&mut self, Request { id, command }: Request) -> Vec<Effect> {
         if let HostCommand::InView(is_visible) = command {
             return self.set_visible(is_visible);
         }
@@ -288,7 +289,7 @@ impl State {
         }
         let mut effects = match command {
             HostCommand::State => {
-                let state = self.report();
+                let state = self.state_json();
                 return vec![Effect::PostToHost(host::response(id, Ok(&state)))];
             }
             HostCommand::InView(_) => return Vec::new(),
@@ -371,9 +372,9 @@ impl State {
         if !self.setup.embed || !self.host.is_ready {
             return None;
         }
-        let report = self.report();
+        let report = self.state_json();
         let is_new = report != self.host.last_report;
-        let event = is_new.then(|| Effect::PostToHost(self.event("state", &report)));
+        let event = is_new.then(|| Effect::PostToHost(self.format_event("state", &report)));
         self.host.last_report = report;
         event
     }
@@ -387,10 +388,10 @@ impl State {
             r#"{{"step":{step},"answer":{},"right":{is_right}}}"#,
             nth + 1
         );
-        Some(Effect::PostToHost(self.event("answer", &detail)))
+        Some(Effect::PostToHost(self.format_event("answer", &detail)))
     }
 
-    /// Reports the steps of a lesson.
+    /// Notifies the host page when the lesson moves to another step.
     pub(super) fn report_lesson_step(&mut self, view: &LessonView) -> Vec<Effect> {
         if view.state == StepState::Preparing {
             self.host.step = None;
@@ -402,7 +403,7 @@ impl State {
         }
         let (step, steps) = (view.step + 1, view.steps);
         let detail = format!(r#"{{"step":{step},"steps":{steps}}}"#);
-        let event = Effect::PostToHost(self.event("step", &detail));
+        let event = Effect::PostToHost(self.format_event("step", &detail));
         let event = self.setup.embed.then_some(event);
         self.mark_ready().into_iter().chain(event).collect()
     }
@@ -419,7 +420,7 @@ impl State {
                 let is_reached = result == GoalResult::Reached;
                 self.host.is_reached = Some(is_reached);
                 let detail = format!(r#"{{"reached":{is_reached}}}"#);
-                vec![Effect::PostToHost(self.event("goal", &detail))]
+                vec![Effect::PostToHost(self.format_event("goal", &detail))]
             }
             _ => Vec::new(),
         }
@@ -514,7 +515,10 @@ mod tests {
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
             state.setup = crate::state::setup::Setup::from_pairs(pairs);
-            assert_eq!(state.open(false), [Effect::FetchRecording("a".to_owned())]);
+            assert_eq!(
+                state.open_cluster(false),
+                [Effect::FetchRecording("a".to_owned())]
+            );
             let opened = state.update(Event::Recording(Ok(vec![7])), 0.0);
             let Some(Effect::Send(message)) = opened.first() else {
                 panic!("{opened:?}");
@@ -552,7 +556,7 @@ mod tests {
         let mut state = open_page(frame(1_000));
         state.setup.embed = true;
         state.setup.options.scenario = Some("figure-8");
-        assert_eq!(state.open(false), [Effect::FetchScene("figure-8")]);
+        assert_eq!(state.open_cluster(false), [Effect::FetchScene("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
         let opened = state.on_scene_loaded(text);

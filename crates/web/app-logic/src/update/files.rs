@@ -16,7 +16,7 @@ impl State {
         Effect::FetchFile(url)
     }
 
-    /// Fetches the scenario or playlist named in the URL, once.
+    /// Fetches the scenario or playlist named in the URL, unless it has already been requested.
     pub(super) fn fetch_named_file(&mut self) -> Option<Effect> {
         if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.is_requested, true) {
             return None;
@@ -43,7 +43,7 @@ impl State {
     }
 
     /// Whether the cluster is waiting for its scenario file before opening.
-    fn waits_for_file(&self) -> bool {
+    fn is_waiting_for_file(&self) -> bool {
         self.phase == Phase::Opening && self.setup.is_scenario_live()
     }
 
@@ -54,7 +54,7 @@ impl State {
         };
         self.files.awaited = awaited;
         let file = Rc::new(file);
-        if self.waits_for_file() {
+        if self.is_waiting_for_file() {
             return self.start_with_file(file);
         }
         if !self.files.chapters.is_empty() {
@@ -64,7 +64,7 @@ impl State {
         if file.scene.is_some() && file.goal.is_none() && !is_goal_named {
             return self.show_file(file);
         }
-        // Lessons and exercises have clusters of their own.
+        // Lessons and exercises run in separate clusters, so navigate to their URL.
         let named = file.address.as_deref().unwrap_or(OWN_FILE);
         let url = match file.scene {
             Some(_) => self.setup.without_exercise().exercise_url(named),
@@ -89,7 +89,7 @@ impl State {
             }
             None => self.setup.lesson = options.file.take(),
         }
-        self.open(false)
+        self.open_cluster(false)
     }
 
     fn show_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
@@ -103,16 +103,16 @@ impl State {
     pub(super) fn reject_file(&mut self, reason: String) -> Vec<Effect> {
         (self.files.awaited, self.files.chapters) = (0, Vec::new());
         self.notify(PageNotice::File(reason));
-        if !self.waits_for_file() {
+        if !self.is_waiting_for_file() {
             return Vec::new();
         }
         (self.setup.options.file, self.setup.options.goal) = (None, None);
-        self.open(false)
+        self.open_cluster(false)
     }
 
     /// Fetches all chapters up front, so that errors surface before the lecture.
     pub(super) fn on_playlist_loaded(&mut self, names: Vec<String>) -> Vec<Effect> {
-        if self.waits_for_file() || !self.files.chapters.is_empty() {
+        if self.is_waiting_for_file() || !self.files.chapters.is_empty() {
             return self.reject_file("unexpected playlist".to_owned());
         }
         self.files.awaited = 0;

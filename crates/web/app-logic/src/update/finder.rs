@@ -17,18 +17,19 @@ use crate::{
     update::{Effect, Event, Msg, NetworkMsg, StoreMsg, TimeMsg},
 };
 
-/// The number of keys that a step writes. An isolated store gets more, so that its log is longer.
+/// The number of keys that a demo step writes. A step that writes to an isolated store uses
+/// `ISOLATED_KEYS` instead, so that this store's log becomes the longer one.
 const KEYS_PER_STEP: u64 = 3;
 const ISOLATED_KEYS: u64 = 6;
-/// Speeds in thousandths of real time. At the slow one, a message that takes 10 ms is in flight for
-/// many frames.
+/// The speed for demo steps that must intercept a message, in thousandths of real time. At this
+/// speed, a message with 10 ms of latency is in flight for many frames.
 const SLOW_SPEED: u32 = 100;
 const NORMAL_SPEED: u32 = 1_000;
 
 /// A user action in the finder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FinderMsg {
-    /// The user pasted or typed a text, which replaces the old one.
+    /// Replaces the query text.
     Query(String),
     /// Selects a course.
     Course(Course),
@@ -125,9 +126,10 @@ impl State {
         })
     }
 
-    /// Opens a run with the bug of one of the causes. The time of the click decides which one.
+    /// Starts a quiz by opening a run with the bug of a random cause. `real_ms` is the source of
+    /// randomness.
     fn start_quiz(&mut self, real_ms: f64) -> Vec<Effect> {
-        let causes = self.finder.demonstrable();
+        let causes = self.finder.demonstrable_causes();
         let Some((nth, _)) = causes.get(real_ms as usize % causes.len().max(1)) else {
             return Vec::new();
         };
@@ -155,7 +157,7 @@ impl State {
     /// # Errors
     ///
     /// Fails if there is no leader or no suitable follower.
-    pub fn store_for(&self, target: Target) -> Result<StoreId, DisabledReason> {
+    pub fn resolve_target_store(&self, target: Target) -> Result<StoreId, DisabledReason> {
         let leader = self.leader().ok_or(DisabledReason::NoLeader)?.id;
         if target == Target::Leader {
             return Ok(leader);
@@ -177,24 +179,25 @@ impl State {
     fn show_bug(&mut self, real_ms: f64) -> Vec<Effect> {
         let cause = self.finder.cause();
         let demo = cause.and_then(|cause| Some((cause.title.clone(), cause.demo.clone()?)));
-        demo.map_or_else(Vec::new, |demo| self.demonstrate(demo, real_ms))
+        demo.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
     }
 
-    /// Begins the demonstration that waits for a leader, unless the user has closed the finder.
+    /// Retries a demo that was deferred until a leader exists, unless the user has closed the
+    /// finder.
     pub(super) fn show_waiting_bug(&mut self, real_ms: f64) -> Vec<Effect> {
         let waiting = self.finder.waiting.take();
         let waiting = waiting.filter(|_| self.overlay == Some(Overlay::Finder));
-        waiting.map_or_else(Vec::new, |demo| self.demonstrate(demo, real_ms))
+        waiting.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
     }
 
-    fn demonstrate(&mut self, (title, demo): (String, Demo), real_ms: f64) -> Vec<Effect> {
+    fn start_demo(&mut self, (title, demo): (String, Demo), real_ms: f64) -> Vec<Effect> {
         // A recording cannot be changed, so inject the bug into the live cluster.
         let mut effects = self.go_live();
         // Elections and steps make no progress while virtual time is paused.
-        if !self.running() {
+        if !self.is_running() {
             effects.extend(self.run(Run::Play));
         }
-        let Ok(store) = self.store_for(demo.target) else {
+        let Ok(store) = self.resolve_target_store(demo.target) else {
             self.finder.waiting = Some((title, demo));
             return effects;
         };
@@ -249,7 +252,7 @@ impl State {
     }
 
     /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
-    pub(crate) fn drop_last_message(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn isolate_removed_leader(&mut self, real_ms: f64) -> Vec<Effect> {
         let leaving = self.finder.guide.as_ref().and_then(|guide| guide.leaving);
         let is_gone = |store: &StoreId| self.store(*store).is_none_or(|it| it.peer.is_none());
         let Some(store) = leaving.filter(is_gone) else {
@@ -268,7 +271,7 @@ impl State {
     }
 
     /// Starts an election whose vote requests reach only the leader, and holds back its replies.
-    fn hold_vote(&self, store: StoreId, leader: StoreId) -> Result<Vec<Msg>, DisabledReason> {
+    fn hold_vote_msgs(&self, store: StoreId, leader: StoreId) -> Result<Vec<Msg>, DisabledReason> {
         if store == leader {
             return Err(DisabledReason::IsLeader);
         }
@@ -289,9 +292,9 @@ impl State {
         ])
     }
 
-    /// Sends one command per store's peer directly to the leader. The scheduler would serialize
-    /// them.
-    fn send_to_leader(
+    /// Builds one admin request per store in `stores`, addressed directly to the leader. This
+    /// bypasses the scheduler, which would run the requests one at a time.
+    fn leader_admin_msgs(
         &self,
         stores: impl IntoIterator<Item = StoreId>,
         command: impl Fn(PeerMeta) -> AdminCommand,
@@ -338,10 +341,10 @@ impl State {
             Step::ReadHere => Ok(vec![read_msg(store)]),
             Step::Compact => single(commands::COMPACT.command()),
             Step::Lead => {
-                self.send_to_leader([store], |peer| AdminCommand::TransferLeader { to: peer.id })
+                self.leader_admin_msgs([store], |peer| AdminCommand::TransferLeader { to: peer.id })
             }
             Step::Campaign => single(commands::CAMPAIGN.on(store)),
-            Step::HoldVote => leader().and_then(|leader| self.hold_vote(store, leader)),
+            Step::HoldVote => leader().and_then(|leader| self.hold_vote_msgs(store, leader)),
             Step::Remove => single(commands::REMOVE_PEER.on(store)),
             Step::RemoveLeader => {
                 leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
@@ -349,11 +352,11 @@ impl State {
             Step::RemoveTwo => leader().and_then(|leader| {
                 let mut followers = self.voting_stores();
                 followers.retain(|store| *store != leader);
-                self.send_to_leader(followers, remove_peer)
+                self.leader_admin_msgs(followers, remove_peer)
             }),
             Step::RemoveUnheard => leader().and_then(|leader| {
                 let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
-                all.extend(self.send_to_leader([leader], remove_peer)?);
+                all.extend(self.leader_admin_msgs([leader], remove_peer)?);
                 Ok(all)
             }),
             Step::Add => single(commands::ADD_PEER.on(store)),
@@ -372,7 +375,8 @@ fn nth_key(nth: u64) -> Bytes {
     Bytes::from(format!("k{}", nth + 1))
 }
 
-/// Writes the same keys each time with new values, so that stale values are recognizable.
+/// Builds `count` put requests. Every call uses the same keys with new values, so that stale values
+/// are recognizable.
 fn write_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     let put = |nth| Command::Put {
         cf: ColumnFamily::Default,
@@ -418,7 +422,7 @@ mod tests {
     }
 
     /// Dispatches `msg` and responds to the resulting query as the worker would.
-    fn query(state: &mut State, msg: Msg) {
+    fn dispatch_and_answer_query(state: &mut State, msg: Msg) {
         let effects = dispatch(state, msg);
         let [Effect::Finder(question)] = &effects[..] else {
             panic!("{effects:?}");
@@ -428,12 +432,12 @@ mod tests {
     }
 
     fn search(state: &mut State, text: &str) {
-        query(state, Msg::Finder(FinderMsg::Query(text.to_owned())));
+        dispatch_and_answer_query(state, Msg::Finder(FinderMsg::Query(text.to_owned())));
     }
 
     fn expand_cause(state: &mut State, text: &str, id: &str) {
         search(state, text);
-        let causes = &state.finder.found().expect("a match").causes;
+        let causes = &state.finder.expanded_symptom().expect("a match").causes;
         let nth = causes.iter().position(|cause| cause.id == id);
         dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
     }
@@ -442,9 +446,9 @@ mod tests {
     fn only_exact_matches_expand_and_no_cause_is_preselected() {
         let mut state = ready_page();
         search(&mut state, "request timeout");
-        assert_eq!(state.finder.found(), None);
+        assert_eq!(state.finder.expanded_symptom(), None);
         search(&mut state, "panic: request timeout");
-        assert!(state.finder.found().is_some());
+        assert!(state.finder.expanded_symptom().is_some());
         assert_eq!(state.finder.cause(), None);
     }
 
@@ -457,7 +461,7 @@ mod tests {
             &mut state,
             Msg::Finder(FinderMsg::RuleOut(id.clone(), true)),
         );
-        query(&mut state, Msg::Open(Overlay::Finder));
+        dispatch_and_answer_query(&mut state, Msg::Open(Overlay::Finder));
         assert_eq!(state.finder.ruled_out, [id]);
         assert!(
             state
@@ -470,12 +474,12 @@ mod tests {
     }
 
     #[test]
-    fn browsing_keeps_the_course_of_the_pasted_line() {
+    fn browsing_keeps_course_detected_from_query() {
         let mut state = ready_page();
         search(&mut state, "one(101) failed to reach agreement");
-        query(&mut state, Msg::Finder(FinderMsg::Browse));
+        dispatch_and_answer_query(&mut state, Msg::Finder(FinderMsg::Browse));
         assert_eq!(state.finder.shown_course(), Some(Course::Mit));
-        assert_eq!(state.finder.found(), None);
+        assert_eq!(state.finder.expanded_symptom(), None);
     }
 
     #[test]
@@ -594,7 +598,7 @@ mod tests {
     }
 
     #[test]
-    fn hold_vote_clogs_leader_reply() {
+    fn hold_vote_step_delays_leader_reply() {
         let mut state = ready_page();
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));

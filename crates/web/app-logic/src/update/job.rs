@@ -15,7 +15,7 @@ impl Purpose {
         matches!(self, Self::OpenRun | Self::Compare | Self::Schedule)
     }
 
-    /// Whether the user waits for the replay worker.
+    /// Whether the request is a replay job that the user is waiting for.
     const fn is_job(&self) -> bool {
         let is_about_moment = matches!(
             self,
@@ -28,20 +28,20 @@ impl Purpose {
 impl State {
     /// The newest job that the user waits for.
     #[must_use]
-    pub fn job(&self) -> Option<RequestId> {
+    pub fn pending_job(&self) -> Option<RequestId> {
         let mut jobs = self.queries.iter().rev();
         jobs.find(|(_, purpose)| purpose.is_job())
             .map(|(id, _)| *id)
     }
 
     /// Whether a job will replace what the page shows.
-    pub(crate) fn awaits_view(&self) -> bool {
+    pub(crate) fn has_pending_view_job(&self) -> bool {
         self.queries.values().any(Purpose::changes_view)
     }
 
     /// Cancels jobs that would replace the view, because the user is navigating away.
     pub(crate) fn cancel_view_jobs(&mut self) -> Vec<Effect> {
-        match self.awaits_view() {
+        match self.has_pending_view_job() {
             true => self.cancel_jobs(),
             false => Vec::new(),
         }

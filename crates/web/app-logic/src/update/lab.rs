@@ -1,4 +1,5 @@
-//! The route *Run your own Raft*: entering and leaving it, and the exchange with the lab worker.
+//! Handles entering and leaving the *Run your own Raft* page, and communication with the lab
+//! worker.
 
 use std::rc::Rc;
 
@@ -21,13 +22,13 @@ use crate::state::{
 /// A user action in *Run your own Raft*.
 #[derive(Debug, Clone, PartialEq)]
 pub enum LabMsg {
-    /// Enters the route, optionally with a program or a saved run.
+    /// Opens the page, optionally with a program or a saved run.
     Open(Option<Array>),
-    /// Enters the route with the encoded run from the user's log.
+    /// Opens the page with an encoded run that was reconstructed from the user's log.
     OpenLog(Vec<u8>),
     /// Returns to the cluster.
     Leave,
-    /// An action that the worker handles.
+    /// Forwards a command to the lab worker.
     Command(Command),
     /// Seeks to a time in microseconds, right after the step of this server.
     Seek(u64, Option<u32>),
@@ -37,15 +38,15 @@ pub enum LabMsg {
     CopyCommand,
     /// Sets whether a saved run includes the program's output.
     SaveOutput(bool),
-    /// Types a command for the user's servers.
+    /// Sets the text of the command to submit to the user's servers.
     TypeCommand(String),
-    /// Sends that command.
+    /// Submits the typed command to the user's servers.
     SendCommand,
-    /// Edits the form of the TinyKV client.
+    /// Sets the key in the TinyKV client form.
     Key(String),
     Value(String),
     Via(String),
-    /// Submits that form.
+    /// Submits the TinyKV client form.
     Submit(Verb),
 }
 
@@ -55,7 +56,7 @@ impl From<Command> for Msg {
     }
 }
 
-/// Whether the user can see the effect of `msg` only together with the cluster.
+/// Whether `msg` requires the cluster view, so that the page must leave *Run your own Raft* first.
 pub(super) fn needs_cluster(msg: &Msg) -> bool {
     match msg {
         Msg::Open(overlay) => matches!(
@@ -69,7 +70,7 @@ pub(super) fn needs_cluster(msg: &Msg) -> bool {
         ),
         Msg::Page(msg) => matches!(msg, PageMsg::ShowVerdict(Some(_)) | PageMsg::Details(true)),
         Msg::Finder(msg) => *msg == FinderMsg::Show,
-        // These lead to other messages, or open and close dialogs.
+        // These messages only dispatch other messages, or open and close dialogs.
         Msg::Run(_)
         | Msg::RunOnSelected(_)
         | Msg::Confirm(_)
@@ -93,9 +94,9 @@ impl State {
             LabMsg::Command(command) => return vec![Effect::Lab(ToLab::Command(command))],
             LabMsg::Seek(us, server) => {
                 let at = VirtualTime::try_from(us).unwrap_or_default();
-                return self.seek_watched(at, server.map(|server| StoreId::new(server.into())));
+                return self.seek_watched_run(at, server.map(|server| StoreId::new(server.into())));
             }
-            LabMsg::Play => return self.play_watched(real_ms),
+            LabMsg::Play => return self.play_key_moments(real_ms),
             LabMsg::CopyCommand => {
                 self.lab.has_copied = true;
                 return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
@@ -106,7 +107,7 @@ impl State {
             LabMsg::Key(key) => self.lab.form.key = key,
             LabMsg::Value(value) => self.lab.form.value = value,
             LabMsg::Via(store) => self.lab.form.via = store,
-            LabMsg::Submit(verb) if self.acts_on_own_servers() => {
+            LabMsg::Submit(verb) if self.can_act_on_own_servers() => {
                 return self.act(self.lab.form.action(verb));
             }
             LabMsg::Submit(_) => {}
@@ -114,7 +115,7 @@ impl State {
         Vec::new()
     }
 
-    /// The request that starts the worker when the page loads on this route.
+    /// The first request to the lab worker when the URL opens *Run your own Raft* directly.
     pub(super) const fn first_lab_request(&self) -> Effect {
         Effect::Lab(match self.setup.own_raft_lesson {
             true => ToLab::Command(Command::Lesson),
@@ -122,7 +123,7 @@ impl State {
         })
     }
 
-    pub(super) fn on_lab(
+    pub(super) fn on_lab_replies(
         &mut self,
         replies: Result<Vec<FromLab>, String>,
         real_ms: f64,
@@ -138,14 +139,14 @@ impl State {
                 FromLab::Watch(watch, result) => {
                     (self.lab.run_number, self.lab.is_staged) = (watch.run, true);
                     (self.lab.selected, self.lab.form) = (watch.server, ClientForm::default());
-                    effects.extend(self.watch(watch, *result, real_ms));
+                    effects.extend(self.open_watched_run(watch, *result, real_ms));
                 }
                 FromLab::Conductor(answer) => {
                     effects.extend(self.on_watched_response(*answer, real_ms));
                 }
                 FromLab::Close => {
                     self.lab.is_staged = false;
-                    effects.extend(self.close_watched());
+                    effects.extend(self.close_watched_run());
                 }
                 FromLab::BackToLog => {
                     effects.extend(self.leave_own_raft());
@@ -157,7 +158,8 @@ impl State {
         effects
     }
 
-    /// The worker's state is lost, so the route returns to its start page.
+    /// Handles a failure of the lab worker. Its state is lost, so the lab returns to its start
+    /// page.
     fn on_lab_failure(&mut self, reason: String) -> Vec<Effect> {
         let advice = Message::new("no-worker-more").with("reason", reason.as_str());
         let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
@@ -170,14 +172,14 @@ impl State {
             page: Page::Start,
         });
         self.lab.is_staged = false;
-        self.close_watched()
+        self.close_watched_run()
     }
 
     /// Reports to the worker that the stage has closed, or that another server is selected.
     pub(super) fn sync_lab(&mut self) -> Option<Effect> {
         let request = if !self.lab.is_staged {
             return None;
-        } else if !self.shows_watched() {
+        } else if !self.shows_watched_run() {
             self.lab.is_staged = false;
             StageRequest::Close
         } else if self.lab.selected != self.selected {
@@ -199,10 +201,10 @@ impl State {
         effects
     }
 
-    /// Pauses virtual time while the cluster is not shown, because the user's program needs the
-    /// processor.
+    /// Pauses virtual time while *Run your own Raft* is open, to free the CPU for the user's
+    /// program.
     pub(super) fn pause_for_lab(&mut self) -> Vec<Effect> {
-        if !self.setup.own_raft || !self.running() {
+        if !self.setup.own_raft || !self.is_running() {
             return Vec::new();
         }
         match &mut self.past {
@@ -217,13 +219,13 @@ impl State {
         }
     }
 
-    /// Shows the cluster again, as it was.
+    /// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
     pub(super) fn leave_own_raft(&mut self) -> Vec<Effect> {
         if !std::mem::take(&mut self.setup.own_raft) {
             return Vec::new();
         }
         self.setup.own_raft_lesson = false;
-        let mut effects = self.close_watched();
+        let mut effects = self.close_watched_run();
         effects.push(Effect::Lab(ToLab::Visible(false)));
         if std::mem::take(&mut self.resumes_after_own_raft) {
             effects.extend(self.run(Run::Play));
@@ -260,7 +262,7 @@ mod tests {
         effects.filter_map(run).collect()
     }
 
-    fn press(key: &str, modified: bool) -> KeyPress {
+    fn key_press(key: &str, modified: bool) -> KeyPress {
         KeyPress {
             key: key.to_owned(),
             modified,
@@ -275,10 +277,10 @@ mod tests {
         let open = || Msg::Run(commands::OWN_RAFT.command());
         let mut state = open_page(frame(1_000));
         assert_eq!(dispatch(&mut state, open()), [Run::Pause]);
-        assert!(state.setup.own_raft && !state.running());
+        assert!(state.setup.own_raft && !state.is_running());
         assert_eq!(dispatch(&mut state, open()), []);
         assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
-        // It stays paused if the user had paused it.
+        // The cluster stays paused if the user had paused it.
         dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
         assert_eq!(dispatch(&mut state, open()), []);
         assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), []);
@@ -289,9 +291,9 @@ mod tests {
         let mut state = open_page(frame(1_000));
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         for key in [" ", "f", "c", "Enter", "Escape"] {
-            assert_eq!(msg_for_key(&press(key, false), &state), None, "{key}");
+            assert_eq!(msg_for_key(&key_press(key, false), &state), None, "{key}");
         }
-        let search = msg_for_key(&press("k", true), &state);
+        let search = msg_for_key(&key_press("k", true), &state);
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
         for msg in [
             Msg::Open(Overlay::Search),

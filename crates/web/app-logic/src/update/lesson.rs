@@ -1,4 +1,5 @@
-//! Updates lessons. Their worker follows the cluster and decides what to show.
+//! Handles lesson messages. The lesson worker observes the cluster and decides what the panel
+//! shows.
 
 use std::fmt::Display;
 
@@ -20,9 +21,9 @@ use crate::state::{
 pub enum LessonMsg {
     /// Opens the list of all lessons.
     List,
-    /// Opens a lesson, by its position in that list.
+    /// Opens the lesson at this index in the lesson list.
     Open(usize),
-    /// Presses a button of the panel.
+    /// Forwards a button press in the lesson panel to the lesson worker.
     Press(Press),
 }
 
@@ -60,8 +61,8 @@ impl State {
         }));
     }
 
-    /// Reports the URL's region if the cluster does not have it.
-    pub(super) fn check_region(&mut self, frame: &Frame) {
+    /// Shows an error if the region named in the URL does not exist in the cluster.
+    pub(super) fn validate_url_region(&mut self, frame: &Frame) {
         let is_known = self.host.is_ready && !frame.regions.is_empty();
         let requested = self.setup.options.region.filter(|_| is_known);
         let regions = frame.regions.iter().map(|entry| entry.region.id);
@@ -93,13 +94,13 @@ impl State {
         effects
     }
 
-    /// Shows on the timeline what has happened since the newest leader was elected. Lessons run so
-    /// slowly that the default scale would show only the last heartbeats.
+    /// Zooms the timeline to the period since the current leader was elected. Lessons run so slowly
+    /// that the default scale would show only the last few heartbeats.
     fn zoom_to_last_election(&mut self) {
         let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
             return;
         };
-        if let Some(begin) = self.timeline.elected(frame.region.id, leader.id) {
+        if let Some(begin) = self.timeline.last_elected_at(frame.region.id, leader.id) {
             let length = frame.now.since(begin);
             self.dock
                 .viewport
@@ -124,11 +125,11 @@ impl State {
             self.inspector.open(self.inspector.tab);
         }
         self.selected = Some(store);
-        self.inspect(real_ms)
+        self.poll_inspector(real_ms)
     }
 
     /// Handles a message from the lesson worker.
-    pub(super) fn on_lesson(&mut self, message: FromLesson, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn on_lesson_message(&mut self, message: FromLesson, real_ms: f64) -> Vec<Effect> {
         match message {
             FromLesson::Show(view) => {
                 self.lessons.failure = None;
@@ -228,8 +229,8 @@ mod tests {
         let mut state = in_lesson(StepState::Reading);
         let view = state.lessons.open.clone().expect("a lesson");
         state.setup.step = 98;
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
-        state.on_lesson(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
         state.host.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
@@ -242,7 +243,7 @@ mod tests {
         });
         for region in [frame.region.id, RegionId::new(4)] {
             state.setup.options.region = Some(region);
-            state.check_region(&frame);
+            state.validate_url_region(&frame);
         }
         let named = state.notices.iter().map(|notice| match &notice.what {
             PageNotice::Value(SetupError::Choice { name, text, .. }) => format!("{name}={text}"),
@@ -284,10 +285,10 @@ mod tests {
         let now = Rc::new(frame(3_001_000));
         state.frame = Some(now);
         let mut view = state.lessons.open.clone().expect("a lesson");
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert!(state.dock.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
-        state.on_lesson(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
         // The leader was elected three seconds ago.
         let scale = state.dock.viewport.scale(50);
         assert!(
@@ -302,19 +303,19 @@ mod tests {
         state.selected = None;
         let mut view = state.lessons.open.clone().expect("a lesson");
         view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert_eq!(state.selected.map(StoreId::get), None);
         view.state = StepState::Reading;
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert_eq!(state.selected.map(StoreId::get), Some(2));
         // The reader may change the selection during the step.
         state.selected = None;
-        state.on_lesson(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
         assert_eq!(state.selected, None);
     }
 
     #[test]
-    fn step_change_is_flagged_in_other_panel() {
+    fn new_step_is_flagged_while_lesson_panel_is_hidden() {
         let is_open = StepState::Open {
             is_scripted: false,
             is_late: false,
@@ -322,15 +323,15 @@ mod tests {
         let mut state = in_lesson(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert!(!state.lessons.has_unseen_step);
         view.step += 1;
-        state.on_lesson(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert!(state.lessons.has_unseen_step);
         state.update_dock(DockMsg::Panel(Panel::Lesson), 0.0);
         assert!(!state.lessons.has_unseen_step);
         view.state = StepState::Reading;
-        state.on_lesson(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
         assert!(!state.lessons.has_unseen_step, "lesson panel is visible");
     }
 

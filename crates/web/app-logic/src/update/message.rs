@@ -1,4 +1,4 @@
-//! Updates single messages in flight: the selection, and actions on them.
+//! Handles selecting and manipulating individual in-flight messages.
 
 use protocol::Run;
 use types::frame::MessageFrame;
@@ -20,7 +20,7 @@ pub enum MessageMsg {
         /// Whether to select the next one.
         next: bool,
     },
-    /// Handles a message in the chosen way.
+    /// Applies the chosen action, such as dropping it, to an in-flight message.
     Handle(MessageKey, Handling),
 }
 
@@ -40,11 +40,11 @@ impl State {
         }
     }
 
-    /// Opens the menu of a message and pauses virtual time. Otherwise the message would arrive
-    /// meanwhile.
+    /// Opens the menu of a message, and pauses virtual time so that the message is not delivered
+    /// while the menu is open.
     fn select_message(&mut self, message: Option<MessageKey>) -> Vec<Effect> {
         self.overlay = message.map(Overlay::MessageMenu);
-        match self.running() {
+        match self.is_running() {
             true => self.run(Run::Pause),
             false => Vec::new(),
         }

@@ -1,5 +1,5 @@
-//! Changes the state: an event comes in, the state changes, and effects go out. Each group of
-//! messages has its own file, and every match lists all variants.
+//! The update function, which applies an event to the state and returns the side effects to
+//! perform. Each group of messages has its own module.
 
 mod admin;
 mod bug;
@@ -85,9 +85,9 @@ pub enum Event {
     NoWorker(String),
     /// A message could not be read.
     Unreadable(String),
-    /// Called regularly in real time, also while virtual time is paused.
+    /// A periodic real-time tick, which also fires while virtual time is paused.
     Tick,
-    /// The next moment of the playback is due.
+    /// The next playback frame is due.
     AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, String>),
@@ -124,39 +124,39 @@ pub enum Msg {
     Open(Overlay),
     /// Closes the topmost open [`Layer`].
     Close,
-    /// Changes the speed of virtual time.
+    /// Controls virtual time: play, pause, step and speed.
     Time(TimeMsg),
-    /// Shows other moments and other runs.
+    /// Seeks to a past moment or opens another run.
     Past(PastMsg),
     /// Selects and inspects stores.
     Store(StoreMsg),
     /// Shows or splits regions.
     Region(RegionMsg),
-    /// Draws partitions.
+    /// Changes network partitions and links.
     Network(NetworkMsg),
-    /// Handles messages in flight.
+    /// Selects or manipulates an in-flight message.
     Message(MessageMsg),
-    /// Fills in the client's form.
+    /// Edits or submits the client form.
     Client(ClientMsg),
     /// Changes settings, and starts clusters.
     Cluster(ClusterMsg),
-    /// Uses the dock.
+    /// An action in the dock.
     Dock(DockMsg),
-    /// Changes what the page shows, and how.
+    /// Changes the page's layout or appearance.
     Page(PageMsg),
-    /// Uses the symptom finder.
+    /// An action in the symptom finder.
     Finder(FinderMsg),
-    /// Uses the list of lessons or the open lesson.
+    /// An action in the lesson list or the open lesson.
     Lesson(LessonMsg),
     /// Plays a course test.
     CourseTest(PlayTest),
-    /// Reads the user's log.
+    /// An action in the dialog that analyzes the user's log.
     OwnLog(OwnLogMsg),
-    /// Uses *Run your own Raft*.
+    /// An action in *Run your own Raft*.
     Lab(LabMsg),
-    /// Uses the search.
+    /// An action in the search dialog.
     Search(SearchMsg),
-    /// Uses the presenter view.
+    /// An action in the presenter view.
     Presenter(Present),
 }
 
@@ -197,7 +197,7 @@ pub enum Effect {
     StopWorker,
     /// Send a query to the symptom finder.
     Finder(Question),
-    /// Read these files as a log. Without any, read the example.
+    /// Analyze these log files, or the example log if the array is empty.
     ReadLog(Array),
     /// Stop reading the log.
     EndLog,
@@ -233,11 +233,12 @@ pub enum Effect {
     Reload,
     /// Navigate to a URL.
     Navigate(String),
-    /// Navigate to a URL and replace the current history entry, which only redirects.
+    /// Navigate to a URL, replacing the current history entry.
     Redirect(String),
-    /// Remember the text of a file, for [`OWN_FILE`](crate::state::files::OWN_FILE).
+    /// Save the text of a file in local storage, to be loaded as
+    /// [`OWN_FILE`](crate::state::files::OWN_FILE).
     StoreFile(String),
-    /// Copy this text.
+    /// Copy this text to the clipboard.
     Copy(String),
     /// Replace the page's URL without reloading.
     ReplaceUrl(String),
@@ -256,7 +257,7 @@ pub enum Effect {
     Letters(bool),
     /// Apply and persist projector mode.
     Projector(bool),
-    /// Persist that the welcome was dismissed.
+    /// Persist that the welcome card was dismissed.
     DismissWelcome,
 }
 
@@ -272,7 +273,7 @@ impl State {
     /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
     /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
-        let mut effects = self.handle(event, real_ms);
+        let mut effects = self.handle_event(event, real_ms);
         // The worker must know the selected server before it answers a seek.
         if let Some(change) = self.sync_lab() {
             effects.insert(0, change);
@@ -282,7 +283,7 @@ impl State {
         effects
     }
 
-    fn handle(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
+    fn handle_event(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         match event {
             Event::Msg(msg) => {
                 let welcomed = self.dismiss_welcome(&msg);
@@ -293,7 +294,7 @@ impl State {
             Event::Conductor(message) => {
                 self.with_cluster_phase(|state| state.on_message(*message, real_ms))
             }
-            Event::Lab(replies) => self.on_lab(replies, real_ms),
+            Event::Lab(replies) => self.on_lab_replies(replies, real_ms),
             Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
             Event::NoWorker(error) => {
                 self.with_cluster_phase(|state| state.phase = Phase::NoWorker(error));
@@ -316,15 +317,15 @@ impl State {
                 Vec::new()
             }
             Event::AdvancePlayback => self.advance_playback(real_ms),
-            Event::Lesson(message) => self.on_lesson(message, real_ms),
+            Event::Lesson(message) => self.on_lesson_message(message, real_ms),
             Event::Scene(text) => self.on_scene_loaded(&text),
             // The user has canceled loading.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
             Event::Recording(result) => self.on_recording_loaded(result),
-            Event::Host(message) => self.on_host(&message, real_ms),
+            Event::Host(message) => self.on_host_message(&message, real_ms),
             Event::Tick => {
                 self.age_pending_speed();
-                self.inspect(real_ms)
+                self.poll_inspector(real_ms)
             }
             Event::Hidden => vec![Effect::StopWorker],
             Event::Restored if self.phase == Phase::BadUrl => Vec::new(),
@@ -332,13 +333,13 @@ impl State {
                 if let Some(place) = self.place() {
                     self.restore(place);
                 }
-                self.boot()
+                self.restart_worker()
             }
         }
     }
 
     fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        if needs_cluster(&msg) && !self.shows_watched() {
+        if needs_cluster(&msg) && !self.shows_watched_run() {
             let mut effects = self.leave_own_raft();
             effects.extend(self.handle_msg(msg, real_ms));
             return effects;
@@ -358,14 +359,14 @@ impl State {
             },
             Msg::Confirm(command) => {
                 self.overlay = None;
-                match self.confirmed(command) {
+                match self.confirmed_msg(command) {
                     Ok(msg) => self.dispatch(msg, real_ms),
                     Err(_) => Vec::new(),
                 }
             }
             Msg::Act(action) => self.act(action),
             Msg::Open(overlay) => self.open_overlay(overlay),
-            Msg::Close => self.close(real_ms),
+            Msg::Close => self.close_top_layer(real_ms),
             Msg::Time(msg) => self.update_time(msg, real_ms),
             Msg::Past(msg) => self.update_past(msg),
             Msg::Store(msg) => self.update_store(msg, real_ms),
@@ -386,7 +387,7 @@ impl State {
         }
     }
 
-    fn close(&mut self, real_ms: f64) -> Vec<Effect> {
+    fn close_top_layer(&mut self, real_ms: f64) -> Vec<Effect> {
         match self.top_layer() {
             Some(Layer::Overlay) => self.overlay = None,
             Some(Layer::Tool) => self.select_tool(Tool::Select),
@@ -396,7 +397,7 @@ impl State {
             Some(Layer::Explanation) => self.explanation = None,
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),
-            // The welcome is closed by `dismiss_welcome`.
+            // The welcome card is closed by `dismiss_welcome`.
             Some(Layer::Welcome) | None => {}
         }
         Vec::new()

@@ -8,7 +8,7 @@ use crate::state::{
     geometry::Point,
     links::{LinkChange, Links},
     page::Tool,
-    partition::is_drawn,
+    partition::is_long_enough,
 };
 
 /// A user action on the network.
@@ -20,7 +20,7 @@ pub enum NetworkMsg {
     Heal,
     /// Selects a tool of the stage.
     SelectTool(Tool),
-    /// Separates the far side from the others.
+    /// Partitions the stores selected as the far side from the rest.
     Partition {
         /// Whether only messages from the far side are lost.
         one_way: bool,
@@ -48,13 +48,13 @@ impl State {
                     return self.act(Action::Partition { groups });
                 }
             }
-            NetworkMsg::Heal if self.is_cut() => return self.act(Action::Heal),
+            NetworkMsg::Heal if self.is_partitioned() => return self.act(Action::Heal),
             NetworkMsg::Heal => {}
             NetworkMsg::SelectTool(tool) => {
                 self.overlay = None;
                 self.select_tool(tool);
             }
-            NetworkMsg::Partition { one_way } => return self.partition(one_way),
+            NetworkMsg::Partition { one_way } => return self.apply_partition(one_way),
             NetworkMsg::StartLine(at) => {
                 self.partition.line = (self.partition.tool == Tool::Partition).then_some((at, at));
             }
@@ -67,11 +67,17 @@ impl State {
             }
             // A line that separates no stores has no effect.
             NetworkMsg::EndLine { one_way } => match self.partition.line.take() {
-                Some(line) if is_drawn(&line) => return self.partition(one_way),
+                Some(line) if is_long_enough(&line) => return self.apply_partition(one_way),
                 _ => {}
             },
             NetworkMsg::CancelLine => {
-                if self.partition.line.take().as_ref().is_some_and(is_drawn) {
+                if self
+                    .partition
+                    .line
+                    .take()
+                    .as_ref()
+                    .is_some_and(is_long_enough)
+                {
                     self.partition.far_side.clear();
                 }
             }
@@ -90,7 +96,7 @@ impl State {
         };
     }
 
-    fn partition(&mut self, one_way: bool) -> Vec<Effect> {
+    fn apply_partition(&mut self, one_way: bool) -> Vec<Effect> {
         let Some(groups) = self.partition_groups() else {
             return Vec::new();
         };
@@ -103,8 +109,8 @@ impl State {
         self.act(action)
     }
 
-    /// The far side of a line is the smaller side. If both are equal, it is the one without the
-    /// leader.
+    /// Moves the end of the partition line and recomputes the far side. The far side is the one
+    /// with fewer stores or, on a tie, the one without the leader.
     fn move_line(&mut self, to: Point) {
         let Some((from, _)) = self.partition.line else {
             return;
@@ -113,7 +119,7 @@ impl State {
         if self.drawn_line().is_none() {
             return;
         }
-        let (left, right) = self.geometry().sides(from, to);
+        let (left, right) = self.geometry().split_by_line(from, to);
         let leader = self.leader().map(|leader| leader.id);
         let has_leader = |side: &Vec<_>| leader.is_some_and(|leader| side.contains(&leader));
         let is_left_far = (left.len(), has_leader(&left)) <= (right.len(), has_leader(&right));

@@ -10,7 +10,7 @@ use crate::state::{ShownBug, State, own_log::OwnLog, page::Overlay};
 /// A user action in the log dialog.
 #[derive(Debug, Clone, PartialEq)]
 pub enum OwnLogMsg {
-    /// Reads these files. Without any, reads the example.
+    /// Analyzes these log files, or the example log if the array is empty.
     Read(Array),
     /// Stops reading and discards the partial result.
     Cancel,
@@ -100,7 +100,7 @@ mod tests {
         update::{Event, Msg},
     };
 
-    fn analysis(percent: u8) -> Box<Answer> {
+    fn analysis_result(percent: u8) -> Box<Answer> {
         let bug = "vote_cleared_in_the_same_term";
         let proof = Proof {
             what: Message::new("title"),
@@ -130,9 +130,9 @@ mod tests {
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));
         assert_eq!(state.update(watch(), 0.0), []);
         state.own_log.is_reading = true;
-        state.update(Event::OwnLog(Ok(analysis(50))), 0.0);
+        state.update(Event::OwnLog(Ok(analysis_result(50))), 0.0);
         assert!(state.own_log.is_reading);
-        state.update(Event::OwnLog(Ok(analysis(100))), 0.0);
+        state.update(Event::OwnLog(Ok(analysis_result(100))), 0.0);
         assert!(!state.own_log.is_reading);
         assert!(!state.update(watch(), 0.0).is_empty());
         let title = state.shown_bug.map(|bug| bug.title);

@@ -15,7 +15,7 @@ pub enum PageMsg {
     ShowVerdict(Option<Verdict>),
     /// Opens the details of this verdict, or closes them if they are open.
     ToggleVerdict(Verdict),
-    /// Opens the explanation of the term under the pointer or with the focus, or closes it.
+    /// Shows the explanation of the hovered or focused term. `None` hides it.
     Explain(Option<Explanation>),
     /// Shows or hides the key space, the scheduler and the run statistics.
     Details(bool),
@@ -29,7 +29,7 @@ pub enum PageMsg {
     Letters(bool),
     /// Sets whether the page is enlarged for a projector.
     Projector(bool),
-    /// Closes a notice, by its number.
+    /// Dismisses the notice with this number.
     Dismiss(u64),
 }
 
@@ -38,11 +38,11 @@ impl State {
         match msg {
             PageMsg::ShowVerdict(verdict) => {
                 self.verdict = verdict;
-                return self.inspect(real_ms);
+                return self.poll_inspector(real_ms);
             }
             PageMsg::ToggleVerdict(verdict) => {
                 self.verdict = (self.verdict != Some(verdict)).then_some(verdict);
-                return self.inspect(real_ms);
+                return self.poll_inspector(real_ms);
             }
             PageMsg::Explain(explanation) => self.explanation = explanation,
             PageMsg::Details(on) => self.details = on,
@@ -87,7 +87,7 @@ impl State {
             self.forms = Forms::default();
         }
         match &overlay {
-            // These menus are attached to the key space.
+            // These menus are anchored to the key space bar, so it must be visible.
             Overlay::RegionMenu | Overlay::SchedulerMenu => self.details = true,
             Overlay::StoreMenu(store, ..) if self.partition.tool == Tool::Select => {
                 self.selected = Some(*store);

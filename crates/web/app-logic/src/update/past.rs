@@ -25,8 +25,7 @@ use crate::state::{
     why::Why,
 };
 
-/// Initial playback speeds, in thousandths of real time. Scenes are slower because every message
-/// matters.
+/// The initial playback speed, in thousandths of real time. Scenes use the slower `SCENE_SPEED`.
 const DEFAULT_SPEED: u32 = 1_000;
 const SCENE_SPEED: u32 = 100;
 
@@ -50,7 +49,7 @@ pub enum PastMsg {
     SwitchBug,
     /// Compares the run of an injected bug with the same run without it.
     Compare,
-    /// Shows this moment of both runs.
+    /// Seeks both compared runs to this time.
     CompareAt(VirtualTime),
     /// Returns to the run with the bug.
     EndCompare,
@@ -60,26 +59,26 @@ pub enum PastMsg {
     Guess(usize),
     /// Explains why the selected store has its role.
     Why,
-    /// Explains another topic.
+    /// Sends a *Why?* query about this topic.
     WhyTopic(WhyTopic),
     /// Creates a link to the moment that is shown.
     Share,
     /// Saves the run up to the moment that is shown as a scenario.
     SaveScenario,
-    /// Opens the text of a scenario's file.
+    /// Opens a scenario from the contents of its file.
     OpenScenario(String),
     /// Cancels the jobs of the replay worker.
     Cancel,
     /// Saves a part of the page as a picture.
     Picture(Picture),
-    /// Copies this text.
+    /// Copies this text to the clipboard.
     Copy(String),
 }
 
-/// A picture of a part of the page, for slides.
+/// A request to export a part of the page as an image.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Picture {
-    /// The id of the part's element.
+    /// The id of the DOM element to export.
     pub part: &'static str,
     /// The format: `svg` or `png`.
     pub format: &'static str,
@@ -102,24 +101,24 @@ impl State {
             | PastMsg::Cancel => Vec::new(),
             _ => self.cancel_view_jobs(),
         };
-        effects.extend(self.change_view(msg));
+        effects.extend(self.handle_past_msg(msg));
         effects
     }
 
-    fn change_view(&mut self, msg: PastMsg) -> Vec<Effect> {
+    fn handle_past_msg(&mut self, msg: PastMsg) -> Vec<Effect> {
         match msg {
             PastMsg::GoTo(goal) => self.go_to(goal),
             PastMsg::Click(_) if self.dock.is_dragged => Vec::new(),
             PastMsg::Click(at) => self.go_to(Goal::Time(at)),
             PastMsg::GoLive => self.go_live(),
-            PastMsg::Branch => self.branch(),
+            PastMsg::Branch => self.create_branch(),
             PastMsg::OnRealDisks => self.run_on_real_disks(),
             PastMsg::Open(run) => self.open_run(run),
-            PastMsg::SwitchBug => self.switch_bug(),
-            PastMsg::Compare => self.compare(),
+            PastMsg::SwitchBug => self.toggle_bug(),
+            PastMsg::Compare => self.request_comparison(),
             PastMsg::CompareAt(at) => {
                 if let Some(comparison) = &mut self.comparison {
-                    comparison.show(at);
+                    comparison.seek_to(at);
                 }
                 Vec::new()
             }
@@ -139,7 +138,7 @@ impl State {
             },
             PastMsg::WhyTopic(topic) => self.request_why(topic),
             PastMsg::OtherSchedule => self.request_schedule(),
-            PastMsg::Share => self.share(),
+            PastMsg::Share => self.create_share_link(),
             PastMsg::SaveScenario => self.save_scenario(),
             PastMsg::OpenScenario(text) => self.open_scenario(text),
             PastMsg::Cancel => self.cancel_jobs(),
@@ -152,7 +151,7 @@ impl State {
     }
 
     /// Returns to the present and starts virtual time.
-    pub(crate) fn resume(&mut self) -> Vec<Effect> {
+    pub(crate) fn resume_live_run(&mut self) -> Vec<Effect> {
         if let Some(past) = &mut self.past {
             past.resumes = true;
         }
@@ -181,14 +180,14 @@ impl State {
         if self.past.is_some() {
             return self.request_moment(goal, region).into_iter().collect();
         }
-        let resumes = self.running();
+        let resumes = self.is_running();
         let pause = if resumes {
             self.run(Run::Pause)
         } else {
             Vec::new()
         };
         self.overlay = None;
-        self.dock.viewport.hold(frame.now);
+        self.dock.viewport.pin_right_edge(frame.now);
         // A step or a search is relative to the present, so the replay must go there first.
         let (first, next) = match goal {
             Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) => (goal, None),
@@ -214,8 +213,8 @@ impl State {
         let Some(end) = self.past.as_ref().map(|past| past.live.now) else {
             return Vec::new();
         };
-        self.dock.viewport.follow();
-        self.dock.viewport.hold(end);
+        self.dock.viewport.follow_latest();
+        self.dock.viewport.pin_right_edge(end);
         self.go_to(Goal::Time(end))
     }
 
@@ -229,10 +228,10 @@ impl State {
     /// Returns to the present.
     pub(crate) fn go_live(&mut self) -> Vec<Effect> {
         if self.watched.is_some() {
-            return self.close_watched();
+            return self.close_watched_run();
         }
         self.comparison = None;
-        let mut effects = match self.awaits_view() {
+        let mut effects = match self.has_pending_view_job() {
             true => self.end_jobs(),
             false => Vec::new(),
         };
@@ -266,8 +265,8 @@ impl State {
         effects
     }
 
-    /// Plays or pauses a recording or a prepared run. At its end, the playback starts from the
-    /// beginning.
+    /// Plays or pauses a recording or a prepared run. If the end has been reached, playback
+    /// restarts from the beginning.
     pub(super) fn toggle_playback(&mut self, real_ms: f64) -> Vec<Effect> {
         let (is_playing, is_live) = (self.is_playing_recording(), self.has_live_servers());
         let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
@@ -293,21 +292,21 @@ impl State {
             return Vec::new();
         };
         past.played_ms = Some(real_ms);
-        // On a busy computer the playback becomes slower, but skips nothing.
+        // Clamp the step so that a busy computer slows playback down instead of skipping ahead.
         let elapsed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
         let next = frame.now.plus(elapsed_us as u64);
         let end = self.watched.as_ref().and_then(|run| run.until);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         let next = next.min(end);
         self.go_to(match self.watched {
-            // At full speed there is no time to show one message after the other.
+            // Step through individual messages only below real-time speed.
             Some(_) if speed < 1_000.0 => Goal::Toward(next),
             _ => Goal::Time(next),
         })
     }
 
     /// Saves the run up to the shown moment as another cluster, and opens it.
-    fn branch(&mut self) -> Vec<Effect> {
+    fn create_branch(&mut self) -> Vec<Effect> {
         let (Some(frame), Some(settings)) = (&self.frame, self.settings_to_continue()) else {
             return Vec::new();
         };
@@ -336,7 +335,7 @@ impl State {
             return Vec::new();
         };
         let job = ReplayJob::OnRealDisks {
-            stem: self.setup.stem(),
+            stem: self.setup.cluster_name_prefix(),
             settings: Box::new(settings),
             is_live: self.past.is_none(),
         };
@@ -350,7 +349,7 @@ impl State {
         {
             self.setup.run = Some(OtherRun::Recording(link.clone()));
             (self.setup.options.scenario, self.host.scene) = (None, None);
-            return self.boot();
+            return self.restart_worker();
         }
         match result.map(|result| result.cluster.zip(self.settings_to_continue())) {
             Ok(Some((cluster, settings))) => {
@@ -365,7 +364,7 @@ impl State {
         }
     }
 
-    /// Returns to the present and drops what describes the shown run, before another one opens.
+    /// Returns to the present and clears the shown run's metadata before another run opens.
     pub(super) fn leave_run(&mut self) -> Vec<Effect> {
         let effects = self.go_live();
         (self.scene, self.shown_bug, self.opened_from) = (None, None, None);
@@ -425,7 +424,7 @@ impl State {
         effects
     }
 
-    fn compare(&mut self) -> Vec<Effect> {
+    fn request_comparison(&mut self) -> Vec<Effect> {
         let Some(demo) = self.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
             return Vec::new();
         };
@@ -438,7 +437,7 @@ impl State {
         vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    fn switch_bug(&mut self) -> Vec<Effect> {
+    fn toggle_bug(&mut self) -> Vec<Effect> {
         let Some(mut bug) = self.shown_bug.clone() else {
             return Vec::new();
         };
@@ -471,7 +470,7 @@ impl State {
             true => SCENE_SPEED,
             false => DEFAULT_SPEED,
         };
-        let resumes = self.running();
+        let resumes = self.is_running();
         let own = LiveRun {
             frame,
             feed: std::mem::take(&mut self.feed),
@@ -484,8 +483,8 @@ impl State {
         last.pace = pace;
         (self.selected, self.verdict) = (None, None);
         self.inspector.clear();
-        self.dock.viewport.follow();
-        self.dock.viewport.hold(last.now);
+        self.dock.viewport.follow_latest();
+        self.dock.viewport.pin_right_edge(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
         match self.has_scene() {
@@ -507,7 +506,10 @@ impl State {
             own: Some(Box::new(own)),
         });
         let pause = resumes.then(|| Effect::send(ToConductor::Run(Run::Pause)));
-        pause.into_iter().chain(self.inspect(real_ms)).collect()
+        pause
+            .into_iter()
+            .chain(self.poll_inspector(real_ms))
+            .collect()
     }
 
     /// Fills the timeline with the history of a run.
@@ -546,7 +548,7 @@ impl State {
 
     /// The effect that sends a query about the shown moment, to a live store or to the replay
     /// worker.
-    pub(crate) fn query(&self, id: RequestId, query: Query) -> Effect {
+    pub(crate) fn query_effect(&self, id: RequestId, query: Query) -> Effect {
         Effect::send(if self.past.is_some() {
             let job = ReplayJob::Query(query);
             ToConductor::Replay { id, job }
@@ -622,7 +624,7 @@ impl State {
                 self.course.open = None;
                 self.notify(PageNotice::NoRecording(error));
                 if self.watched.is_some() {
-                    return self.close_watched();
+                    return self.close_watched_run();
                 }
                 return vec![Effect::send(ToConductor::EndWatch)];
             }
@@ -658,7 +660,7 @@ impl State {
         if self.past.is_some() && self.course.open.is_some() || self.has_live_servers() {
             effects.extend(self.toggle_playback(real_ms));
         }
-        if let Some(step) = self.failed_step() {
+        if let Some(step) = self.failed_step_start() {
             effects.extend(self.go_to(Goal::Time(step)));
         }
         effects.extend(self.restore_recording());
@@ -686,7 +688,7 @@ impl State {
                 if let Some(frame) = result.frame {
                     self.on_server_frame(&frame, result.violation);
                     self.show_moment(*frame);
-                    self.pause_watched();
+                    self.pause_after_key_moments();
                 }
                 let region = self.frame.as_ref().map(|frame| frame.region.id);
                 let next = next.zip(region);
@@ -695,7 +697,7 @@ impl State {
                     .is_playing_recording()
                     .then_some(Effect::AdvancePlayback);
                 let next = next.or(advance).into_iter();
-                next.chain(self.inspect(real_ms)).collect()
+                next.chain(self.poll_inspector(real_ms)).collect()
             }
             Err(error) => self.on_seek_failed(error, next),
         }

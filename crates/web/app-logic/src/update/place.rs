@@ -1,4 +1,5 @@
-//! Restores the user's place after a reload, and saves the run of an exercise for the next one.
+//! Restores the view state after a reload, and saves an exercise's run so that it survives a
+//! reload.
 
 use protocol::{
     Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, SCENES, ToConductor,
@@ -12,10 +13,10 @@ use crate::state::{
     place::{ExerciseRun, Place, Reload, SaveRequest, ShownMoment, is_same_instant},
 };
 
-/// Real milliseconds between two saves of an exercise while only time passes.
+/// The interval between saves of a running exercise without user actions, in real milliseconds.
 const SAVE_INTERVAL_MS: f64 = 2_000.0;
 
-fn valid_speed(permille: u32) -> u32 {
+fn clamp_speed(permille: u32) -> u32 {
     permille.clamp(10, 10_000)
 }
 
@@ -31,7 +32,8 @@ impl State {
         if layout.panel != Panel::Lesson {
             self.dock.panel = layout.panel;
         }
-        // The URL has the step of a lesson, and the step determines the cluster.
+        // A lesson needs no further restoring: the URL has its step, which determines the cluster's
+        // state.
         if self.setup.lesson.is_some() {
             return;
         }
@@ -60,13 +62,14 @@ impl State {
         has_file && setup.is_simulated() && !setup.embed
     }
 
-    /// The URL's options for how the cluster begins, overridden by the place that is restored.
+    /// The cluster's startup options from the URL, overridden by the view state that is being
+    /// restored.
     pub(super) fn start_options(&self) -> Options {
         let mut options = self.setup.options.clone();
         let Some(place) = &self.reload.pending else {
             return options;
         };
-        options.speed = Some(valid_speed(place.speed));
+        options.speed = Some(clamp_speed(place.speed));
         if self.resumed || self.reload.replays_exercise || self.setup.cluster.is_branch() {
             (options.is_paused, options.until) = (place.is_paused, None);
             options.region = Some(place.region);
@@ -83,10 +86,10 @@ impl State {
     pub(super) fn abandon_exercise(&mut self, reason: String) -> Vec<Effect> {
         self.reload = Reload::default();
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
-        self.boot()
+        self.restart_worker()
     }
 
-    /// Restores the rest of the place once the cluster is ready.
+    /// Restores the selection and the shown moment once the cluster is ready.
     pub(super) fn finish_restore(&mut self) -> Vec<Effect> {
         let is_replayed = self.reload.is_replayed || !self.setup.cluster.is_branch();
         let is_ready = self.phase == Phase::Open && self.host.is_ready && is_replayed;
@@ -109,7 +112,7 @@ impl State {
             moment.event <= frame.event && moment.now <= frame.now && !is_present
         };
         match place.moment.filter(is_earlier) {
-            Some(moment) if is_same_run => self.return_to(&moment),
+            Some(moment) if is_same_run => self.seek_to_saved_moment(&moment),
             _ => Vec::new(),
         }
     }
@@ -121,14 +124,14 @@ impl State {
         };
         match &moment.recording {
             Some(shown) if shown.run_hash == past.live.run_hash && moment.now <= past.live.now => {
-                (past.speed, past.played_ms) = (shown.speed.map(valid_speed), None);
-                self.return_to(&moment)
+                (past.speed, past.played_ms) = (shown.speed.map(clamp_speed), None);
+                self.seek_to_saved_moment(&moment)
             }
             _ => Vec::new(),
         }
     }
 
-    fn return_to(&mut self, moment: &ShownMoment) -> Vec<Effect> {
+    fn seek_to_saved_moment(&mut self, moment: &ShownMoment) -> Vec<Effect> {
         let goal = Goal::Moment(ReplayMoment {
             event: moment.event,
             now: Some(moment.now),
@@ -140,9 +143,10 @@ impl State {
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
     pub(super) fn save_exercise(&mut self, real_ms: f64) -> Option<Effect> {
         let scene = self.host.scene.as_ref().filter(|_| self.is_exercise())?;
-        // A replay would not continue the rest of the script.
+        // Do not save while the scene's script is still running, because a replay would not resume
+        // it.
         let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
-        let is_busy = self.job().is_some()
+        let is_busy = self.pending_job().is_some()
             || self
                 .queries
                 .values()
@@ -173,9 +177,9 @@ impl State {
         Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
-    /// Keeps the recording that [`State::save_exercise`] requested.
+    /// Stores the recording that [`State::save_exercise`] requested.
     pub(super) fn on_exercise_saved(&mut self, result: Result<ReplayResult, ReplayError>) {
-        // While another run is open, the replay worker answers about that one.
+        // Ignore the result while another run is open, because it is the recording of that run.
         if let Ok(result) = result
             && !self.is_opening_run()
             && !self.shows_recording()

@@ -1,4 +1,4 @@
-//! Updates the presenter view: the steps of a lecture.
+//! Handles navigation between headlines and chapters in the presenter view.
 
 use protocol::{Goal, Run};
 
@@ -87,7 +87,7 @@ mod tests {
         update::{Msg, TimeMsg},
     };
 
-    fn press(key: &str, state: &State) -> Option<Msg> {
+    fn press_key(key: &str, state: &State) -> Option<Msg> {
         let press = KeyPress {
             key: key.to_owned(),
             modified: false,
@@ -116,7 +116,7 @@ mod tests {
     fn page_up_seeks_to_previous_headline() {
         let mut state = presenting_page();
         assert_eq!(
-            press("PageUp", &state),
+            press_key("PageUp", &state),
             Some(Msg::Presenter(Present::Previous))
         );
         assert_eq!(state.headline().map(|line| line.at.get()), Some(5_000));
@@ -144,9 +144,12 @@ mod tests {
     #[test]
     fn presenter_keys_apply_only_in_presenter() {
         let mut state = presenting_page();
-        assert_eq!(press("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
+        assert_eq!(
+            press_key("b", &state),
+            Some(Msg::Time(TimeMsg::PlayOrPause))
+        );
         state.update_presenter(Present::Leave);
-        assert_eq!(press("b", &state), None);
-        assert_eq!(press("f", &state), Some(Msg::Presenter(Present::Enter)));
+        assert_eq!(press_key("b", &state), None);
+        assert_eq!(press_key("f", &state), Some(Msg::Presenter(Present::Enter)));
     }
 }

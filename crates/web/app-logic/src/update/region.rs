@@ -19,7 +19,7 @@ pub enum RegionMsg {
         /// Whether to show the next one.
         next: bool,
     },
-    /// Types the key of a split.
+    /// Sets the split key in the form.
     TypeKey(String),
     /// Splits the region that is shown at the typed key.
     Split,
@@ -69,7 +69,7 @@ impl State {
             return Vec::new();
         }
         self.inspector.scroll = 0.0;
-        // The page's own cluster may have no such region.
+        // Do not send a recording's region to the live cluster, where it may not exist.
         let is_own = !self.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
         let moment = self

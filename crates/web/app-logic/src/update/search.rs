@@ -1,4 +1,4 @@
-//! Updates the search.
+//! Handles input in the search dialog.
 
 use super::Effect;
 use crate::{
@@ -9,9 +9,9 @@ use crate::{
 /// A user action in the search.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SearchMsg {
-    /// The user typed a text.
+    /// Sets the search text.
     Type(String),
-    /// The arrow keys selected the result at this position.
+    /// Highlights the result at this index.
     Choose(usize),
     /// Opens a symptom, by its position in the finder's answer.
     Symptom(usize),

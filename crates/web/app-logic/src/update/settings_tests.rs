@@ -19,7 +19,7 @@ use crate::{
     update::{ClusterMsg, Effect, Event, Msg, PageMsg},
 };
 
-fn page_at(url: &str) -> State {
+fn page_with_query(url: &str) -> State {
     let pairs = url
         .split('&')
         .filter_map(|pair| pair.split_once('='))
@@ -35,7 +35,7 @@ fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
     state.update(Event::Msg(msg), 0.0)
 }
 
-fn frame_with(settings: Settings) -> Frame {
+fn frame_with_settings(settings: Settings) -> Frame {
     Frame {
         settings,
         ..frame(1_000)
@@ -45,7 +45,7 @@ fn frame_with(settings: Settings) -> Frame {
 /// A page opened at a URL. `resumed` is whether its cluster already existed, and `settings` are the
 /// cluster's.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> State {
-    let mut state = page_at(url);
+    let mut state = page_with_query(url);
     let cluster = state.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
     receive(
@@ -58,13 +58,13 @@ fn opened_page(url: &str, resumed: bool, settings: Settings) -> State {
     );
     receive(
         &mut state,
-        FromConductor::Frame(Box::new(frame_with(settings))),
+        FromConductor::Frame(Box::new(frame_with_settings(settings))),
     );
     state
 }
 
-fn set_actions(effects: &[Effect]) -> Vec<(&str, u64)> {
-    fn set(effect: &Effect) -> Option<(&str, u64)> {
+fn sent_setting_changes(effects: &[Effect]) -> Vec<(&str, u64)> {
+    fn setting_change(effect: &Effect) -> Option<(&str, u64)> {
         let Effect::Send(message) = effect else {
             return None;
         };
@@ -76,7 +76,7 @@ fn set_actions(effects: &[Effect]) -> Vec<(&str, u64)> {
             _ => None,
         }
     }
-    effects.iter().filter_map(set).collect()
+    effects.iter().filter_map(setting_change).collect()
 }
 
 fn type_setting(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
@@ -102,7 +102,7 @@ fn live_setting_applies_on_blur() {
     dispatch(&mut state, Msg::Open(Overlay::Settings));
     assert_eq!(type_setting(&mut state, "loss_permille", "2000"), []);
     let effects = type_setting(&mut state, "loss_permille", "200");
-    assert_eq!(set_actions(&effects), [("loss_permille", 200)]);
+    assert_eq!(sent_setting_changes(&effects), [("loss_permille", 200)]);
     // In the form of a new cluster, settings take effect only at its start.
     dispatch(&mut state, Msg::Open(Overlay::NewCluster));
     assert_eq!(type_setting(&mut state, "loss_permille", "300"), []);
@@ -116,7 +116,7 @@ fn range_applies_once_both_ends_are_valid() {
     assert!(state.form_settings().is_err());
     let effects = type_setting(&mut state, "latency_ms_max", "80");
     let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
-    assert_eq!(set_actions(&effects), both);
+    assert_eq!(sent_setting_changes(&effects), both);
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn form_shows_effective_value() {
         };
         receive(
             &mut state,
-            FromConductor::Frame(Box::new(frame_with(settings))),
+            FromConductor::Frame(Box::new(frame_with_settings(settings))),
         );
     }
     assert_eq!(shown(&state), "7");
@@ -173,7 +173,7 @@ fn existing_cluster_reports_ignored_url_settings() {
         names(&opened_page(url, true, default_settings())),
         ["stores", "preset"]
     );
-    let from_url = page_at(url).setup.settings;
+    let from_url = page_with_query(url).setup.settings;
     assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
     assert_eq!(
         names(&opened_page(url, false, default_settings())),
@@ -213,7 +213,7 @@ fn reset_to_url_settings_requires_confirmation() {
 }
 
 #[test]
-fn existing_cluster_can_be_kept_or_bypassed() {
+fn settings_conflict_keeps_cluster_or_opens_another() {
     let mut state = opened_page("stores=3", true, default_settings());
     let go = dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenAlternate));
     let alternate = "?cluster=default-stores-3&stores=3".to_owned();
@@ -228,7 +228,7 @@ fn changed_setting_updates_url() {
     let mut state = opened_page(
         "loss_permille=10&stores=3",
         false,
-        page_at("loss_permille=10&stores=3").setup.settings,
+        page_with_query("loss_permille=10&stores=3").setup.settings,
     );
     dispatch(&mut state, Msg::Open(Overlay::Settings));
     let effects = type_setting(&mut state, "loss_permille", "20");
@@ -238,7 +238,7 @@ fn changed_setting_updates_url() {
 
 #[test]
 fn theme_and_language_survive_reload() {
-    let mut state = page_at("lang=zh&stores=3");
+    let mut state = page_with_query("lang=zh&stores=3");
     let chosen = dispatch(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
     let url = "?cluster=default&stores=3&lang=en".to_owned();
     assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
@@ -248,7 +248,7 @@ fn theme_and_language_survive_reload() {
 
 #[test]
 fn plain_url_keeps_cluster_and_page_options() {
-    let mut state = page_at("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
+    let mut state = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
     assert_eq!(state.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
     assert_eq!(
@@ -259,7 +259,7 @@ fn plain_url_keeps_cluster_and_page_options() {
 
 #[test]
 fn tracking_parameter_is_reported_but_harmless() {
-    let mut state = page_at("utm_source=mail&stores=3");
+    let mut state = page_with_query("utm_source=mail&stores=3");
     assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
     assert_eq!(

@@ -16,14 +16,14 @@ pub(super) fn encode_link(run: &[u8]) -> Option<String> {
 
 impl State {
     /// Creates a link to the moment that is shown.
-    pub(crate) fn share(&mut self) -> Vec<Effect> {
+    pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
         (self.share.link, self.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
         if self.scene_moment().is_some() {
             // The scene's id is enough for a link.
             return Vec::new();
         }
-        // An older link would lead to another moment.
+        // Drop any pending link request, because it refers to a different moment.
         self.queries.retain(|_, purpose| *purpose != Purpose::Share);
         let id = self.new_request(Purpose::Share);
         let is_live = self.past.is_none();

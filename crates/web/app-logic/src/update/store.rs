@@ -33,7 +33,7 @@ pub enum StoreMsg {
 impl State {
     pub(crate) fn update_store(&mut self, msg: StoreMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            StoreMsg::Select(store) => self.select(store, real_ms),
+            StoreMsg::Select(store) => self.select_store(store, real_ms),
             StoreMsg::CrashOrStart(store) => match self.process_state(store) {
                 Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => {
                     self.act(Action::Start { store })
@@ -57,12 +57,12 @@ impl State {
             StoreMsg::Tab(tab) => {
                 self.overlay = None;
                 self.inspector.open(tab);
-                self.inspect(real_ms)
+                self.poll_inspector(real_ms)
             }
             StoreMsg::Inspect(store, tab) => {
                 self.select_tool(Tool::Select);
                 self.inspector.open(tab);
-                self.select(Some(store), real_ms)
+                self.select_store(Some(store), real_ms)
             }
             StoreMsg::Scroll(to) => {
                 self.inspector.scroll = to;
@@ -71,7 +71,7 @@ impl State {
         }
     }
 
-    fn select(&mut self, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
+    fn select_store(&mut self, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
         self.overlay = None;
         match (self.partition.tool, store) {
             (_, None) => Vec::new(),
@@ -97,13 +97,13 @@ impl State {
                 if self.window.small {
                     self.dock.panel = Panel::Inspect;
                 }
-                self.inspect(real_ms)
+                self.poll_inspector(real_ms)
             }
         }
     }
 
     /// Sends the inspector's queries that are due.
-    pub(crate) fn inspect(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn poll_inspector(&mut self, real_ms: f64) -> Vec<Effect> {
         let (Some(store), Some(frame)) = (self.selected, &self.frame) else {
             return Vec::new();
         };
@@ -125,7 +125,7 @@ impl State {
         let send = |query| {
             let id = self.new_request(Purpose::Inspect);
             self.inspector.track_request(id);
-            self.query(id, query)
+            self.query_effect(id, query)
         };
         due.into_iter().map(send).collect()
     }

@@ -72,7 +72,7 @@ fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
         .collect()
 }
 
-fn action(effects: &[Effect]) -> Option<&Action> {
+fn sent_action(effects: &[Effect]) -> Option<&Action> {
     match sent_messages(effects)[..] {
         [ToConductor::Act { action, .. }] => Some(action),
         _ => None,
@@ -148,7 +148,7 @@ fn conductor_panic_is_shown_and_restartable() {
 }
 
 #[test]
-fn play_toggle_follows_frame() {
+fn play_toggle_uses_running_state_of_latest_frame() {
     let mut state = opened_page();
     let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Pause)]);
@@ -176,7 +176,7 @@ fn rapid_speed_commands_accumulate() {
     for _ in 0..2 {
         receive_frame(&mut state, frame(2_000));
     }
-    assert_eq!((state.running(), state.speed()), (true, 1_000));
+    assert_eq!((state.is_running(), state.speed()), (true, 1_000));
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn partition_separates_selected_stores() {
         [1, 2, 3].map(StoreId::new).to_vec(),
         [4, 5].map(StoreId::new).to_vec(),
     ];
-    assert_eq!(action(&effects), Some(&Action::Partition { groups }));
+    assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
     assert_eq!(
         (state.partition.tool, state.partition.far_side.len()),
         (Tool::Select, 0)
@@ -233,12 +233,12 @@ fn crash_or_start_toggles_store() {
     let store = StoreId::new(2);
     let mut state = opened_page();
     let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
-    assert_eq!(action(&effects), Some(&Action::Crash { store }));
+    assert_eq!(sent_action(&effects), Some(&Action::Crash { store }));
     let mut down = frame(2_000);
     down.stores[1].life = ProcessStatus::Crashed;
     receive_frame(&mut state, down);
     let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
-    assert_eq!(action(&effects), Some(&Action::Start { store }));
+    assert_eq!(sent_action(&effects), Some(&Action::Start { store }));
 }
 
 #[test]
@@ -342,7 +342,7 @@ fn url_gets_generated_cluster_name() {
     assert_eq!(chosen, (url("?cluster=cluster-4&stores=3"), false));
     let created = open("cluster=exam&new=1", "exam", false);
     assert_eq!(created, (url("?cluster=exam"), false));
-    // The banner asks what to do.
+    // The cluster already exists, so `is_new` stays set and a banner asks the user what to do.
     assert_eq!(open("cluster=exam&new=1", "exam", true), (Vec::new(), true));
     assert_eq!(open("cluster=exam", "exam", true), (Vec::new(), false));
 }
@@ -477,7 +477,7 @@ fn feed_reports_lateness_past_election_timeout() {
 }
 
 #[test]
-fn violation_banner_outlives_verdict() {
+fn violation_banner_stays_after_closing_details() {
     let mut state = opened_page();
     let violation = Violation {
         invariant: Invariant::ElectionSafety,
@@ -502,7 +502,7 @@ fn violation_banner_outlives_verdict() {
     );
     assert_eq!(state.verdict, None);
     assert!(state.pausing_violation().is_some());
-    // Another action paused it later.
+    // The cluster is now paused at a later time, so the violation is no longer the cause.
     stopped.now = VirtualTime::new(3_000);
     receive_frame(&mut state, stopped);
     assert_eq!(state.pausing_violation(), None);

@@ -12,13 +12,13 @@ use crate::state::{PageNotice, Phase, State, feed::What, past::Past};
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
 const SPEEDS: [u32; 6] = [10, 100, 500, 1_000, 4_000, 10_000];
 
-/// A change of virtual time's speed.
+/// A user action that controls virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TimeMsg {
-    /// Starts or pauses virtual time. In the past it returns to the present and starts virtual time
-    /// there.
+    /// Starts or pauses virtual time. If a past moment is shown, returns to the present and
+    /// resumes.
     PlayOrPause,
-    /// Delivers one event. In the past it shows the next event.
+    /// Delivers one event. If a past moment is shown, seeks to the next event instead.
     Step,
     /// Sets the speed, in thousandths of real time.
     Speed(u32),
@@ -28,11 +28,12 @@ pub enum TimeMsg {
     Slower,
     /// Sets the next higher speed, or the lowest one after the highest.
     NextSpeed,
-    /// Runs until the event occurs. In the past, seeks to its next occurrence.
+    /// Runs until the event occurs. If a past moment is shown, seeks to the next occurrence
+    /// instead.
     Until(Until),
     /// Seeks to the event's previous occurrence.
     Last(Until),
-    /// Chooses the event of the menu's last row.
+    /// Sets the custom stop condition in the *Run until…* menu.
     ChooseUntil(Until),
 }
 
@@ -42,8 +43,8 @@ impl State {
             TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_file) => {
                 self.toggle_playback(real_ms)
             }
-            TimeMsg::PlayOrPause if self.past.is_some() => self.resume(),
-            TimeMsg::PlayOrPause if self.running() => self.run(Run::Pause),
+            TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
+            TimeMsg::PlayOrPause if self.is_running() => self.run(Run::Pause),
             TimeMsg::PlayOrPause => self.run(Run::Play),
             TimeMsg::Step if self.shows_moment_before_reload() => {
                 let mut effects = self.go_live();
@@ -53,8 +54,8 @@ impl State {
             TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
             TimeMsg::Step => self.run(Run::Step),
             TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
-            TimeMsg::Faster => self.run_at(self.next_faster_speed()),
-            TimeMsg::Slower => self.run_at(self.next_slower_speed()),
+            TimeMsg::Faster => self.request_speed(self.next_faster_speed()),
+            TimeMsg::Slower => self.request_speed(self.next_slower_speed()),
             TimeMsg::Until(until) => {
                 self.overlay = None;
                 match self.is_read_only() {
@@ -70,7 +71,7 @@ impl State {
                 self.until = until;
                 Vec::new()
             }
-            TimeMsg::NextSpeed => self.run_at(self.next_faster_speed().or(Some(SPEEDS[0]))),
+            TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),
         }
     }
 
@@ -148,12 +149,12 @@ impl State {
         speeds.find(|speed| *speed < self.speed())
     }
 
-    fn run_at(&mut self, permille: Option<u32>) -> Vec<Effect> {
+    fn request_speed(&mut self, permille: Option<u32>) -> Vec<Effect> {
         permille.map_or_else(Vec::new, |permille| self.run(Run::Speed(permille)))
     }
 
     pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
-        if self.phase != Phase::Open || self.awaits_scene() {
+        if self.phase != Phase::Open || self.is_preparing_scene() {
             return Vec::new();
         }
         if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)
@@ -217,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn back_to_uses_feed_and_run_until_waits() {
+    fn back_to_seeks_via_feed_and_run_until_runs_live() {
         let mut now = frame(900);
         now.facts = vec![election_fact(100), election_fact(500)];
         let mut state = open_page(now);

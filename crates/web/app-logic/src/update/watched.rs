@@ -19,20 +19,21 @@ use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
 
 /// Minimum playback time for a run's key moments, in real seconds.
 const MIN_PLAY_SECS: u64 = 5;
-/// The speeds to choose from, in thousandths.
+/// The available playback speeds, in thousandths of real time.
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
-/// Runs shorter than this are zoomed in, in microseconds.
+/// The timeline zooms in on runs that are shorter than this many microseconds.
 const ZOOM_THRESHOLD_US: u64 = 480_000;
 /// Minimum timeline width, in pixels.
 const TIMELINE_WIDTH: f64 = 480.0;
 /// The initially visible time span for servers that run without a test, in microseconds.
 const LIVE_SPAN_US: u64 = 5_000_000;
-/// The labs' tests use numbers as commands.
+/// The initial text of the command field. It is a number because the course tests use numbers as
+/// commands.
 const FIRST_COMMAND: &str = "101";
 
 impl State {
     /// Opens a run that the lab worker has sent.
-    pub(super) fn watch(
+    pub(super) fn open_watched_run(
         &mut self,
         watch: Watch,
         result: Result<ReplayResult, ReplayError>,
@@ -58,8 +59,12 @@ impl State {
         effects
     }
 
-    /// Shows a moment, right after the step of `server`.
-    pub(super) fn seek_watched(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
+    /// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
+    pub(super) fn seek_watched_run(
+        &mut self,
+        at: VirtualTime,
+        server: Option<StoreId>,
+    ) -> Vec<Effect> {
         let Some(past) = self.past.as_mut().filter(|_| self.watched.is_some()) else {
             return Vec::new();
         };
@@ -68,7 +73,7 @@ impl State {
         self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
     }
 
-    pub(super) fn play_watched(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn play_key_moments(&mut self, real_ms: f64) -> Vec<Effect> {
         let (Some(run), Some(past)) = (&mut self.watched, &mut self.past) else {
             return Vec::new();
         };
@@ -79,8 +84,8 @@ impl State {
         self.go_to(Goal::Time(begin))
     }
 
-    /// Pauses where the explanation ends.
-    pub(super) fn pause_watched(&mut self) {
+    /// Pauses playback once it has reached the last key moment.
+    pub(super) fn pause_after_key_moments(&mut self) {
         let now = self.frame.as_ref().map(|frame| frame.now);
         if let (Some(run), Some(past)) = (&mut self.watched, &mut self.past)
             && run.until.take_if(|until| now >= Some(*until)).is_some()
@@ -90,7 +95,7 @@ impl State {
     }
 
     /// Closes the run of the user's servers.
-    pub(super) fn close_watched(&mut self) -> Vec<Effect> {
+    pub(super) fn close_watched_run(&mut self) -> Vec<Effect> {
         let Some(run) = self.watched.take() else {
             return Vec::new();
         };
@@ -127,7 +132,7 @@ impl State {
         effects
     }
 
-    /// Requests the run again, because an action discards everything after it.
+    /// Requests the run's frames again after a user action, which discards all later frames.
     fn request_frames_again(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
@@ -140,7 +145,7 @@ impl State {
 
     /// Shows the run up to the user's action, and the moment right after it.
     pub(super) fn on_frames_reloaded(&mut self, result: ReplayResult) {
-        self.drop_applied();
+        self.drop_applied_actions();
         self.feed.reset();
         self.timeline.reset();
         self.load_history(&result.frames, &result.happenings);
@@ -238,8 +243,8 @@ impl State {
         let moment = self.watched_moment().and_then(|moment| moment.server);
         self.selected = moment.or(self.selected);
         if let Some(past) = &mut self.past {
-            self.dock.viewport.follow();
-            self.dock.viewport.hold(end.min(past.live.now));
+            self.dock.viewport.follow_latest();
+            self.dock.viewport.pin_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
             self.dock.viewport.fit(length, TIMELINE_WIDTH);
             if length < ZOOM_THRESHOLD_US {
@@ -293,18 +298,26 @@ mod tests {
     }
 
     fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-        sent_messages(reply(state, FromLab::Conductor(Box::new(message))))
+        sent_messages(receive_lab_reply(
+            state,
+            FromLab::Conductor(Box::new(message)),
+        ))
     }
 
-    fn reply(state: &mut State, reply: FromLab) -> Vec<Effect> {
+    fn receive_lab_reply(state: &mut State, reply: FromLab) -> Vec<Effect> {
         state.update(Event::Lab(Ok(vec![reply])), 0.0)
     }
 
-    fn open(state: &mut State, watch: Watch, frames: &[u64], shown: u64) -> Vec<Effect> {
+    fn open_run_from_lab(
+        state: &mut State,
+        watch: Watch,
+        frames: &[u64],
+        shown: u64,
+    ) -> Vec<Effect> {
         let FromConductor::Replay { result, .. } = replay_frames(0, frames, shown) else {
             unreachable!("expected a replay result");
         };
-        reply(state, FromLab::Watch(watch, Box::new(result)))
+        receive_lab_reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
     /// A replay result with frames at the times in `frames`, showing the frame at `shown`.
@@ -317,7 +330,7 @@ mod tests {
         FromConductor::Replay { id, result }
     }
 
-    /// A run of the user's servers, at its second moment.
+    /// A page that shows a run of the user's servers at its second key moment.
     fn page_with_watched_run(schedule: Option<(u16, u32)>) -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
@@ -328,7 +341,7 @@ mod tests {
             schedule,
             ..Watch::default()
         };
-        open(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
+        open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
         state
     }
 
@@ -431,8 +444,8 @@ mod tests {
         assert_eq!(next.as_deref(), Some("102"));
     }
 
-    fn close(state: &mut State) {
-        reply(state, FromLab::Close);
+    fn close_run_from_lab(state: &mut State) {
+        receive_lab_reply(state, FromLab::Close);
     }
 
     #[test]
@@ -442,16 +455,16 @@ mod tests {
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("expected a seek, got {requests:?}");
         };
-        close(&mut state);
-        assert!(!state.is_opening_run() && !state.shows_watched());
-        open(&mut state, Watch::default(), &[5_000], 5_000);
+        close_run_from_lab(&mut state);
+        assert!(!state.is_opening_run() && !state.shows_watched_run());
+        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
         receive(&mut state, replay_frames(id, &[], 1_000));
-        assert!(state.shows_watched());
+        assert!(state.shows_watched_run());
         assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
     }
 
     #[test]
-    fn worker_learns_of_selection_before_seek() {
+    fn selection_is_sent_to_worker_before_seek() {
         let mut state = page_with_watched_run(None);
         state.selected = None;
         state.sync_lab();
@@ -468,7 +481,7 @@ mod tests {
             run: 4,
             ..Watch::default()
         };
-        let effects = open(&mut state, watch, &[5_000], 5_000);
+        let effects = open_run_from_lab(&mut state, watch, &[5_000], 5_000);
         assert_eq!(effects, [Effect::Lab(ToLab::Stage(4, StageRequest::Close))]);
     }
 
@@ -478,7 +491,7 @@ mod tests {
         let store = state.stores()[0];
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
         state.select_tool(Tool::Partition);
-        close(&mut state);
+        close_run_from_lab(&mut state);
         assert_eq!(state.pending_actions, []);
         assert_eq!(state.partition.tool, Tool::Select);
     }
@@ -493,9 +506,9 @@ mod tests {
         let scene = Box::new(replay_frames(id, &[1_000], 1_000));
         state.update(Event::Conductor(scene), 0.0);
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
-        open(&mut state, Watch::default(), &[5_000], 5_000);
-        assert!(state.shows_watched() && !state.has_scene());
-        close(&mut state);
+        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
+        assert!(state.shows_watched_run() && !state.has_scene());
+        close_run_from_lab(&mut state);
         assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
     }
 }

@@ -1,10 +1,10 @@
-//! Closes the welcome after the user's first action.
+//! Closes the welcome card after the user's first action.
 
 use super::{Effect, Msg, NetworkMsg, PageMsg, SearchMsg, StoreMsg};
 use crate::state::{State, layer::Layer, page::Overlay};
 
 impl State {
-    /// Closes the welcome if `msg` is the user's first action.
+    /// Closes the welcome card if `msg` is the user's first action.
     pub(crate) fn dismiss_welcome(&mut self, msg: &Msg) -> Option<Effect> {
         if !self.welcome || self.setup.embed || !self.counts_as_action(msg) {
             return None;
@@ -70,7 +70,7 @@ mod tests {
 
     const S1: StoreId = StoreId::new(1);
 
-    fn first_visit(frame: Frame) -> State {
+    fn first_visit_page(frame: Frame) -> State {
         let mut state = open_page(frame);
         state.welcome = true;
         state
@@ -82,25 +82,28 @@ mod tests {
 
     #[test]
     fn welcome_suggests_available_action() {
-        assert_eq!(first_visit(frame(1_000)).first_step(), FirstStep::Crash(S1));
+        assert_eq!(
+            first_visit_page(frame(1_000)).first_step(),
+            FirstStep::Crash(S1)
+        );
         let mut paused = frame(1_000);
         paused.pace.running = false;
-        assert_eq!(first_visit(paused).first_step(), FirstStep::Play);
+        assert_eq!(first_visit_page(paused).first_step(), FirstStep::Play);
         let mut lost = frame(1_000);
         for store in &mut lost.stores[..3] {
             store.life = ProcessStatus::Crashed;
         }
-        assert_eq!(first_visit(lost).first_step(), FirstStep::Restart(S1));
+        assert_eq!(first_visit_page(lost).first_step(), FirstStep::Restart(S1));
     }
 
     #[test]
     fn welcome_closes_only_on_action_or_escape() {
         for msg in [Msg::Run(commands::CRASH.on(S1)), Msg::Close] {
-            let mut state = first_visit(frame(1_000));
+            let mut state = first_visit_page(frame(1_000));
             assert!(dispatch(&mut state, msg.clone()).contains(&Effect::DismissWelcome));
             assert!(!state.shows_welcome(), "{msg:?}");
         }
-        let mut state = first_visit(frame(1_000));
+        let mut state = first_visit_page(frame(1_000));
         for msg in [
             Msg::Time(TimeMsg::PlayOrPause),
             Msg::Time(TimeMsg::Speed(100)),

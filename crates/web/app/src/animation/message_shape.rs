@@ -14,7 +14,7 @@ use crate::{
 };
 
 const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
-/// The cross of a lost message.
+/// The cross icon that marks a lost message.
 const CROSS_SVG: &str = r#"<circle r="7"/><path d="M-2.5 -2.5l5 5m0 -5l-5 5"/>"#;
 /// The dot for a message of a region that is not shown.
 const DOT_SVG: &str = r#"<g class="carry" data-testid="pill"><circle r="4.2"/></g>"#;
@@ -30,9 +30,9 @@ pub(super) struct Labels {
     pub(super) now: String,
     /// The region that is shown. Messages of other regions are dots.
     pub(super) shown: Option<RegionId>,
-    /// Every region.
+    /// The ids of all regions, which determine their colors.
     pub(super) regions: Vec<RegionId>,
-    /// Whether messages have no label.
+    /// Whether to omit message labels to save space.
     pub(super) short: bool,
 }
 
@@ -91,7 +91,7 @@ fn message_icon(message: &MessageFrame) -> &'static str {
     }
 }
 
-/// The class of the line that a kind of message draws along its path.
+/// The CSS class for the trail of a message of this kind.
 const fn line_class(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::PreVote
@@ -120,7 +120,12 @@ const fn is_pre_vote(kind: MessageKind) -> bool {
 }
 
 /// The CSS classes of a message or of its flash.
-pub(super) fn classes(base: &str, message: &MessageFrame, labels: &Labels, lost: bool) -> String {
+pub(super) fn css_classes(
+    base: &str,
+    message: &MessageFrame,
+    labels: &Labels,
+    lost: bool,
+) -> String {
     let kind = line_class(message.kind);
     let mut text = format!("{base} {kind} t{}", message.term.get() % 6);
     for (on, class) in [
@@ -146,8 +151,9 @@ pub(super) fn append_element(document: &Document, layer: &Element, name: &str) -
     Some(element)
 }
 
-/// Adds a message to `layer`. With a `lost` reason it is drawn as lost.
-pub(super) fn create(
+/// Creates the SVG elements of a message in `layer`. If `lost` holds a reason, the message is drawn
+/// as lost.
+pub(super) fn draw_message(
     document: &Document,
     layer: &Element,
     message: &MessageFrame,
@@ -159,7 +165,7 @@ pub(super) fn create(
     set_attr(
         &group,
         "class",
-        &classes("msg", message, labels, lost.is_some()),
+        &css_classes("msg", message, labels, lost.is_some()),
     );
     for (name, value) in [
         ("data-name", name(key(message))),
@@ -190,7 +196,8 @@ pub(super) fn create(
         group.set_inner_html(&message_svg(message, path, &label, half, lost.is_some()));
     }
     let part = |selector: &str| group.query_selector(selector).ok().flatten();
-    // The pill keeps clear of the rings around both dials. Its position stays linear in time.
+    // Shorten the path at both ends so that the message does not overlap the stores' timer rings.
+    // Its position remains linear in time.
     let clear = ((half + 5.0) / path.length).min(0.3);
     Some(DrawnMessage {
         trail: part(".grows"),
@@ -212,8 +219,8 @@ fn half_width(label: &str) -> f64 {
     }
 }
 
-/// The tip that points to the receiver. It sits at the end of the pill or on its long side,
-/// whichever is nearer to the path.
+/// The SVG arrowhead that points to the receiver. It is placed where the path crosses the outline
+/// of the message.
 fn arrow_tip(angle: f64, half: f64) -> String {
     let (along, across) = (angle::cos(angle).abs(), angle::sin(angle).abs());
     let edge = (half / along.max(1e-6)).min(11.0 / across.max(1e-6));
@@ -252,7 +259,7 @@ fn message_svg(
         )
     };
     let icon_x = px(if bare { -6.0 } else { 7.0 - half });
-    let (line, placed) = (path.line(), path.transform());
+    let (line, placed) = (path.svg_path_data(), path.transform());
     let mut text =
         format!(r#"<g transform="{placed}"><g class="grows"><path class="trail" d="{line}"/>"#);
     if message.kind == MessageKind::Snapshot {

@@ -37,7 +37,7 @@ const MAX_LOST_MARKS: usize = 40;
 /// How long a message counts as new, in virtual microseconds.
 const NEW_MESSAGE_US: u64 = 1_000;
 
-/// The path of a message, outside both dials.
+/// The straight path of a message between the edges of two stores' circles.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct MessagePath {
     from: Point,
@@ -58,12 +58,12 @@ impl MessagePath {
         }
     }
 
-    /// The path as SVG, drawn to the right from its start.
-    fn line(self) -> String {
+    /// SVG path data for a horizontal line of the path's length, starting at the origin.
+    fn svg_path_data(self) -> String {
         format!("M0 0H{}", px(self.length))
     }
 
-    /// The transform that moves such a path to its place.
+    /// The SVG transform that moves the line from `svg_path_data` onto the path.
     fn transform(self) -> String {
         let (Point { x, y }, angle) = (self.from, self.angle.to_degrees());
         format!(
@@ -77,20 +77,20 @@ impl MessagePath {
 
 struct DrawnMessage {
     group: Element,
-    /// The growing line that the pill draws along its path.
+    /// The trail that grows behind the message as it moves.
     trail: Option<Element>,
     pill: Element,
     path: MessagePath,
-    /// The fraction of the path that the pill leaves clear at each end.
+    /// The fraction of the path at each end that the message does not enter.
     clear: f64,
 }
 
-/// The line along which messages flash.
+/// A line between two stores that flashes when a message is sent along it.
 struct Flash {
     line: Element,
-    /// When the last message lit it up, in real milliseconds.
+    /// When the line last flashed, in real milliseconds.
     lit_ms: f64,
-    /// When the next message will light it up, in real milliseconds, if one is scheduled.
+    /// When the line flashes next, in real milliseconds, if a flash is scheduled.
     next_ms: Option<f64>,
 }
 
@@ -120,7 +120,7 @@ impl Scene<'_> {
         self.playing.push(animate(element, &values, &at, self.span));
     }
 
-    /// Moves `element`, and shows it only between its stops.
+    /// Animates the transform and opacity of `element` through the keyframes in `stops`.
     fn animate_position(
         &mut self,
         element: &Element,
@@ -151,7 +151,7 @@ impl Scene<'_> {
         self.playing.push(animate(element, values, &at, self.span));
     }
 
-    fn find_part(&self, name: &str, store: StoreId) -> Option<Element> {
+    fn find_store_element(&self, name: &str, store: StoreId) -> Option<Element> {
         let id = format!("{name}-{}", store.get());
         self.document.get_element_by_id(&id)
     }
@@ -160,7 +160,7 @@ impl Scene<'_> {
 /// Draws and animates messages, timers and the clock.
 #[derive(Default)]
 pub struct Painter {
-    /// The messages and timers that move.
+    /// Computes the positions of messages and timers between frames.
     pub motion: Motion,
     geometry: Option<Geometry>,
     reduced: bool,
@@ -200,7 +200,7 @@ impl Painter {
 
     /// Whether the user prefers reduced motion.
     #[must_use]
-    pub const fn is_reduced(&self) -> bool {
+    pub const fn prefers_reduced_motion(&self) -> bool {
         self.reduced
     }
 
@@ -221,7 +221,8 @@ impl Painter {
         flashes.for_each(|flash| flash.line.remove());
     }
 
-    /// Plays from the virtual time shown at `real_ms` up to the newest frame.
+    /// Starts the animations that lead from the virtual time shown at `real_ms` to the newest
+    /// frame.
     pub fn paint(&mut self, document: &Document, real_ms: f64) {
         let mut play = self.motion.play(real_ms);
         if self.reduced {
@@ -250,8 +251,9 @@ impl Painter {
 
     fn paint_timers(&self, scene: &mut Scene<'_>, frame: &Frame) {
         for store in &frame.stores {
-            let turns = self.motion.timer(store, scene.play);
-            let parts = ["arc-a", "arc-b", "head"].map(|name| scene.find_part(name, store.id));
+            let turns = self.motion.timer_keyframes(store, scene.play);
+            let parts =
+                ["arc-a", "arc-b", "head"].map(|name| scene.find_store_element(name, store.id));
             let ([Some(first), Some(second), Some(head)], [(_, now), ..]) = (parts, &*turns) else {
                 continue;
             };
@@ -283,11 +285,11 @@ impl Painter {
             return;
         };
         self.paint_flashes(scene, &layer, &geometry);
-        self.paint_dots(scene, &layer, &geometry, frame);
-        self.paint_lost(scene, &layer, &geometry, frame);
+        self.paint_in_flight_messages(scene, &layer, &geometry, frame);
+        self.paint_lost_messages(scene, &layer, &geometry, frame);
     }
 
-    fn paint_dots(
+    fn paint_in_flight_messages(
         &mut self,
         scene: &mut Scene<'_>,
         layer: &Element,
@@ -305,7 +307,14 @@ impl Painter {
                     .link_ends(message.from, message.to, LANE)
                     .map(MessagePath::new);
                 let drawn = path.and_then(|path| {
-                    message_shape::create(scene.document, layer, message, path, &self.labels, None)
+                    message_shape::draw_message(
+                        scene.document,
+                        layer,
+                        message,
+                        path,
+                        &self.labels,
+                        None,
+                    )
                 });
                 self.dots.extend(drawn.map(|drawn| (id, drawn)));
             }
@@ -329,14 +338,14 @@ impl Painter {
             let play = scene.play;
             let mut stops = Vec::new();
             if message.sent > play.from {
-                let begins = play.share(message.sent);
+                let begins = play.fraction_at(message.sent);
                 stops.extend([(0.0, 0.0, 0.0), (begins, 0.0, 0.0)]);
             }
             let (begin, end) = (message.sent.max(play.from), end.map(|end| end.min(play.to)));
-            stops.push((play.share(begin), at(begin), 1.0));
+            stops.push((play.fraction_at(begin), at(begin), 1.0));
             match end {
                 Some(end) => {
-                    let (share, position) = (play.share(end), at(end));
+                    let (share, position) = (play.fraction_at(end), at(end));
                     stops.extend([
                         (share, position, 1.0),
                         (share, position, 0.0),
@@ -349,14 +358,15 @@ impl Painter {
         }
     }
 
-    fn paint_lost(
+    fn paint_lost_messages(
         &mut self,
         scene: &mut Scene<'_>,
         layer: &Element,
         geometry: &Geometry,
         frame: &Frame,
     ) {
-        // A frame from before that instant belongs to another run.
+        // A frame older than `self.prepared` belongs to another run, so none of its losses are
+        // hidden.
         let is_other_run = frame.now < self.prepared;
         let is_shown = |lost: &&LostMessage| is_other_run || lost.at > self.prepared;
         let lost = frame
@@ -376,8 +386,14 @@ impl Painter {
             };
             if !self.lost.contains_key(&id) {
                 let (document, reason) = (scene.document, Some(variants::loss_name(lost.reason)));
-                let drawn =
-                    message_shape::create(document, layer, message, path, &self.labels, reason);
+                let drawn = message_shape::draw_message(
+                    document,
+                    layer,
+                    message,
+                    path,
+                    &self.labels,
+                    reason,
+                );
                 self.lost.extend(drawn.map(|drawn| (id, drawn)));
             }
             let Some(drawn) = self.lost.get(&id) else {
@@ -386,9 +402,9 @@ impl Painter {
             let (play, position) = (scene.play, loss_position(geometry, ends, lost.reason));
             let fades = |at: VirtualTime| {
                 let age = at.since(lost.at) as f64 / LOST_RETENTION_US as f64;
-                (play.share(at), position, (1.0 - age * age).max(0.0))
+                (play.fraction_at(at), position, (1.0 - age * age).max(0.0))
             };
-            let begins = play.share(lost.at);
+            let begins = play.fraction_at(lost.at);
             let before = [(0.0, position, 0.0), (begins, position, 0.0)];
             let before = if lost.at > play.from {
                 &before[..]
@@ -416,7 +432,7 @@ impl Painter {
             if !self.flashes.contains_key(&way)
                 && let Some(line) = message_shape::append_element(scene.document, layer, "path")
             {
-                set_attr(&line, "d", &ends.line());
+                set_attr(&line, "d", &ends.svg_path_data());
                 set_attr(&line, "transform", &ends.transform());
                 let (lit_ms, next_ms) = (f64::NEG_INFINITY, None);
                 self.flashes.insert(
@@ -428,12 +444,12 @@ impl Painter {
                     },
                 );
             }
-            let at = begin_ms + scene.play.share(message.sent) * ms;
+            let at = begin_ms + scene.play.fraction_at(message.sent) * ms;
             if let Some(flash) = self.flashes.get_mut(&way).filter(|flash| flash.is_dim(at)) {
                 flash.next_ms = Some(at);
                 set_class(
                     &flash.line,
-                    &message_shape::classes("flash", message, &self.labels, false),
+                    &message_shape::css_classes("flash", message, &self.labels, false),
                 );
             }
         }
@@ -444,12 +460,12 @@ impl Painter {
 }
 
 impl Flash {
-    /// The brightness at a real instant, 0 to 1.
+    /// The brightness at real time `at_ms`, from 0 to 1.
     fn brightness(&self, at_ms: f64) -> f64 {
         (1.0 - (at_ms - self.lit_ms) / FADE_MS).clamp(0.0, 1.0)
     }
 
-    /// Whether a message sent at this instant would make it visibly brighter.
+    /// Whether the line has faded enough at `at_ms` for a new flash to be visible.
     fn is_dim(&self, at_ms: f64) -> bool {
         self.next_ms.is_none() && self.brightness(at_ms) < 0.75
     }
@@ -470,7 +486,7 @@ impl Flash {
     }
 }
 
-/// Removes drawn messages that are gone.
+/// Removes the drawn messages that `should_keep` rejects or that are no longer in `layer`.
 fn retain_drawn(
     drawn: &mut SortedMap<MessageKey, DrawnMessage>,
     layer: &Element,
@@ -485,7 +501,7 @@ fn retain_drawn(
     });
 }
 
-/// Adds a keyframe where the timer is half over: there its ring changes from one half to the other.
+/// Inserts a keyframe where the timer is 50% elapsed, because its ring is drawn as two half arcs.
 fn insert_half_keyframe(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
     let mut all: Vec<(f64, f64)> = Vec::new();
     for &(at, elapsed) in turns {
@@ -501,10 +517,10 @@ fn insert_half_keyframe(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
     all
 }
 
-/// Where on its path a message was lost, 0 to 1.
+/// The position at which a lost message is drawn, as a fraction of its path from 0 to 1.
 fn loss_position(geometry: &Geometry, (a, b): (Point, Point), reason: LossReason) -> f64 {
     match reason {
-        LossReason::Cut => geometry.partition_share(a, b).unwrap_or(0.5),
+        LossReason::Cut => geometry.partition_crossing(a, b).unwrap_or(0.5),
         LossReason::Random | LossReason::User => 0.5,
         LossReason::Full => 0.06,
         LossReason::Down => 0.94,

@@ -28,9 +28,9 @@ extern "C" {
 /// When an animation starts and how long it takes.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Span {
-    /// Its start in real milliseconds, by the page's clock.
+    /// The start time in real milliseconds, on the `performance.now()` clock.
     pub begin_ms: f64,
-    /// Its duration in real milliseconds.
+    /// The duration in real milliseconds.
     pub ms: f64,
 }
 
@@ -49,8 +49,8 @@ impl Span {
 /// A property, and its value at each keyframe.
 pub type Values<'a> = (&'static str, &'a [String]);
 
-/// The factor by which an animation outlasts its changes. Finishing runs a script, so this lets the
-/// next animation replace it first.
+/// The factor by which an animation's duration is padded. A finishing animation triggers script
+/// execution, so the padding lets the next animation replace it before it finishes.
 const DURATION_FACTOR: f64 = 2.0;
 
 /// Animates properties of `element` during `span`. The final values persist until the animation is

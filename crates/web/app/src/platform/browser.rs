@@ -26,7 +26,7 @@ const WELCOME_KEY: &str = "raft-playground-welcome";
 const LESSON_KEY: &str = "raft-playground-lesson";
 /// Maximum size of a recording, in bytes.
 const MAX_RECORDING_BYTES: f64 = 64e6;
-/// The magic bytes of a recording and of a WebAssembly module.
+/// The magic bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
 const MODULE_MAGIC: &[u8] = b"\0asm";
 /// The magic bytes of a run saved by *Run your own Raft*.
@@ -132,7 +132,7 @@ pub fn resolve_url(file: &str) -> Result<String, JsValue> {
 
 /// The page's URL with `part` appended, or `None` if it cannot be resolved.
 #[must_use]
-pub fn url_with(part: &str) -> Option<String> {
+pub fn page_url_with_suffix(part: &str) -> Option<String> {
     resolve_url(&format!("./{part}")).ok()
 }
 
@@ -217,8 +217,8 @@ pub fn initial_projector_mode() -> bool {
     load_preference(PROJECTOR_KEY).as_deref() == Some("on")
 }
 
-/// Whether to show the welcome: by default, until the user dismisses it in this browser. Tests must
-/// opt in.
+/// Whether to show the welcome card. By default it is shown until the user dismisses it in this
+/// browser. Tests must opt in.
 #[must_use]
 pub fn should_show_welcome(setup: &Setup) -> bool {
     let is_new = || !setup.hooks && load_preference(WELCOME_KEY).is_none();
@@ -260,8 +260,8 @@ pub fn apply_theme(theme: Theme) {
     set_root_attribute("data-theme", theme.name());
 }
 
-/// Performs effects that need only the browser.
-pub fn run_effects(effect: &Effect) {
+/// Performs `effect` if it needs only browser APIs, and ignores it otherwise.
+pub fn run_effect(effect: &Effect) {
     match effect {
         Effect::Theme(theme) => {
             save_preference(THEME_KEY, theme.name());
@@ -378,7 +378,7 @@ pub fn pasted_text(event: &PasteEvent) -> String {
 pub enum Chosen {
     /// A recording of the playground.
     Recording(Vec<u8>),
-    /// The text of a scenario. Its name ends with `.toml`.
+    /// The contents of a scenario file, recognized by its `.toml` extension.
     Scenario(String),
     /// A WebAssembly module, presumably the user's own Raft, or a saved run of one.
     Program(Array),
@@ -394,7 +394,7 @@ pub fn chosen_files(event: &web_sys::Event) -> Option<Array> {
 }
 
 /// Reads the files that the user chose in a file input.
-pub fn read_chosen(event: &web_sys::Event, callback: impl FnOnce(Chosen) + 'static) {
+pub fn read_chosen_files(event: &web_sys::Event, callback: impl FnOnce(Chosen) + 'static) {
     if let Some(files) = chosen_files(event) {
         open_files(&files, callback);
     }
@@ -496,7 +496,7 @@ pub fn fetch(file: impl Into<String>, callback: impl FnOnce(Option<String>) + 's
     spawn_local(async move { callback(fetch_text(&file).await.ok().flatten()) });
 }
 
-/// Fetches text files next to the page. `callback` gets `None` if any of them is unavailable.
+/// Fetches text files relative to the page. `callback` receives `None` if any of them fails.
 pub fn fetch_all(files: Vec<String>, callback: impl FnOnce(Option<Vec<String>>) + 'static) {
     let all = async move {
         let mut texts = Vec::new();

@@ -1,4 +1,4 @@
-//! Notices when the user points at a term that has an explanation, or focuses it.
+//! Detects when the user hovers over or focuses a term that has an explanation.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -12,8 +12,8 @@ use crate::{
     state::explanation::{Explanation, Topic},
 };
 
-/// Calls `explain` whenever the explained term changes, for as long as the page exists.
-pub fn listen(explain: Callback<Option<Explanation>>) {
+/// Installs permanent listeners that call `explain` whenever the hovered or focused term changes.
+pub fn install_listeners(explain: Callback<Option<Explanation>>) {
     let last = Rc::new(RefCell::new(None));
     let on_pointer = move |event: Event| {
         let target = event.target().and_then(|target| target.dyn_into().ok());
@@ -23,7 +23,7 @@ pub fn listen(explain: Callback<Option<Explanation>>) {
         }
     };
     let on_pointer = Rc::new(on_pointer);
-    // A tap also creates pointer events.
+    // Touch needs no listener of its own, because a tap also fires pointer events.
     for name in ["pointerover", "focusin", "focusout"] {
         let on_pointer = Rc::clone(&on_pointer);
         browser::listen(name, move |event: Event| on_pointer(event));
@@ -53,7 +53,7 @@ fn explanation_for(target: &Element) -> Option<Explanation> {
     let element = target.closest("[data-about]").ok().flatten()?;
     let topic = topic_of(&element)?;
     let area = measure::area_of(&element);
-    let page = measure::area("app").map_or(0.0, |page| page.size.y);
+    let page = measure::area_by_id("app").map_or(0.0, |page| page.size.y);
     let is_low = area.corner.y > page * 0.6;
     Some(Explanation {
         topic,

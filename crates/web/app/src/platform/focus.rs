@@ -6,11 +6,11 @@ use web_sys::{HtmlElement, KeyboardEvent, MouseEvent, NodeList};
 
 use crate::platform::browser;
 
-/// Dialogs and menus.
+/// Matches dialogs and menus.
 const OVERLAY_SELECTOR: &str = ".dialog, .menu";
-/// Elements that the Tab key reaches.
+/// Matches the elements that the Tab key can focus.
 const TAB_STOP_SELECTOR: &str = "a[href], button, input, select, textarea, [tabindex]";
-/// Groups in which arrow keys move the focus, and their items.
+/// Matches the groups in which the arrow keys move the focus. `ITEM_SELECTOR` matches their items.
 const GROUP_SELECTOR: &str = ".menu, [role=radiogroup], [role=tablist]";
 const ITEM_SELECTOR: &str = "button.mi, summary.mi, [role=radio], [role=tab]";
 
@@ -20,7 +20,7 @@ pub struct SavedFocus(Option<HtmlElement>);
 
 impl SavedFocus {
     /// Moves the focus into a dialog or menu that has just opened.
-    pub fn enter(&mut self) {
+    pub fn enter_overlay(&mut self) {
         let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
             return;
         };
@@ -35,23 +35,23 @@ impl SavedFocus {
     }
 
     /// Restores the focus after the last dialog or menu closes.
-    pub fn leave(&mut self) {
+    pub fn leave_overlay(&mut self) {
         if let Some(element) = self.0.take().filter(|element| element.is_connected()) {
             let _ = element.focus();
         }
     }
 }
 
-/// Focuses the blocking screen, but none of its buttons: a user who is typing would press it by
-/// accident.
-pub fn enter_blocking_screen() {
+/// Focuses the blocking screen rather than one of its buttons, which a user who is typing could
+/// press by accident.
+pub fn focus_blocking_screen() {
     if let Some(blocking_screen) = query_first(".blocking-screen") {
         focus_container(&blocking_screen);
     }
 }
 
 /// Focuses the first element that matches `selector`, and returns it.
-pub(super) fn focus(selector: &str) -> Option<HtmlElement> {
+pub(super) fn focus_first_match(selector: &str) -> Option<HtmlElement> {
     query_first(selector).filter(|element| element.focus().is_ok())
 }
 
@@ -71,7 +71,7 @@ fn active_element() -> Option<HtmlElement> {
     (element.tag_name() != "BODY").then_some(element)
 }
 
-/// Removes the focus from a button after a click with a pointer. Otherwise Space would press it
+/// Removes the focus from a button after a pointer click, so that Space does not press the button
 /// again.
 pub fn release_focus(click: &MouseEvent) {
     // Keyboard-triggered clicks have a `detail` of 0.
@@ -91,13 +91,13 @@ pub fn handle_navigation_key(event: &KeyboardEvent) -> bool {
     match event.key().as_str() {
         "Tab" => trap_tab(event.shift_key()),
         "ArrowRight" | "ArrowDown" => {
-            move_in_group(|at, count| at.map_or(0, |at| (at + 1) % count))
+            move_focus_in_group(|at, count| at.map_or(0, |at| (at + 1) % count))
         }
         "ArrowLeft" | "ArrowUp" => {
-            move_in_group(|at, count| at.map_or(count - 1, |at| (at + count - 1) % count))
+            move_focus_in_group(|at, count| at.map_or(count - 1, |at| (at + count - 1) % count))
         }
-        "Home" => move_in_group(|_, _| 0),
-        "End" => move_in_group(|_, count| count - 1),
+        "Home" => move_focus_in_group(|_, _| 0),
+        "End" => move_focus_in_group(|_, count| count - 1),
         _ => false,
     }
 }
@@ -127,7 +127,7 @@ fn trap_tab(back: bool) -> bool {
 
 /// Focuses another item of the group. Tabs and radio buttons take effect at once, as ARIA requires
 /// for their roles.
-fn move_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
+fn move_focus_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
     let Some(focused) = active_element() else {
         return false;
     };
@@ -151,7 +151,7 @@ fn move_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
     true
 }
 
-/// Whether an element is rendered, that is, not inside a closed group.
+/// Whether an element is rendered and not inside a collapsed `<details>` element.
 fn is_visible(element: &HtmlElement) -> bool {
     let folded = element.closest("details:not([open]) > :not(summary)");
     element.offset_parent().is_some() && folded.ok().flatten().is_none()

@@ -37,7 +37,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
         }
     }
 
-    /// Sends something that cannot be encoded, such as a compiled program.
+    /// Sends a JavaScript value that cannot be serialized, such as a compiled program.
     pub fn send_value(&mut self, value: &JsValue) {
         if let Some(client) = self.start() {
             client.send_value(value);
@@ -70,7 +70,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
         self.client = None;
     }
 
-    /// Starts the worker unless it is running. Returns `None` if the browser allows no worker.
+    /// Starts the worker unless it is already running. Returns `None` if it cannot be spawned.
     pub fn start(&mut self) -> Option<&Client<Req, Resp>> {
         if self.client.is_none() {
             let answers = self.answers.clone();

@@ -1,5 +1,5 @@
-//! The page's side of `?hooks=1`, through which tests talk to the conductor. Only tests load the
-//! module that converts the messages to JSON, `tests/src/hooks.rs`.
+//! The page's side of the test hooks (`?hooks=1`), through which tests send messages to the
+//! conductor. Only tests load the module that converts the messages to JSON, `tests/src/hooks.rs`.
 
 use js_sys::{ArrayBuffer, Function, Object, Reflect};
 use port::memory;
@@ -11,16 +11,16 @@ use crate::platform::browser;
 
 /// The first request id used by hooks. The page uses lower ids.
 pub const FIRST_REQUEST_ID: RequestId = 0x8000_0000;
-/// The property of `window` that both sides share. It has `send` and `receive`, which take bytes,
-/// and `frame`, the bytes of the newest frame.
+/// The name of the `window` property shared by the page and the tests. The object has the functions
+/// `send` and `receive`, which take bytes, and `frame`, the bytes of the newest frame.
 pub const PORT: &str = "playgroundPort";
 
-/// The page's side of the hooks.
+/// The object through which tests exchange messages with the conductor.
 #[derive(Debug, Clone)]
 pub struct Hooks(Object);
 
 impl Hooks {
-    /// Installs the page's side. Messages to the conductor go to `send`.
+    /// Exposes the hooks on `window`. Messages from tests to the conductor are passed to `send`.
     #[must_use]
     pub fn install(send: Callback<ArrayBuffer>) -> Self {
         let hooks = Self(Object::new());

@@ -10,7 +10,7 @@ use crate::{
     state::{State, appearance::Lang},
 };
 
-/// The Fluent files of the route, without their language and extension.
+/// The Fluent files of the lab page, without their language tag and extension.
 const LOCALE_FILES: [&str; 2] = ["own-raft", "checker"];
 /// A worker that has not replied for this long is considered hung, in real milliseconds.
 const HANG_TIMEOUT_MS: f64 = 10_000.0;
@@ -24,7 +24,7 @@ pub struct Worker {
 }
 
 impl Worker {
-    /// The worker starts with the first request.
+    /// Creates the handle. The worker is not started until the first request.
     #[must_use]
     pub fn new(replies: Callback<Result<Vec<FromLab>, String>>) -> Self {
         Self {
@@ -53,8 +53,8 @@ impl Worker {
         }
     }
 
-    /// Servers that the user controls run in the worker, so an infinite loop in them blocks it. If
-    /// the user then leaves the run, the worker is replaced.
+    /// Terminates the worker if it is hung and the user is leaving the run. The user's servers run
+    /// in the worker, so an infinite loop in their code blocks it.
     fn restart_if_hung(&mut self, leaves_run: bool) {
         let now = browser::now_ms();
         let since = *self.waiting_since_ms.get_or_insert(now);
@@ -67,12 +67,12 @@ impl Worker {
 
 /// Whether a batch of replies can contain a new frame.
 #[must_use]
-pub fn moves_stage(replies: &[FromLab]) -> bool {
+pub fn may_contain_frame(replies: &[FromLab]) -> bool {
     let moves = |reply| matches!(reply, &FromLab::Watch(..) | &FromLab::Conductor(_));
     replies.iter().any(moves)
 }
 
-/// The style sheet and the texts of the route.
+/// The style sheet and translations of the lab page, which are fetched on demand.
 #[derive(Default)]
 pub struct Assets {
     pub style: AttrValue,
@@ -83,8 +83,8 @@ pub struct Assets {
 }
 
 impl Assets {
-    /// Fetches the files when the route is shown or its language changes. A failed download is
-    /// repeated when the user opens the route again.
+    /// Fetches the files when the lab page is opened or the language changes. A failed download is
+    /// retried when the user opens the page again.
     pub fn fetch(&mut self, state: &State, fetched: Callback<(Lang, Option<Vec<String>>)>) {
         let lang = state.appearance.lang;
         if !state.setup.own_raft {
@@ -98,7 +98,8 @@ impl Assets {
         }
     }
 
-    /// Takes the result of [`Self::fetch`]. After a failure, the previous texts remain.
+    /// Stores the files downloaded by [`Self::fetch`]. After a failure, the previous translations
+    /// are kept.
     pub fn receive(&mut self, lang: Lang, files: Option<&[String]>) {
         if self.requested != Some(lang) {
             return;
@@ -111,7 +112,7 @@ impl Assets {
     }
 }
 
-/// Moves the focus to the heading of a new page, and to a new answer.
+/// Moves the focus to the page heading after navigation, and to each new *Why?* answer.
 #[derive(Default)]
 pub struct Focus {
     page: Option<&'static str>,
@@ -123,11 +124,11 @@ impl Focus {
         let is_shown = state.setup.own_raft && assets.locale.is_some();
         let page = is_shown.then(|| state.lab.page_name());
         if std::mem::replace(&mut self.page, page) != page {
-            focus::focus("#own-raft h1");
+            focus::focus_first_match("#own-raft h1");
         }
         let answer = state.lab.answer_number();
         if std::mem::replace(&mut self.answer, answer) != answer
-            && let Some(answer) = focus::focus(".own-answer[tabindex]")
+            && let Some(answer) = focus::focus_first_match(".own-answer[tabindex]")
         {
             answer.scroll_into_view();
         }

@@ -1,5 +1,5 @@
-//! Positions and sizes in the page's own pixels. For a projector the page is enlarged, but browsers
-//! report pointers and boxes in window pixels.
+//! Measures positions and sizes in unzoomed page pixels. Projector mode zooms the page, but
+//! browsers report pointer positions and bounding boxes in window pixels.
 
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{Element, HtmlElement, MouseEvent, ResizeObserver};
@@ -7,17 +7,17 @@ use yew::Callback;
 
 use crate::{platform::browser, state::geometry::Point};
 
-/// The box of an element.
+/// The bounding box of an element, in page pixels.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Area {
-    /// Its upper left corner.
+    /// The top left corner.
     pub corner: Point,
-    /// Its width and height.
+    /// The width and height.
     pub size: Point,
 }
 
-/// How many window pixels one page pixel takes.
-fn zoom() -> f64 {
+/// The number of window pixels per page pixel.
+fn zoom_factor() -> f64 {
     let app = browser::document().get_element_by_id("app");
     let app = app.and_then(|app| app.dyn_into::<HtmlElement>().ok());
     let ratio = app.map(|app| {
@@ -27,32 +27,32 @@ fn zoom() -> f64 {
     ratio.filter(|ratio| *ratio > 0.0).unwrap_or(1.0)
 }
 
-/// The area of the element with this id, if it exists.
+/// The bounding box of the element with this id, or `None` if there is no such element.
 #[must_use]
-pub fn area(id: &str) -> Option<Area> {
+pub fn area_by_id(id: &str) -> Option<Area> {
     let element = browser::document().get_element_by_id(id)?;
     Some(area_of(&element))
 }
 
-/// The area of an element.
+/// The bounding box of `element`, in page pixels.
 #[must_use]
 pub fn area_of(element: &Element) -> Area {
-    let (rect, zoom) = (element.get_bounding_client_rect(), zoom());
+    let (rect, zoom) = (element.get_bounding_client_rect(), zoom_factor());
     Area {
         corner: Point::new(rect.left() / zoom, rect.top() / zoom),
         size: Point::new(rect.width() / zoom, rect.height() / zoom),
     }
 }
 
-/// The position of a pointer.
+/// The pointer position of `event`, in page pixels.
 #[must_use]
-pub fn pointer(event: &MouseEvent) -> Point {
-    let zoom = zoom();
+pub fn pointer_position(event: &MouseEvent) -> Point {
+    let zoom = zoom_factor();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
     Point::new(x / zoom, y / zoom)
 }
 
-/// Reports when the element with this id changes its size, even if the element was replaced.
+/// Observes the size of the element with a given id, even after the element is replaced.
 #[derive(Debug)]
 pub struct SizeObserver {
     id: &'static str,
@@ -61,7 +61,8 @@ pub struct SizeObserver {
 }
 
 impl SizeObserver {
-    /// Calls `changed` after the first [`Self::observe`].
+    /// Creates an observer that calls `changed` on every resize, once [`Self::observe`] has been
+    /// called.
     #[must_use]
     pub fn new(id: &'static str, changed: Callback<()>) -> Self {
         let on_resize = Closure::<dyn Fn()>::new(move || changed.emit(())).into_js_value();
@@ -72,7 +73,8 @@ impl SizeObserver {
         }
     }
 
-    /// Finds the element again, because another one may have replaced it.
+    /// Looks up the element by id and observes it. Call this after each render, which may replace
+    /// the element.
     pub fn observe(&mut self) {
         let found = browser::document().get_element_by_id(self.id);
         if found == self.element {

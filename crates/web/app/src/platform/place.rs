@@ -1,4 +1,5 @@
-//! Keeps the user's place in `sessionStorage`, so each tab has its own for each URL.
+//! Saves the user's view state (layout, selection, shown moment) in `sessionStorage`, per tab and
+//! URL.
 
 use js_sys::Reflect;
 use web_sys::Storage;
@@ -10,7 +11,7 @@ fn storage_and_key() -> Option<(Storage, String)> {
     Some((window().session_storage().ok()??, key))
 }
 
-/// Saves the place. If the storage is full or blocked, a reload starts as the URL says.
+/// Saves the view state. If the storage is full or blocked, a reload starts from the URL alone.
 pub fn save(place: Option<Place>) {
     if let Some((place, (storage, key))) = place.zip(storage_and_key()) {
         let _ = storage.remove_item(&key);
@@ -18,12 +19,13 @@ pub fn save(place: Option<Place>) {
     }
 }
 
-/// The saved place after a reload, *Back* or *Forward*. A link always starts as its URL says.
+/// Loads the saved view state after a reload or a history navigation. Returns `None` if the page
+/// was opened by a link.
 #[must_use]
 pub fn load() -> Option<Place> {
     let (storage, key) = storage_and_key()?;
     let text = storage.get_item(&key).ok()??;
-    // A place that crashes the page must not do so again after the next reload.
+    // Remove the entry first, so that a state that crashes the page cannot cause a crash loop.
     storage.remove_item(&key).ok()?;
     let entries = window().performance()?.get_entries_by_type("navigation");
     let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?;

@@ -6,7 +6,7 @@ use web_sys::Element;
 
 use crate::platform::{browser, measure};
 
-/// The part of a panel that scrolls.
+/// Matches the scrollable part of a panel.
 const PANEL_SELECTOR: &str = ".ls-body";
 /// The space around a revealed element, in pixels.
 const MARGIN_PX: f64 = 8.0;
@@ -35,7 +35,7 @@ impl Revealed {
     }
 }
 
-/// Scrolls only the panel. The browser's own function would scroll the page as well.
+/// Scrolls the enclosing panel to show `element`. `scrollIntoView` would also scroll the page.
 fn scroll_into_panel(element: &Element) {
     let Some(panel) = element.closest(PANEL_SELECTOR).ok().flatten() else {
         return;

@@ -21,12 +21,12 @@ enum TouchState {
     Idle,
     /// A store is being pressed: the touch's sequence number and its position in pixels.
     Pressing(u32, i32, i32),
-    /// The menu is open, and the finger is still down.
+    /// The long press has opened the menu, and the finger is still down.
     Done,
 }
 
 /// Installs permanent listeners that detect long presses.
-pub fn listen() {
+pub fn listen_for_long_press() {
     let finger = Rc::new(Cell::new(TouchState::Idle));
     let count = Rc::new(Cell::new(0));
     let down = finger.clone();
@@ -66,7 +66,7 @@ pub fn listen() {
             }
         });
     }
-    // The browser's own events for the same touch would close the menu again.
+    // Suppress the native events for the same touch, which would close the menu again.
     for name in ["click", "contextmenu"] {
         let after = finger.clone();
         browser::listen(name, move |event: Event| {

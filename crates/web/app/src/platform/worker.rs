@@ -1,4 +1,4 @@
-//! The conductor's worker.
+//! The page's connection to the worker that runs the conductor.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -14,7 +14,7 @@ use crate::{
     update::Event,
 };
 
-/// The property of the window with the worker that `early.js` started.
+/// The `window` property that holds the worker started by `early.js`.
 const EARLY_WORKER_PROPERTY: &str = "conductor";
 const WORKER_SCRIPT: &str = "worker.js";
 /// Number of messages between garbage collections. Rendering each one leaves about 250 KB of
@@ -65,7 +65,7 @@ impl Link {
 
     /// Terminates the worker and its stores.
     pub fn stop(&mut self) {
-        // The worker that `early.js` started may no longer be wanted.
+        // Also terminate the worker that `early.js` started, if it has not been taken yet.
         take_early_worker("");
         if let Some(running) = self.running.take() {
             let (page, on_visibility_change) = (browser::document(), &running.on_visibility_change);
@@ -75,11 +75,11 @@ impl Link {
     }
 
     /// Passes the bytes of every message to `receiver` from now on.
-    pub fn tap(&self, receiver: Callback<ArrayBuffer>) {
+    pub fn set_tap(&self, receiver: Callback<ArrayBuffer>) {
         self.tap.replace(Some(receiver));
     }
 
-    /// Whether a tap is installed.
+    /// Whether a subscriber to the raw messages is installed.
     #[must_use]
     pub fn is_tapped(&self) -> bool {
         self.tap.borrow().is_some()
@@ -152,7 +152,7 @@ fn take_early_worker(role: &str) -> Option<Worker> {
     None
 }
 
-/// The messages that this worker sent before the page listened.
+/// The messages that `worker` sent before the page installed its listener.
 fn early_messages(worker: &Worker) -> Vec<JsValue> {
     let buffered = Reflect::get(worker, &JsValue::from_str("buffered"));
     let buffered = buffered

@@ -1,11 +1,11 @@
-//! The only stateful component: it holds the state, listens to events, and renders.
+//! The root component, which holds the state, handles events and renders the page.
 
 use js_sys::{ArrayBuffer, Uint8Array};
 use lab_protocol::{StageRequest, ToLab};
 use protocol::{
     FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
-    watched::JUMP_US,
+    watched::MAX_PLAYBACK_STEP_US,
 };
 use types::frame::{Frame, MAX_FRAME_ARRIVALS};
 use wasm_bindgen::{JsCast, closure::Closure};
@@ -29,12 +29,12 @@ use crate::{
         page::Overlay,
     },
     update::{COURSE_FILES, ClusterMsg, Effect, Event as PageEvent, Msg, PageMsg},
-    view::{context::ViewContext, embed, own_log::open_files, page},
+    view::{context::ViewContext, embed, own_log::chosen_files_handler, render_page},
 };
 
-/// Real milliseconds until the page asks for the next frame while virtual time passes.
-/// [`crate::animation`] moves things in between, and each frame contains everything since the last
-/// one.
+/// The interval between frame requests while virtual time runs, in real milliseconds.
+/// [`crate::animation`] interpolates between frames, and each frame contains all events since the
+/// previous one.
 const FRAME_INTERVAL_MS: i32 = 145;
 /// The frame interval with reduced motion, where nothing moves between frames.
 const REDUCED_MOTION_INTERVAL_MS: i32 = 290;
@@ -42,28 +42,29 @@ const REDUCED_MOTION_INTERVAL_MS: i32 = 290;
 const FAST_INTERVAL_MS: i32 = 28;
 /// Delay before retrying a failed locale download, in real milliseconds.
 const RETRY_DELAY_MS: i32 = 3_000;
-/// A cluster counts as new for this many real milliseconds.
-const NEW_CLUSTER_MS: u64 = 5_000;
-/// The interval in real milliseconds and the number of polls while virtual time is paused. A disk
-/// may still finish a write.
+/// How long a cluster is considered new after it starts, in real milliseconds.
+const NEW_CLUSTER_AGE_MS: u64 = 5_000;
+/// The interval between polls while virtual time is paused, in real milliseconds. The page polls
+/// `POLL_COUNT` times, because a disk write may still complete.
 const POLL_INTERVAL_MS: i32 = 1_000;
 const POLL_COUNT: u32 = 3;
 /// The interval between playback steps, in real milliseconds.
 const PLAYBACK_STEP_MS: i32 = 100;
-/// Narrower windows get the small layout, in pixels.
-const SMALL_WIDTH: f64 = 1_024.0;
-/// The same threshold for an embed, whose stage takes the full width.
+/// Windows narrower than this many pixels use the small layout.
+const SMALL_LAYOUT_WIDTH: f64 = 1_024.0;
+/// Embeds narrower than this many pixels use the small layout.
 const SMALL_EMBED_WIDTH: f64 = 600.0;
 /// Maximum window height at which the dock starts collapsed, in pixels.
-const LOW_HEIGHT: f64 = 740.0;
+const COLLAPSED_DOCK_MAX_HEIGHT: f64 = 740.0;
 
-/// An event of the component.
+/// A message handled by the root component.
 pub enum AppMsg {
-    /// An event for the state.
+    /// An event that updates the page state.
     Page(PageEvent),
-    /// A key was pressed. The state decides what it does.
+    /// A key was pressed.
     Key(KeyboardEvent),
-    /// The page may ask for the next frame, if the frame with this number is still the newest.
+    /// Requests the next frame from the conductor, if the frame with this number is still the
+    /// newest.
     Credit(u32),
     /// A poll while paused: the number of the last frame, and the remaining polls.
     Poll(u32, u32),
@@ -71,19 +72,19 @@ pub enum AppMsg {
     Measure,
     /// The page became visible or hidden.
     VisibilityChanged,
-    /// The locale file of a language has arrived; `None` if that failed.
+    /// The download of a language's locale file finished. The text is `None` on failure.
     Locale(Lang, Option<String>),
-    /// The deferred texts have arrived; `None` if that failed.
+    /// The download of the deferred translations finished. The text is `None` on failure.
     More(Lang, Option<String>),
     /// Retry fetching the deferred texts.
     FetchMore,
-    /// The explanations of terms in a language have arrived; `None` if that failed.
+    /// The download of the term explanations finished. The text is `None` on failure.
     Terms(Lang, Option<String>),
-    /// The files of *Run your own Raft* have arrived; `None` if that failed.
+    /// The download of the lab page's assets finished. The files are `None` on failure.
     LabFiles((Lang, Option<Vec<String>>)),
     /// A message for the lesson worker.
     Lesson(ToLesson),
-    /// A hook sends these bytes to the conductor.
+    /// An encoded message from a test hook to the conductor.
     Hook(ArrayBuffer),
 }
 
@@ -97,7 +98,7 @@ pub struct App {
     has_checker_texts: bool,
     /// The explanations of terms. They are fetched when the user opens the first one.
     terms: Option<Locale>,
-    /// Whether the first texts are still being fetched. The page stays empty until then.
+    /// Whether the initial locale file is still loading. The page stays empty until it arrives.
     is_loading_locale: bool,
     fetched: Callback<(Lang, Option<String>)>,
     page: Callback<PageEvent>,
@@ -111,7 +112,7 @@ pub struct App {
     lab_focus: lab::Focus,
     /// The host page, if this is an embed.
     host_window: Option<HostWindow>,
-    /// The number of the last notice logged to the console.
+    /// The sequence number of the last notice logged to the console.
     warned: u64,
     painter: Painter,
     stage: measure::SizeObserver,
@@ -119,7 +120,8 @@ pub struct App {
     frames: u32,
     /// Whether the conductor waits for permission to send the next frame.
     owes_credit: bool,
-    /// The dialog or menu at the last rendering, and whether there was a blocking screen.
+    /// The dialog or menu that was open at the last render, and whether the blocking screen was
+    /// shown.
     last_overlay: (Option<Overlay>, bool),
     before: focus::SavedFocus,
     revealed: Revealed,
@@ -272,7 +274,7 @@ impl Component for App {
         let send = ctx
             .link()
             .callback(|msg: Msg| AppMsg::Page(PageEvent::Msg(msg)));
-        page(ViewContext {
+        render_page(ViewContext {
             state: &self.state,
             locale: &self.locale,
             terms: self.terms.as_ref(),
@@ -322,11 +324,11 @@ impl App {
             _ => {}
         }
         let is_watched = matches!(&event, PageEvent::Lab(replies)
-            if replies.as_deref().is_ok_and(lab::moves_stage));
+            if replies.as_deref().is_ok_and(lab::may_contain_frame));
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_terms(ctx);
         }
-        let was_playing = self.state.shows_watched() && self.state.is_playing_recording();
+        let was_playing = self.state.shows_watched_run() && self.state.is_playing_recording();
         self.dispatch(event);
         if is_watched || was_playing && !self.state.is_playing_recording() {
             self.move_to_frame(ctx);
@@ -338,12 +340,12 @@ impl App {
     fn move_to_frame(&mut self, ctx: &Context<Self>) {
         if let Some(frame) = self.state.frame.clone() {
             let before = self.painter.motion.newest().map(|before| before.now);
-            if before.is_some_and(|before| frame.now.since(before) > JUMP_US) {
+            if before.is_some_and(|before| frame.now.since(before) > MAX_PLAYBACK_STEP_US) {
                 self.painter.motion.reset();
             }
             self.painter.motion.push_frame(frame, browser::now_ms());
         }
-        if !self.state.running() {
+        if !self.state.is_running() {
             // No further frame will arrive to update the clock.
             self.schedule_poll(ctx, PLAY_MS as i32 + 1, 1);
         }
@@ -363,8 +365,8 @@ impl App {
         } else if is_replayed {
             self.move_to_frame(ctx);
         }
-        // An answer is shown together with the next frame if one is expected.
-        let waits = is_answer && self.state.running();
+        // While the cluster runs, skip rendering a query's answer: the next frame will show it.
+        let waits = is_answer && self.state.is_running();
         !waits && !browser::document().hidden()
     }
 
@@ -385,7 +387,7 @@ impl App {
             let credit = ctx.link().callback(move |()| AppMsg::Credit(nth));
             browser::set_timeout(self.frame_interval_ms(&frame), move || credit.emit(()));
         } else {
-            // The next frame is sent when something happens.
+            // While paused, grant credit immediately. The conductor sends a frame only on a change.
             self.grant_credit();
             self.schedule_poll(ctx, PLAY_MS as i32 + 1, POLL_COUNT);
         }
@@ -393,9 +395,9 @@ impl App {
 
     /// How long to wait before asking for the next frame, in real milliseconds.
     fn frame_interval_ms(&self, frame: &Frame) -> i32 {
-        let is_new = frame.pace.real_ms < NEW_CLUSTER_MS && self.state.leader().is_none();
+        let is_new = frame.pace.real_ms < NEW_CLUSTER_AGE_MS && self.state.leader().is_none();
         let is_full = frame.facts_skipped > 0 || frame.arrived.len() == MAX_FRAME_ARRIVALS;
-        let is_reduced = self.painter.is_reduced();
+        let is_reduced = self.painter.prefers_reduced_motion();
         match is_full || (is_new && !is_reduced) {
             true => FAST_INTERVAL_MS,
             false if is_reduced => REDUCED_MOTION_INTERVAL_MS,
@@ -433,7 +435,7 @@ impl App {
             .any(|effect| matches!(effect, Effect::Send(_)));
         self.run_effects(effects);
         if by_user && sends {
-            // The user sees the result of an action at once.
+            // Allow the next frame now, so that the user sees the action's result immediately.
             self.grant_credit();
         }
     }
@@ -455,7 +457,7 @@ impl App {
                 }
                 Effect::Lesson(message) => {
                     if matches!(**message, ToLesson::Line { .. } | ToLesson::Goal(_)) {
-                        self.follow_cluster();
+                        self.forward_to_lesson_worker();
                     }
                     self.lesson.send(message);
                 }
@@ -465,7 +467,7 @@ impl App {
                     self.post_to_host(&host::response(*ask, Err(&reason)));
                 }
                 Effect::SendLinkToHost(ask, fragment) => {
-                    let link = browser::url_with(fragment).unwrap_or_default();
+                    let link = browser::page_url_with_suffix(fragment).unwrap_or_default();
                     self.post_to_host(&host::response(*ask, Ok(&host::quote_json(&link))));
                 }
                 Effect::FetchLessons => {
@@ -478,7 +480,7 @@ impl App {
                     }
                 }
                 Effect::FetchLesson(id, step) => self.begin_lesson(id, *step),
-                Effect::FetchFile(address) => self.read_file(address),
+                Effect::FetchFile(address) => self.fetch_custom_file(address),
                 Effect::FetchScene(id) => {
                     let page = self.page.clone();
                     browser::fetch(format!("scenarios/{id}.toml"), move |text| {
@@ -491,18 +493,18 @@ impl App {
                         page.emit(PageEvent::Recording(result));
                     });
                 }
-                Effect::StartWorker => self.link.start(self.state.role()),
+                Effect::StartWorker => self.link.start(self.state.worker_role()),
                 Effect::StopWorker => self.link.stop(),
                 Effect::Lang(lang) => {
                     self.set_language(*lang);
-                    browser::run_effects(&effect);
+                    browser::run_effect(&effect);
                 }
-                other => browser::run_effects(other),
+                other => browser::run_effect(other),
             }
         }
     }
 
-    /// Sends a message to the conductor, or to the lab worker while it serves the shown run.
+    /// Sends a message to the conductor, or to the lab worker if that provides the shown run.
     fn send(&mut self, message: &ToConductor) {
         let is_about_run = matches!(
             message,
@@ -517,21 +519,22 @@ impl App {
         self.lab.send(&request);
     }
 
-    /// Fetches a file of lessons. `make` turns its name and text into a message for the worker.
+    /// Fetches a file from `scenarios/`. `make` turns its name and content into a message for the
+    /// lesson worker.
     fn fetch_for_lesson(
         &self,
         file: &str,
         make: impl FnOnce(String, String) -> ToLesson + 'static,
     ) {
         let (to_lesson, name) = (self.to_lesson.clone(), file.to_owned());
-        // A missing file counts as empty, and the worker reports the error.
+        // A missing file is treated as empty, and the worker reports the error.
         browser::fetch(format!("scenarios/{file}"), move |text| {
             to_lesson.emit(make(name, text.unwrap_or_default()));
         });
     }
 
-    /// Fetches a custom file and passes it to the lesson worker.
-    fn read_file(&self, address: &str) {
+    /// Fetches a custom scenario or playlist file and passes it to the lesson worker.
+    fn fetch_custom_file(&self, address: &str) {
         let to_lesson = self.to_lesson.clone();
         let named = (address != OWN_FILE).then(|| address.to_owned());
         browser::fetch_file(address, move |text| {
@@ -544,7 +547,7 @@ impl App {
 
     /// Starts a lesson.
     fn begin_lesson(&mut self, id: &str, step: usize) {
-        self.follow_cluster();
+        self.forward_to_lesson_worker();
         if is_file(id) {
             let to_lesson = self.to_lesson.clone();
             let file = if id == OWN_FILE { "the file" } else { id }.to_owned();
@@ -559,13 +562,13 @@ impl App {
     }
 
     /// Starts forwarding the conductor's messages to the lesson worker.
-    fn follow_cluster(&mut self) {
+    fn forward_to_lesson_worker(&mut self) {
         if self.link.is_tapped() {
             return;
         }
         let forward = |bytes: ArrayBuffer| ToLesson::Conductor(Uint8Array::new(&bytes).to_vec());
-        self.link.tap(self.to_lesson.reform(forward));
-        // While virtual time is paused, the next frame comes only if something else changes.
+        self.link.set_tap(self.to_lesson.reform(forward));
+        // Request a frame for the lesson worker. A paused conductor would not send one by itself.
         if let Some(frame) = &self.state.frame {
             self.link.send(&ToConductor::Show(frame.region.id));
             self.grant_credit();
@@ -579,7 +582,7 @@ impl App {
         }
     }
 
-    /// Switches to a language, at once or when its texts have arrived.
+    /// Switches the language: immediately for English, otherwise once the locale file has loaded.
     fn set_language(&mut self, lang: Lang) {
         if lang == Lang::En {
             self.locale = app_logic::i18n::english();
@@ -612,10 +615,10 @@ impl App {
         }
         match (&now, &self.last_overlay) {
             ((Some(overlay), _), (before, _)) if before.as_ref() != Some(overlay) => {
-                self.before.enter();
+                self.before.enter_overlay();
             }
-            ((None, _), (Some(_), _)) => self.before.leave(),
-            ((None, true), (_, false)) => focus::enter_blocking_screen(),
+            ((None, _), (Some(_), _)) => self.before.leave_overlay(),
+            ((None, true), (_, false)) => focus::focus_blocking_screen(),
             _ => {}
         }
         self.last_overlay = now;
@@ -626,12 +629,13 @@ impl App {
         let limit = if self.state.setup.embed {
             SMALL_EMBED_WIDTH
         } else {
-            SMALL_WIDTH
+            SMALL_LAYOUT_WIDTH
         };
         let stage =
-            measure::area("stage").map(|stage| (stage.size.x.round(), stage.size.y.round()));
+            measure::area_by_id("stage").map(|stage| (stage.size.x.round(), stage.size.y.round()));
         let stage = stage.filter(|(width, _)| *width > 0.0);
-        let is_low = measure::area("app").is_some_and(|app| app.size.y <= LOW_HEIGHT);
+        let is_low =
+            measure::area_by_id("app").is_some_and(|app| app.size.y <= COLLAPSED_DOCK_MAX_HEIGHT);
         let now = (
             browser::window_width() < limit && !self.state.presenter.on,
             is_low,
@@ -661,10 +665,10 @@ impl App {
 
     fn update_root_attributes(&self) {
         browser::set_root_attribute("data-phase", self.state.phase.name());
-        // Nothing rotates or blinks while virtual time is paused.
+        // CSS animations stop while virtual time is paused.
         browser::set_root_attribute(
             "data-time",
-            if self.state.running() {
+            if self.state.is_running() {
                 "runs"
             } else {
                 "stands"
@@ -694,7 +698,7 @@ impl App {
         if self.state.phase != Phase::Open {
             self.painter.clear();
         }
-        // Paints at once, so that the new elements never appear without their animations.
+        // Paint immediately, so that new elements never appear without their animations.
         self.paint();
     }
 
@@ -747,11 +751,13 @@ fn install_listeners(ctx: &Context<App>) {
         }
     });
     browser::listen("click", |event| focus::release_focus(&event));
-    touch::listen();
+    touch::listen_for_long_press();
     let page = ctx.link().callback(AppMsg::Page);
-    explain::listen(page.reform(|about| PageEvent::Msg(Msg::Page(PageMsg::Explain(about)))));
+    explain::install_listeners(
+        page.reform(|about| PageEvent::Msg(Msg::Page(PageMsg::Explain(about)))),
+    );
     let send = ctx.link().callback(|msg| AppMsg::Page(PageEvent::Msg(msg)));
-    browser::listen_for_files(open_files(&send));
+    browser::listen_for_files(chosen_files_handler(&send));
     let size = ctx.link().callback(|()| AppMsg::Measure);
     let on_size = Closure::<dyn Fn()>::new(move || size.emit(()));
     let seen = ctx.link().callback(|()| AppMsg::VisibilityChanged);

@@ -7,20 +7,20 @@ use crate::{
     view::context::{ViewContext, bool_attr},
 };
 
-/// One of the buttons.
+/// One radio button in a group.
 pub struct Choice {
-    /// Its test id.
+    /// The button's `data-testid`.
     pub id: String,
-    /// Its label.
+    /// The button's label.
     pub text: String,
-    /// Whether it is selected.
+    /// Whether the button is selected.
     pub is_selected: bool,
     /// The message that a click sends.
     pub msg: Msg,
 }
 
-/// The group. If `disabled` is set, so are all its buttons.
-pub fn choices(
+/// Renders a group of radio buttons. `disabled` disables all of them.
+pub fn render_radio_group(
     cx: ViewContext<'_>,
     class: &'static str,
     label: String,

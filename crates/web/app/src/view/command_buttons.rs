@@ -15,7 +15,7 @@ use crate::{
     update::Msg,
 };
 
-/// A menu entry. A disabled one stays visible and shows the reason, unless an embed hides it.
+/// Renders a command as a menu entry. A disabled entry shows the reason, unless an embed hides it.
 pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
@@ -26,14 +26,14 @@ pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let label = cx.t(view.label);
     let msg = reason.is_none().then_some(Msg::Run(command));
     let why = reason.map(|why| cx.t(why.key())).unwrap_or_default();
-    let item = menu::item(cx, id, view.icon, label, view.shortcut, msg, &why);
+    let item = menu::menu_item(cx, id, view.icon, label, view.shortcut, msg, &why);
     match reason.and_then(|why| why.topic(command.store())) {
         Some(topic) => html! { <div class="mi-why">{ item }{ why::why_button(cx, topic) }</div> },
         None => item,
     }
 }
 
-/// Menu entries in this order.
+/// Renders a menu entry for each command, in the given order.
 pub fn menu_entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
     commands
         .iter()
@@ -49,10 +49,10 @@ pub fn global_entries(cx: ViewContext<'_>, commands: &[&'static Definition]) -> 
 
 /// A button with a label. If it is disabled, its title shows the reason.
 pub fn button(cx: ViewContext<'_>, command: Command) -> Html {
-    button_for(cx, command, Msg::Run(command))
+    button_with_message(cx, command, Msg::Run(command))
 }
 
-fn button_for(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html {
+fn button_with_message(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
         return Html::default();
@@ -85,7 +85,7 @@ pub fn tool_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
     }
 }
 
-/// An embed hides the commands that it does not allow.
+/// Whether the command is hidden because the embed does not allow it.
 fn is_hidden(view: &CommandView) -> bool {
     view.availability == Err(DisabledReason::NotAllowed)
 }
@@ -107,8 +107,8 @@ fn render_command_group(
     common: &[Command],
     more: &[Command],
 ) -> Html {
-    // Another store may have been selected since the last rendering.
-    let here = |command: &Command| button_for(cx, *command, Msg::RunOnSelected(*command));
+    // Resolve the store on click, because the selection may have changed since the last render.
+    let here = |command: &Command| button_with_message(cx, *command, Msg::RunOnSelected(*command));
     let buttons = |commands: &[Command]| -> Html {
         html! { <div>{ for commands.iter().map(here) }</div> }
     };
@@ -125,7 +125,7 @@ fn render_command_group(
 }
 
 /// The store commands below the inspector's *Store* tab.
-pub fn store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn render_store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let title = cx.tr("commands-store", [("store", id.to_string().into())]);
     let common = [&commands::PAUSE, &commands::ISOLATE];
@@ -135,7 +135,7 @@ pub fn store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 /// The commands for the shown region and its peer on a store.
-pub fn region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn render_region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };

@@ -1,5 +1,5 @@
-//! A run with an injected bug above the same run with the correct rules, and their first
-//! difference in between.
+//! The comparison view: a run with an injected bug, the same run without the bug, and the first
+//! difference between them.
 
 use types::{frame::FactFrame, time::VirtualTime};
 use yew::prelude::*;
@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Renders the comparison, if one is open.
-pub fn compare(cx: ViewContext<'_>) -> Option<Html> {
+pub fn render_comparison(cx: ViewContext<'_>) -> Option<Html> {
     let comparison = cx.state.comparison.as_deref()?;
     let [with_bug, correct] = &comparison.runs;
     let title = cx.state.shown_bug.as_ref().map(|bug| bug.title.clone());
@@ -42,14 +42,14 @@ fn render_run(
         <section class="cp-run" aria-label={title.clone()}>
             <div class="cp-time">
                 <h2>{ title }<small>{ more }</small></h2>
-                { lanes::compared(cx, difference) }
+                { lanes::render_compared_lanes(cx, difference) }
             </div>
-            { stage::compared(cx) }
+            { stage::render_compared_stage(cx) }
         </section>
     }
 }
 
-/// The first difference, and the slider that moves both runs.
+/// Renders the first difference between the runs, and the slider that seeks in both.
 fn render_divider(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let (begin, end) = comparison.span();
     let ms = |at: VirtualTime| (at.get() / 1_000).to_string();

@@ -45,10 +45,10 @@ impl ViewContext<'_> {
         self.locale.translate(sentence)
     }
 
-    /// The name of the actor in the shown run. Actions in recordings and lessons are not attributed
-    /// to the user.
+    /// The label for whoever performed an action: "You", or a neutral name in recordings and
+    /// lessons.
     #[must_use]
-    pub fn actor(&self) -> String {
+    pub fn actor_name(&self) -> String {
         let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
         self.t(if is_prepared {
             "feed-someone"
@@ -133,7 +133,7 @@ pub fn term_class(term: types::raft::Term) -> &'static str {
     ["t0", "t1", "t2", "t3", "t4", "t5"][(term.get() % 6) as usize]
 }
 
-/// A term as a small filled label.
+/// Renders a term number as a pill in the term's color.
 pub fn term_pill(term: types::raft::Term) -> Html {
     html! { <span class={classes!("tpill", term_class(term))}>{ term.get() }</span> }
 }

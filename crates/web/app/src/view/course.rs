@@ -9,8 +9,8 @@ use yew::prelude::*;
 use super::{
     button::{button, button_with_disabled, icon_button},
     context::{ViewContext, bool_attr},
-    finder::with_code_spans,
-    run_heading::back_to_causes,
+    finder::render_code_spans,
+    run_heading::back_to_dialog_button,
 };
 use crate::{
     i18n::injected_bugs,
@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Renders the test's description, its steps, and the bug that makes it fail.
-pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
+pub fn render_test_panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     let now = cx.state.test_step();
     let begins = open.run.as_ref().map(|run| run.step_starts.as_slice());
     let begins = begins.unwrap_or_default();
@@ -66,7 +66,7 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
                 if open.run.is_none() { <p class="mut">{ cx.t("course-running") }</p> }
                 <ol class="ls-steps">{ for test.steps.iter().enumerate().map(step) }</ol>
                 { for test.bug.iter().map(|bug| render_bug(cx, open, bug)) }
-                { back_to_causes(cx) }
+                { back_to_dialog_button(cx) }
             </div>
             <div class="ls-foot">
                 { go(now.and_then(|now| now.checked_sub(1)), "course-back", "lesson-back") }
@@ -77,8 +77,8 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     }
 }
 
-/// Renders a test's failure message. If it starts with a quoted append, each occurrence of that is
-/// highlighted.
+/// Renders a test's failure message. If the message starts with a quoted `Append` value, every
+/// occurrence of that value is highlighted.
 fn render_failure(why: &str) -> Html {
     let quoted = why.strip_prefix('"').and_then(|why| why.split_once('"'));
     let Some((append, _)) = quoted else {
@@ -104,15 +104,16 @@ fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
         <div class="ls-end">
             <h3>{ cx.t("course-bug") }</h3>
             <p><b>{ cx.locale.translate(&injected_bugs::title(&bug.name)) }</b></p>
-            <p>{ with_code_spans(&injected_bugs::symptom(cx.locale, &bug.name)) }</p>
+            <p>{ render_code_spans(&injected_bugs::symptom(cx.locale, &bug.name)) }</p>
             { button_with_disabled(cx, open.run.is_none(), "btn primary", "course-switch", "play",
                 key, Msg::CourseTest(other)) }
         </div>
     }
 }
 
-/// The step at the shown moment. In the small layout the panel shows it.
-pub fn caption(cx: ViewContext<'_>) -> Option<Html> {
+/// Renders a caption with the test step at the shown moment. The small layout shows the step in the
+/// panel instead.
+pub fn render_step_caption(cx: ViewContext<'_>) -> Option<Html> {
     let (_, test) = cx.state.shown_test()?;
     let step = cx.state.test_step()?;
     let count = cx.tr(
@@ -131,7 +132,7 @@ pub fn caption(cx: ViewContext<'_>) -> Option<Html> {
 }
 
 /// The list of all course tests.
-pub fn list(cx: ViewContext<'_>) -> Html {
+pub fn render_test_list(cx: ViewContext<'_>) -> Html {
     let entry = |test: &CourseTest| {
         html! {
             <li>

@@ -21,7 +21,7 @@ use crate::{
         dock::{client, lanes, log, operations},
         icons::{icon, logo},
         inspector,
-        lecture::goal,
+        lecture::render_goal,
         lesson,
         overlay::banner,
         ruler,
@@ -30,13 +30,13 @@ use crate::{
     },
 };
 
-/// The speeds that the embed offers, in thousandths.
+/// The speeds that the embed offers, in thousandths of real time.
 const SPEEDS: [u32; 3] = [100, 500, 1_000];
 /// How many entries of each log are shown.
 const LOG_COLUMNS: u64 = 14;
 
 /// Renders the embedded page.
-pub fn embed(cx: ViewContext<'_>) -> Html {
+pub fn render_embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
     // The title and caption default to those of the scene.
     let scene = options.scenario.or(cx.state.scene);
@@ -51,7 +51,7 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
                 <b>{ title.unwrap_or_else(|| cx.t("brand-name")) }</b>
                 <span class="em-sub">{ cluster_summary(cx) }</span>
                 <span class="spacer"></span>
-                { verdict::chips(cx) }
+                { verdict::render_chips(cx) }
                 { topbar::theme_button(cx) }
                 { icon_button(cx, "ib", "help-open", "help", cx.t("shortcuts-title"),
                     Msg::Open(Overlay::Shortcuts)) }
@@ -60,13 +60,13 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
             if let Some(caption) = caption.filter(|caption| !caption.is_empty()) {
                 <section class="em-caption" aria-label={cx.t("run-label")}>{ caption }</section>
             }
-            { banner::banner(cx) }
-            { ruler::regions(cx) }
+            { banner::render_banner(cx) }
+            { ruler::render_bare_key_space(cx) }
             if options.shows(Part::Stage) {
-                { stage::stage(cx) }
-                if cx.state.window.small { { stage::header::tools(cx) } }
+                { stage::render_stage(cx) }
+                if cx.state.window.small { { stage::header::render_toolbar(cx) } }
             }
-            { verdict::card(cx) }
+            { verdict::render_panel(cx) }
             { render_side_panels(cx) }
             { render_rows(cx) }
             <footer class="em-bar">{ render_playback_controls(cx) }</footer>
@@ -83,13 +83,13 @@ fn render_side_panels(cx: ViewContext<'_>) -> Html {
     }
     html! {
         <div class="em-side">
-            if cx.state.shows_lesson() { { lesson::lesson(cx) } }
+            if cx.state.shows_lesson() { { lesson::render_lesson_panel(cx) } }
             if has_client {
                 <section class="mo-client" aria-label={cx.t("client-title")}>
-                    { client::client(cx) }{ operations::operations(cx) }
+                    { client::render_client_form(cx) }{ operations::render_operations(cx) }
                 </section>
             }
-            if has_inspector { { inspector::inspector(cx) } }
+            if has_inspector { { inspector::render_inspector(cx) } }
         </div>
     }
 }
@@ -108,16 +108,19 @@ fn render_rows(cx: ViewContext<'_>) -> Html {
     );
     html! {
         <section class="em-rows" {style} aria-label={cx.t("dock-label")}>
-            if has_timeline { { lanes::lanes(cx) } }
-            if has_log { { log::matrix(cx, LOG_COLUMNS) } }
+            if has_timeline { { lanes::render_lanes(cx) } }
+            if has_log { { log::render_matrix(cx, LOG_COLUMNS) } }
         </section>
     }
 }
 
-/// The play button is always there, because the embed may start paused.
+/// Renders the playback controls. They always include the play button, because the embed may start
+/// paused.
 fn render_playback_controls(cx: ViewContext<'_>) -> Html {
     if !cx.state.setup.options.shows(Part::Controls) {
-        return html! { <>{ topbar::play_button(cx) }{ topbar::clock(cx) }{ goal(cx) }</> };
+        return html! {
+            <>{ topbar::play_button(cx) }{ topbar::render_clock(cx) }{ render_goal(cx) }</>
+        };
     }
     html! {
         <>
@@ -126,10 +129,10 @@ fn render_playback_controls(cx: ViewContext<'_>) -> Html {
                 { topbar::step_button(cx) }
                 { topbar::speed_buttons(cx, &SPEEDS) }
             </div>
-            { topbar::clock(cx) }
+            { topbar::render_clock(cx) }
             { topbar::slowdown_note(cx) }
             <span class="spacer"></span>
-            { goal(cx) }
+            { render_goal(cx) }
             { topbar::status_pill(cx) }
             { command_buttons::tool_button(cx, commands::RESET.command(), false) }
         </>
@@ -149,9 +152,9 @@ fn cluster_summary(cx: ViewContext<'_>) -> String {
     )
 }
 
-/// The link to a tab with the same scene or lesson, or one that takes the same cluster over. Some
-/// browsers separate the disks of frames and tabs. There, the tab starts a new cluster with the
-/// same settings and seed.
+/// Renders a link that opens the same scene, lesson or cluster in a full tab. Some browsers
+/// partition storage between frames and tabs. In those, the tab cannot take over the cluster and
+/// starts a new one with the same settings and seed.
 fn render_full_page_link(cx: ViewContext<'_>) -> Html {
     let setup = Setup {
         embed: false,
@@ -195,7 +198,7 @@ pub fn log_new_errors(state: &State, locale: &Locale, last: u64) -> u64 {
     })
 }
 
-/// A notice as text.
+/// Formats a notice as localized text.
 pub fn notice_text(locale: &Locale, notice: &PageNotice) -> String {
     let (_, sentences) = variants::describe_page_notice(notice);
     let text: Vec<String> = sentences.iter().map(|one| locale.translate(one)).collect();

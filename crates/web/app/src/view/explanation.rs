@@ -11,22 +11,22 @@ use crate::{
 };
 
 /// The text of a term that is explained on hover, focus and touch.
-pub fn term(cx: ViewContext<'_>, key: &'static str) -> Html {
+pub fn explained_term(cx: ViewContext<'_>, key: &'static str) -> Html {
     labeled_term(key, cx.t(key))
 }
 
-/// Like `term`, with a custom label.
+/// Like `explained_term`, with a custom label.
 pub fn labeled_term(key: &'static str, text: String) -> Html {
     html! {
         <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ text }</span>
     }
 }
 
-/// The explanation, if one is open. The element always exists, because terms refer to it with
-/// `aria-describedby`. Screen readers then read it with the term, and not as an announcement.
-pub fn explanation(cx: ViewContext<'_>) -> Html {
+/// Renders the open explanation, if any. The element always exists, because terms refer to it with
+/// `aria-describedby`, which makes screen readers read it together with the term.
+pub fn render_explanation(cx: ViewContext<'_>) -> Html {
     let about = cx.state.explanation.as_ref();
-    let content = about.and_then(|about| Some((about, explain(cx, &about.topic)?)));
+    let content = about.and_then(|about| Some((about, explanation_and_source(cx, &about.topic)?)));
     let Some((Explanation { x, y, is_above, .. }, (text, source))) = content else {
         return html! { <div id="about" role="status" aria-live="off" hidden=true></div> };
     };
@@ -40,7 +40,7 @@ pub fn explanation(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn explain(cx: ViewContext<'_>, topic: &Topic) -> Option<(String, Option<String>)> {
+fn explanation_and_source(cx: ViewContext<'_>, topic: &Topic) -> Option<(String, Option<String>)> {
     match topic {
         Topic::Term(key) => {
             let terms = cx.terms.filter(|terms| terms.has(key))?;
@@ -67,7 +67,7 @@ pub fn describe_entry(cx: ViewContext<'_>, info: &EntryExplanation) -> String {
                 index,
                 term,
                 ("holders", info.holders.to_string().into()),
-                ("voters", cx.state.voters().to_string().into()),
+                ("voters", cx.state.voter_count().to_string().into()),
             ],
         ),
         Some([(old, of_old), (new, of_new)]) => cx.tr(
@@ -115,7 +115,7 @@ pub fn describe_entry(cx: ViewContext<'_>, info: &EntryExplanation) -> String {
     format!("{held} {why}")
 }
 
-/// The section of the Raft paper that gives the reason.
+/// The section of the Raft paper that explains a commit status.
 const fn paper_section(standing: CommitStatus) -> Option<&'static str> {
     match standing {
         CommitStatus::EarlierTerm(..) | CommitStatus::EarlierTermNoQuorum(..) => {

@@ -21,14 +21,14 @@ use crate::{
 };
 
 /// Renders the finder dialog.
-pub fn finder(cx: ViewContext<'_>) -> Html {
+pub fn render_finder(cx: ViewContext<'_>) -> Html {
     let finder = &cx.state.finder;
     let typed = cx.send.reform(|event: InputEvent| {
         let field = event.target_dyn_into::<HtmlTextAreaElement>();
         let text = field.map(|field| field.value()).unwrap_or_default();
         Msg::Finder(FinderMsg::Query(text))
     });
-    // A short text is fully visible; a long one scrolls.
+    // Size the text area to fit short text. Longer text scrolls.
     let width = if cx.state.window.small { 34 } else { 100 };
     let lines = finder.text.lines().take(6);
     let rows: usize = lines
@@ -58,10 +58,10 @@ pub fn finder(cx: ViewContext<'_>) -> Html {
             { render_own_raft_offer(cx) }
         </>
     };
-    dialog::frame(cx, "finder", cx.t("finder-title"), content)
+    dialog::render_frame(cx, "finder", cx.t("finder-title"), content)
 }
 
-/// The offer to run the user's code. An embed cannot do that, so it links to the full page.
+/// Renders the offer to run the user's own code. Embeds cannot run it and link to the full page.
 fn render_own_raft_offer(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dg-foot fi-own">
@@ -137,7 +137,7 @@ fn render_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
     }
 }
 
-/// The symptoms of the answer. The catalog lists those without an error line separately.
+/// Renders the matching symptoms in two lists: those with an error line and those without.
 fn render_symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let list = |has_line: bool| {
         let all = answer.found.iter().enumerate();
@@ -169,7 +169,7 @@ fn render_symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
                 { icon("chevron") }
                 <div>
                     if !found.line.is_empty() { <samp>{ for found.line.iter().map(piece) }</samp> }
-                    <span>{ with_code_spans(&found.meaning) }</span>
+                    <span>{ render_code_spans(&found.meaning) }</span>
                 </div>
             </button>
             if is_open { { render_checklist(cx, found) } }
@@ -185,11 +185,11 @@ fn render_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
             <h3>{ cx.t("finder-causes") }</h3>
             <p>{ cx.t("finder-causes-note") }</p>
             if has_several && !found.ask.is_empty() {
-                <p><b>{ cx.t("finder-ask") }</b>{ " " }{ with_code_spans(&found.ask) }</p>
+                <p><b>{ cx.t("finder-ask") }</b>{ " " }{ render_code_spans(&found.ask) }</p>
             }
             <ul>{ for causes.map(|(nth, one)| render_cause(cx, nth, one, has_several)) }</ul>
             <div class="fi-checklist-end">
-                if cx.state.finder.demonstrable().len() > 1 && !cx.state.setup.embed {
+                if cx.state.finder.demonstrable_causes().len() > 1 && !cx.state.setup.embed {
                     { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn sm",
                         "finder-guess", "", "finder-guess", FinderMsg::Guess) }
                 }
@@ -208,11 +208,11 @@ fn render_cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) 
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
                     checked={cx.state.finder.ruled_out.contains(&cause.id)}
                     onchange={cx.on_toggle(move |on| FinderMsg::RuleOut(id.clone(), on))} />
-                <b>{ with_code_spans(&cause.title) }</b>
+                <b>{ render_code_spans(&cause.title) }</b>
             </label>
             <dl>
                 if has_sign { <dt>{ cx.t("finder-sign") }</dt><dd>{ cause.sign.clone() }</dd> }
-                <dt>{ cx.t("finder-check") }</dt><dd>{ with_code_spans(&cause.check) }</dd>
+                <dt>{ cx.t("finder-check") }</dt><dd>{ render_code_spans(&cause.check) }</dd>
             </dl>
             <button type="button" class="fi-toggle" data-testid="finder-cause"
                 data-cause={cause.id.clone()} aria-expanded={bool_attr(is_open)}
@@ -228,7 +228,7 @@ fn render_cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) 
 fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let is_everywhere = cause.demo.as_ref().is_some_and(|demo| demo.is_everywhere);
     let shows = match (&cx.state.finder.waiting, is_everywhere) {
-        (Some((_, demo)), _) => match cx.state.store_for(demo.target) {
+        (Some((_, demo)), _) => match cx.state.resolve_target_store(demo.target) {
             Err(why) => cx.tr("finder-waits", [("why", cx.t(why.key()).into())]),
             Ok(_) => String::new(),
         },
@@ -237,13 +237,13 @@ fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     };
     html! {
         <div class="fi-fix" data-testid="finder-details" data-cause={cause.id.clone()}>
-            <p>{ with_code_spans(&cause.fix) }</p>
+            <p>{ render_code_spans(&cause.fix) }</p>
             if !cause.code.is_empty() {
                 <pre tabindex="0" aria-label={cx.t("finder-code")}><code>
                     { for cause.code.iter().map(render_code_line) }
                 </code></pre>
             }
-            // An embed has no space for a demo.
+            // An embed has no room for the bug demo.
             if !cx.state.setup.embed {
                 <div>{ render_demo_buttons(cx, cause) }{ render_related_links(cx, cause) }</div>
                 if cause.demo.is_some() {
@@ -286,7 +286,7 @@ fn render_code_line(line: &CodeLine) -> Html {
     }
 }
 
-/// The buttons that show the bug.
+/// Renders the buttons that start a demo of the bug.
 fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let Some(demo) = &cause.demo else {
         return render_test_button(cx, cause);
@@ -306,12 +306,13 @@ fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
     }
 }
 
-/// The button for a course test that fails with the bug, for a cause without steps of its own.
+/// Renders a button that plays a course test that fails with the bug. It is used for causes that
+/// have no demo steps.
 fn render_test_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let has_bug = true;
     let play = |nth| cx.on(Msg::CourseTest(PlayTest { nth, has_bug }));
     let course = cx.state.finder.shown_course();
-    let test = course.and_then(|course| cx.state.test_with(&cause.bug, course));
+    let test = course.and_then(|course| cx.state.find_test_for_bug(&cause.bug, course));
     let Some(click) = test.map(play) else {
         return Html::default();
     };
@@ -324,7 +325,7 @@ fn render_test_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
 }
 
 /// Renders text with backtick-delimited code spans.
-pub fn with_code_spans(text: &str) -> Html {
+pub fn render_code_spans(text: &str) -> Html {
     let part = |(nth, part): (usize, &str)| match nth % 2 {
         0 => html! { { part.to_owned() } },
         _ => html! { <code>{ part.to_owned() }</code> },
@@ -332,8 +333,8 @@ pub fn with_code_spans(text: &str) -> Html {
     html! { <>{ for text.split('`').enumerate().map(part) }</> }
 }
 
-/// The steps that demonstrate an injected bug, in their own row while one is active.
-pub fn guide(cx: ViewContext<'_>) -> Html {
+/// Renders the steps of the active bug demo in their own row, or nothing if no demo is active.
+pub fn render_demo_guide(cx: ViewContext<'_>) -> Html {
     let Some(guide) = &cx.state.finder.guide else {
         return Html::default();
     };
@@ -348,10 +349,10 @@ pub fn guide(cx: ViewContext<'_>) -> Html {
         <section class="guide" data-testid="guide" data-bug={guide.demo.bug.clone()}
             aria-label={cx.t("guide-label")}>
             { icon("bolt") }
-            <p><b>{ with_code_spans(&guide.title) }</b><small>{ place }</small></p>
+            <p><b>{ render_code_spans(&guide.title) }</b><small>{ place }</small></p>
             <ol>{ for steps.map(|(nth, step)| step_button(cx, guide, nth, *step)) }</ol>
             <p class={classes!("gd-effect", is_done.then_some("is-on"))}>
-                { with_code_spans(&guide.demo.effect) }
+                { render_code_spans(&guide.demo.effect) }
             </p>
             { run_heading::back_button(cx, &Overlay::Finder) }
             { button(cx, "btn sm", "guide-remove", "", "guide-remove", FinderMsg::Remove) }

@@ -4,12 +4,12 @@ use yew::prelude::*;
 
 const SPRITE: &str = include_str!("../../../../../www/icons.svg");
 
-/// The sprite, which must be in the page once.
+/// Renders the SVG sprite. The page must include it exactly once.
 pub fn sprite() -> Html {
     Html::from_html_unchecked(AttrValue::from(SPRITE))
 }
 
-/// An icon of 16 pixels.
+/// Renders the 16-pixel icon `name` from the sprite.
 pub fn icon(name: &str) -> Html {
     html! {
         <svg class="ic" aria-hidden="true"><use href={format!("#i-{name}")} /></svg>

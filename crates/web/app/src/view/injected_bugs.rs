@@ -1,4 +1,4 @@
-//! The choice of an injected bug for a store.
+//! Controls for injecting a bug into a store.
 
 use types::frame::StoreFrame;
 use yew::prelude::*;
@@ -13,7 +13,7 @@ use crate::{
     view::{context::ViewContext, icons::icon, select::Select},
 };
 
-/// A list of all injected bugs, with the symptom of the chosen one below.
+/// Renders a dropdown of all injectable bugs, with the selected bug's symptom below it.
 pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html {
     if cx.state.is_guessing() {
         return Html::default();
@@ -38,7 +38,7 @@ pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> 
             </label>
             <small>
                 { what }
-                if is_waiting(store, chosen) { { " " }<b>{ cx.t("bugs-waiting") }</b> }
+                if is_bug_change_pending(store, chosen) { { " " }<b>{ cx.t("bugs-waiting") }</b> }
             </small>
         </div>
     }
@@ -55,12 +55,12 @@ fn render_chapter(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])
     html! { <optgroup label={cx.t(heading)}>{ for names.iter().map(option) }</optgroup> }
 }
 
-/// Whether a running store has not received the choice yet.
-fn is_waiting(store: &StoreFrame, chosen: Option<&str>) -> bool {
+/// Whether the store is running but has not applied the `chosen` bug yet.
+fn is_bug_change_pending(store: &StoreFrame, chosen: Option<&str>) -> bool {
     is_alive(&store.life) && chosen != store.rules_in_force.as_deref()
 }
 
-/// A mark for a store with an injected bug.
+/// Renders the badge that marks a store with an injected bug.
 pub fn bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(name) = store
         .rules_in_force

@@ -17,16 +17,16 @@ use crate::{
 };
 
 /// The heading of a scene or an exercise from a file.
-pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
+pub fn render_heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
     let leave = cx.t("exercise-leave");
     html! {
         <section class="guide is-run" data-testid="file" aria-label={cx.t("run-label")}>
             <p><b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scene_text(cx) }</span></p>
             if cx.state.shows_recording() {
-                { chapters(cx) }
+                { render_chapters(cx) }
             } else {
                 <div class="gd-act is-exercise">
-                    { goal(cx) }
+                    { render_goal(cx) }
                     { command_buttons::tool_button(cx, commands::RESET.command(), false) }
                     <a class="ib" data-testid="exercise-leave" title={leave.clone()}
                         href={cx.state.setup.lesson_url(None)} aria-label={leave}>
@@ -39,7 +39,7 @@ pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
 }
 
 /// The goal's status and, once it is reached, the button that creates a submission link.
-pub fn goal(cx: ViewContext<'_>) -> Html {
+pub fn render_goal(cx: ViewContext<'_>) -> Html {
     let Some(is_reached) = cx.state.host.is_reached else {
         return Html::default();
     };
@@ -61,7 +61,7 @@ pub fn goal(cx: ViewContext<'_>) -> Html {
 }
 
 /// The playlist's chapters. Empty without a playlist.
-pub fn chapters(cx: ViewContext<'_>) -> Html {
+pub fn render_chapters(cx: ViewContext<'_>) -> Html {
     let files = &cx.state.files;
     if files.chapters.is_empty() {
         return Html::default();

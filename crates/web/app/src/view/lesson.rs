@@ -7,7 +7,7 @@ use super::{
     button::button,
     context::{ViewContext, bool_attr},
     course,
-    finder::with_code_spans,
+    finder::render_code_spans,
     icons::icon,
     overlay::dialog,
 };
@@ -17,9 +17,9 @@ use crate::{
 };
 
 /// The panel of the open lesson, or of the course test that is shown.
-pub fn lesson(cx: ViewContext<'_>) -> Html {
+pub fn render_lesson_panel(cx: ViewContext<'_>) -> Html {
     if let Some((open, test)) = cx.state.shown_test() {
-        return course::panel(cx, open, test);
+        return course::render_test_panel(cx, open, test);
     }
     let lessons = &cx.state.lessons;
     let body = match (&lessons.failure, &lessons.open) {
@@ -58,7 +58,7 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
                 data-step={view.step.to_string()} data-state={state_name(view.state)}
                 aria-live="polite" aria-busy={bool_attr(is_preparing)}>
                 if is_preparing {
-                    // The stage does not show this step yet.
+                    // Hide the step's text until the cluster has reached the start of the step.
                     <p class="mut">
                         { cx.tr("lesson-preparing", [("step", (view.step + 1).into())]) }
                     </p>
@@ -68,7 +68,7 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
                     if let Some(answer) = prediction {
                         <p class="ls-said">
                             <small>{ cx.t("lesson-prediction") }</small>
-                            { with_code_spans(cx.state.text(answer)) }
+                            { render_code_spans(cx.state.text(answer)) }
                         </p>
                     }
                     { render_performed_actions(cx, view) }
@@ -97,7 +97,7 @@ const fn state_name(state: StepState) -> &'static str {
     }
 }
 
-/// One dot for each step. A click goes to that step.
+/// Renders one dot per step. Clicking a dot jumps to that step.
 fn render_progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let dot = |step: usize| {
         let class = match step.cmp(&view.step) {
@@ -123,7 +123,7 @@ fn render_progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
 fn render_paragraphs(text: &str) -> Html {
     let all = text
         .split("\n\n")
-        .map(|text| html! { <p>{ with_code_spans(text) }</p> });
+        .map(|text| html! { <p>{ render_code_spans(text) }</p> });
     all.collect()
 }
 
@@ -140,7 +140,7 @@ fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
                 <input type="radio" name="lesson-answer" data-testid="lesson-answer"
                     data-answer={nth.to_string()} checked={on}
                     onchange={cx.on(Msg::Lesson(LessonMsg::Press(Press::Answer(nth))))} />
-                <span>{ with_code_spans(cx.state.text(&answer.text)) }</span>
+                <span>{ render_code_spans(cx.state.text(&answer.text)) }</span>
             </label>
         }
     };
@@ -154,7 +154,7 @@ fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
             if let Some(answer) = chosen {
                 <p role="status" data-testid="lesson-reply"
                     data-reveal={answer.text.en.clone()}>
-                    { with_code_spans(cx.state.text(&answer.reply)) }
+                    { render_code_spans(cx.state.text(&answer.reply)) }
                 </p>
             }
         </>
@@ -220,7 +220,7 @@ fn render_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
         <div class="ls-end">
             <h3>{ cx.t("lesson-alone") }</h3>
             { render_paragraphs(cx.state.text(&view.lesson.alone)) }
-            <p class="mut">{ with_code_spans(cx.state.text(&view.lesson.paper)) }</p>
+            <p class="mut">{ render_code_spans(cx.state.text(&view.lesson.paper)) }</p>
             if let Some((id, title)) = cx.state.next_lesson() {
                 <a class="btn primary" data-testid="lesson-after" href={lesson_url(cx, Some(id))}>
                     { cx.tr("lesson-after", [("title", cx.state.text(title).to_owned().into())]) }
@@ -231,7 +231,7 @@ fn render_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 /// The list of all lessons.
-pub fn list(cx: ViewContext<'_>) -> Html {
+pub fn render_lesson_list(cx: ViewContext<'_>) -> Html {
     let lessons = &cx.state.lessons;
     let content = match (&lessons.index, &lessons.failure) {
         (Some(index), _) => html! {
@@ -246,7 +246,7 @@ pub fn list(cx: ViewContext<'_>) -> Html {
                 </li></ul>
                 <h2>{ cx.t("lessons-paths") }</h2>
                 <ul>{ for index.paths.iter().map(|one| render_path(cx, one)) }</ul>
-                { course::list(cx) }
+                { course::render_test_list(cx) }
                 <a href="?view=submissions" data-testid="submissions">
                     { cx.t("lessons-submissions") }
                 </a>
@@ -259,7 +259,7 @@ pub fn list(cx: ViewContext<'_>) -> Html {
         },
         (None, None) => html! { <p class="dg-body mut">{ cx.t("lesson-loading") }</p> },
     };
-    dialog::frame(cx, "lessons", cx.t("lessons-title"), content)
+    dialog::render_frame(cx, "lessons", cx.t("lessons-title"), content)
 }
 
 fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
@@ -288,7 +288,7 @@ fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
     }
 }
 
-/// A path through the lessons for one kind of reader. A click opens its first lesson.
+/// Renders a recommended lesson sequence for one audience. Clicking it opens its first lesson.
 fn render_path(cx: ViewContext<'_>, path: &Path) -> Html {
     let first = path.lessons.first();
     html! {

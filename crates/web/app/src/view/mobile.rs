@@ -1,4 +1,4 @@
-//! The layout for narrow windows: the stage, three panels, and the transport below.
+//! The layout for narrow windows: the stage, three panels, and the playback controls below them.
 
 use yew::prelude::*;
 
@@ -19,8 +19,8 @@ use crate::{
 };
 
 /// Renders the mobile page.
-pub fn mobile(cx: ViewContext<'_>) -> Html {
-    let card = verdict::card(cx).or_else(|| welcome::welcome(cx));
+pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
+    let card = verdict::render_panel(cx).or_else(|| welcome::render_welcome(cx));
     html! {
         <div class="mobile">
             <header class="mo-top">
@@ -30,10 +30,10 @@ pub fn mobile(cx: ViewContext<'_>) -> Html {
                 { icon_button(cx, "ib", "search-open", "search", cx.t("search-title"),
                     Msg::Open(Overlay::Search)) }
             </header>
-            { banner::banner(cx) }
-            { run_heading::heading(cx) }
-            if cx.state.shows_details() { { ruler::ruler(cx) } }
-            { stage::stage(cx) }
+            { banner::render_banner(cx) }
+            { run_heading::render_heading(cx) }
+            if cx.state.shows_details() { { ruler::render_key_space(cx) } }
+            { stage::render_stage(cx) }
             <section class="mo-dock" aria-label={cx.t("panels-label")}>
                 { render_tabs(cx, card.is_none()) }
                 <div class="mo-panel">
@@ -86,15 +86,17 @@ fn render_step_done_prompt(cx: ViewContext<'_>) -> Html {
 
 fn render_panel(cx: ViewContext<'_>) -> Html {
     match cx.state.dock.panel {
-        Panel::Lesson if cx.state.has_side_panel() => lesson::lesson(cx),
-        Panel::Timeline | Panel::Lesson => lanes::lanes(cx),
+        Panel::Lesson if cx.state.has_side_panel() => lesson::render_lesson_panel(cx),
+        Panel::Timeline | Panel::Lesson => lanes::render_lanes(cx),
         Panel::Events => html! {
-            <><div class="fd-head">{ feed::controls(cx) }</div>{ feed::feed(cx) }</>
+            <><div class="fd-head">{ feed::render_filters(cx) }</div>{ feed::render_feed(cx) }</>
         },
-        Panel::Log => log::matrix(cx, 10),
-        Panel::Inspect => inspector::inspector(cx),
+        Panel::Log => log::render_matrix(cx, 10),
+        Panel::Inspect => inspector::render_inspector(cx),
         Panel::Client => html! {
-            <div class="mo-client">{ client::client(cx) }{ operations::operations(cx) }</div>
+            <div class="mo-client">
+                { client::render_client_form(cx) }{ operations::render_operations(cx) }
+            </div>
         },
     }
 }
@@ -103,15 +105,15 @@ fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
     let is_partitioning = cx.state.partition.tool == Tool::Partition;
     html! {
         <footer class="mo-bar">
-            if !cx.state.hides_verdicts() { { verdict::chips(cx) } }
-            <div class="mo-line">{ topbar::clock(cx) }{ topbar::slowdown_note(cx) }</div>
+            if !cx.state.hides_verdicts() { { verdict::render_chips(cx) } }
+            <div class="mo-line">{ topbar::render_clock(cx) }{ topbar::slowdown_note(cx) }</div>
             <div class="mo-btns">
                 { command_buttons::tool_button(cx, commands::PARTITION.command(), is_partitioning) }
                 { topbar::step_button(cx) }
                 { topbar::play_button(cx) }
                 { icon_button(cx, "ib", "settings-open", "settings", cx.t("settings-title"),
                     Msg::Open(Overlay::Settings)) }
-                { topbar::speed_button(cx) }
+                { topbar::speed_cycle_button(cx) }
             </div>
         </footer>
     }

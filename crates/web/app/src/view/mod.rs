@@ -49,7 +49,7 @@ pub fn start() {
     let root = browser::document()
         .get_element_by_id("app")
         .expect("missing #app element");
-    if submissions::query().is_some() {
+    if submissions::submissions_query().is_some() {
         yew::Renderer::<submissions::SubmissionsPage>::with_root(root).render();
     } else {
         yew::Renderer::<app::App>::with_root(root).render();
@@ -57,7 +57,7 @@ pub fn start() {
 }
 
 /// Renders the page in the current layout.
-pub fn page(cx: ViewContext<'_>) -> Html {
+pub fn render_page(cx: ViewContext<'_>) -> Html {
     let layout = match (cx.state.setup.embed, cx.state.window.small) {
         _ if cx.state.presenter.on => "presenter",
         (true, _) => "embed",
@@ -65,31 +65,31 @@ pub fn page(cx: ViewContext<'_>) -> Html {
         (false, false) => "desktop",
     };
     let content = if cx.state.presenter.on {
-        presenter::presenter(cx)
+        presenter::render_presenter_view(cx)
     } else if cx.state.setup.own_raft {
-        lab::route(cx)
+        lab::render_route(cx)
     } else if cx.state.setup.embed {
-        embed::embed(cx)
+        embed::render_embed(cx)
     } else if cx.state.window.small {
-        mobile::mobile(cx)
+        mobile::render_mobile_page(cx)
     } else {
         html! {
             <div class={classes!("app", cx.state.has_side_panel().then_some("has-lesson"))}>
-                { topbar::topbar(cx) }
-                if cx.state.has_side_panel() { { lesson::lesson(cx) } }
-                { overlay::banner::banner(cx) }
-                { run_heading::heading(cx) }
-                if cx.state.shows_details() { { ruler::ruler(cx) } }
-                if let Some(compare) = compare::compare(cx) {
+                { topbar::render_top_bar(cx) }
+                if cx.state.has_side_panel() { { lesson::render_lesson_panel(cx) } }
+                { overlay::banner::render_banner(cx) }
+                { run_heading::render_heading(cx) }
+                if cx.state.shows_details() { { ruler::render_key_space(cx) } }
+                if let Some(compare) = compare::render_comparison(cx) {
                     { compare }
                 } else {
-                    { stage::stage(cx) }
-                    { verdict::card(cx)
-                        .or_else(|| welcome::welcome(cx))
-                        .unwrap_or_else(|| inspector::inspector(cx)) }
-                    { dock::dock(cx) }
+                    { stage::render_stage(cx) }
+                    { verdict::render_panel(cx)
+                        .or_else(|| welcome::render_welcome(cx))
+                        .unwrap_or_else(|| inspector::render_inspector(cx)) }
+                    { dock::render_dock(cx) }
                 }
-                { status_bar::status_bar(cx) }
+                { status_bar::render_status_bar(cx) }
             </div>
         }
     };
@@ -98,13 +98,13 @@ pub fn page(cx: ViewContext<'_>) -> Html {
             { icons::sprite() }
             { content }
             <p class="heard" aria-live="polite">{ stage::describe_leader(cx) }</p>
-            // The user's own Raft needs no cluster.
+            // *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
             if !cx.state.setup.own_raft || cx.state.phase == Phase::BadUrl {
-                { overlay::blocking_screen::blocking_screen(cx) }
+                { overlay::blocking_screen::render_screen(cx) }
             }
-            { overlay::overlay(cx) }
-            { overlay::banner::notices(cx) }
-            { explanation::explanation(cx) }
+            { overlay::render_overlay(cx) }
+            { overlay::banner::render_notices(cx) }
+            { explanation::render_explanation(cx) }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! The user's own log, with the first two lines that contradict each other.
+//! The dialog that checks the user's own log and shows the first two contradicting lines.
 
 use js_sys::Array;
 use log_check::{Answer, Proof, Quote, Report, Section, Verdict};
@@ -14,13 +14,13 @@ use crate::{
     view::{
         button::{button, button_with_disabled},
         context::ViewContext,
-        finder::with_code_spans,
+        finder::render_code_spans,
         icons::icon,
         overlay::dialog,
     },
 };
 
-/// The row that opens the dialog.
+/// Renders the button that opens the log dialog.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
     html! {
         <button type="button" class="wl-row" data-testid="own-log-open"
@@ -33,7 +33,7 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// The handler for files that the user selected or dropped.
-pub fn open_files(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
+pub fn chosen_files_handler(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
     let send = send.clone();
     move |chosen| {
         send.emit(match chosen {
@@ -46,9 +46,10 @@ pub fn open_files(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
 }
 
 /// Renders the log dialog.
-pub fn own_log(cx: ViewContext<'_>) -> Html {
-    let open = open_files(cx.send);
-    let chosen = Callback::from(move |event: Event| browser::read_chosen(&event, open.clone()));
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
+    let open = chosen_files_handler(cx.send);
+    let chosen =
+        Callback::from(move |event: Event| browser::read_chosen_files(&event, open.clone()));
     let log = &cx.state.own_log;
     let percent = log.answer.as_ref().map_or(0, |answer| answer.percent);
     let content = html! {
@@ -81,10 +82,10 @@ pub fn own_log(cx: ViewContext<'_>) -> Html {
             }
         </div>
     };
-    dialog::frame(cx, "own-log", cx.t("own-log-title"), content)
+    dialog::render_frame(cx, "own-log", cx.t("own-log-title"), content)
 }
 
-/// Whether the verdict is final. The rest of the log cannot undo a violation.
+/// Whether the verdict is final. A violation is final even before the whole log has been read.
 fn is_final(answer: &Answer) -> bool {
     answer.percent == 100 || matches!(answer.report.verdict, Verdict::Violation(_))
 }
@@ -122,7 +123,7 @@ fn render_report(cx: ViewContext<'_>, report: &Report) -> Html {
     }
 }
 
-/// The button that shows the run of the log on the stage; empty if it has none.
+/// Renders the button that replays the logged run on the stage, or nothing if the log has no run.
 fn render_run_button(cx: ViewContext<'_>, report: &Report) -> Html {
     let Some(run) = report.run.clone() else {
         return Html::default();
@@ -144,7 +145,7 @@ fn render_proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
             <h3>{ cx.locale.translate(&proof.what) }</h3>
             <p>{ format!("R{number} {}", cx.t(rule)) }</p>
             { for (1..).zip(&proof.quotes).map(render_quote) }
-            <p>{ with_code_spans(&cause) }</p>
+            <p>{ render_code_spans(&cause) }</p>
             <p class="ol-open">
                 { render_run_button(cx, report) }
                 if !proof.demos.is_empty() {
@@ -168,7 +169,7 @@ fn render_quote((nth, quote): (u8, &Quote)) -> Html {
 }
 
 fn render_section(cx: ViewContext<'_>, section: &Section) -> Html {
-    let line = |line| html! { <li>{ with_code_spans(&cx.locale.translate(line)) }</li> };
+    let line = |line| html! { <li>{ render_code_spans(&cx.locale.translate(line)) }</li> };
     html! {
         <section>
             <h3>{ cx.locale.translate(&section.title) }</h3>

@@ -24,26 +24,26 @@ use crate::{
 const LOG_COLUMNS: u64 = 8;
 
 /// Renders the presenter view.
-pub fn presenter(cx: ViewContext<'_>) -> Html {
+pub fn render_presenter_view(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="app presents" data-testid="presenter"
             aria-busy={bool_attr(cx.state.is_opening_run())}>
-            { lecture::chapters(cx) }
+            { lecture::render_chapters(cx) }
             <header class="pr-head">
                 <p data-testid="headline" role="status">{ render_headline(cx) }</p>
                 <span class="clock"><b id="clock"></b><span>{ "s" }</span></span>
             </header>
-            { ruler::regions(cx) }
-            { stage::stage(cx) }
+            { ruler::render_bare_key_space(cx) }
+            { stage::render_stage(cx) }
             if cx.state.is_log_scene() {
                 <section id="dock" class="pr-dock is-log" aria-label={cx.t("dock-label")}>
-                    <header>{ log::header(cx, LOG_COLUMNS) }</header>
-                    { log::matrix(cx, LOG_COLUMNS) }
+                    <header>{ log::render_header(cx, LOG_COLUMNS) }</header>
+                    { log::render_matrix(cx, LOG_COLUMNS) }
                 </section>
             } else {
                 <section id="dock" class="pr-dock" aria-label={cx.t("dock-label")}>
-                    { lanes::lanes(cx) }
-                    { log::matrix(cx, LOG_COLUMNS) }
+                    { lanes::render_lanes(cx) }
+                    { log::render_matrix(cx, LOG_COLUMNS) }
                 </section>
             }
         </div>
@@ -52,10 +52,10 @@ pub fn presenter(cx: ViewContext<'_>) -> Html {
 
 /// The headline: a *Why?* answer, the scene's main point, or else the latest event.
 fn render_headline(cx: ViewContext<'_>) -> Html {
-    if let Some(answer) = why::conclusion(cx) {
+    if let Some(answer) = why::conclusion_text(cx) {
         return answer.into();
     }
-    let is_point = cx.state.is_scene_point();
+    let is_point = cx.state.is_at_scene_key_moment_or_end();
     let Some(text) = run_heading::scene_text(cx).filter(|_| is_point) else {
         return latest_event_text(cx).into();
     };
@@ -72,7 +72,7 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
         let what = cx.format(sentence);
         cx.tr(
             "present-action",
-            [("who", cx.actor().into()), ("what", what.into())],
+            [("who", cx.actor_name().into()), ("what", what.into())],
         )
     };
     match &line.what {

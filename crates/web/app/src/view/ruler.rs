@@ -45,7 +45,7 @@ fn clipped_bounds(region: &Region) -> (String, String) {
 }
 
 /// Renders the key space with its header and the scheduler.
-pub fn ruler(cx: ViewContext<'_>) -> Html {
+pub fn render_key_space(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return html! { <section class="ruler" aria-label={cx.t("ruler-title")}></section> };
     };
@@ -58,8 +58,9 @@ pub fn ruler(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The bare key space for embeds and the presenter view, shown only if there are several regions.
-pub fn regions(cx: ViewContext<'_>) -> Html {
+/// Renders the key space without its header, for embeds and the presenter view. Renders nothing if
+/// there is only one region.
+pub fn render_bare_key_space(cx: ViewContext<'_>) -> Html {
     let frame = cx.state.frame.as_ref();
     let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
         return Html::default();
@@ -89,7 +90,7 @@ fn render_header(cx: ViewContext<'_>, frame: &Frame) -> Html {
                     { ", " }{ cx.tr("ruler-limit", [("size", format_size(limit).into())]) }
                 }
             </span>
-            if open { { region::menu(cx) } }
+            if open { { region::render_menu(cx) } }
         </div>
     }
 }
@@ -191,7 +192,7 @@ fn relative_width(frame: &Frame, item: &RegionFrame) -> f64 {
     1.0 + share * frame.regions.len() as f64
 }
 
-/// How full a region is, relative to the size at which it splits.
+/// Renders a bar that shows a region's size relative to the split threshold.
 fn render_size_bar(frame: &Frame, item: &RegionFrame) -> Html {
     let limit = frame.settings.region_max_bytes;
     let Some(bytes) = item.size.filter(|_| limit > 0) else {
@@ -209,7 +210,7 @@ pub(super) fn is_leader_alive(cx: ViewContext<'_>, leader: StoreId) -> bool {
 
 /// The scheduler and its state.
 fn render_scheduler(cx: ViewContext<'_>) -> Html {
-    let Some(life) = cx.state.scheduler() else {
+    let Some(life) = cx.state.scheduler_status() else {
         return html! {
             <div class="ru-sched is-none" data-testid="scheduler" data-life="none">
                 <b>{ cx.t("scheduler-title") }</b>
@@ -221,7 +222,7 @@ fn render_scheduler(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::SchedulerMenu);
     let settings = cx.state.settings();
     let balances = settings.balance_region || settings.balance_leader;
-    let cut = cx.state.is_scheduler_cut();
+    let cut = cx.state.is_scheduler_isolated();
     html! {
         <div class={classes!(
                 "ru-sched", "anchor", dead.then_some("is-dead"), cut.then_some("is-cut")
@@ -244,7 +245,7 @@ fn render_scheduler(cx: ViewContext<'_>) -> Html {
             { command_buttons::tool_button(cx, commands::BALANCE.command(), balances && !dead) }
             { command_buttons::tool_button(cx, commands::CUT_SCHEDULER.command(), cut) }
             { command_buttons::tool_button(cx, commands::SCHEDULER_POWER.command(), false) }
-            if open { { menu::scheduler(cx) } }
+            if open { { menu::render_scheduler_menu(cx) } }
         </div>
     }
 }
@@ -252,9 +253,9 @@ fn render_scheduler(cx: ViewContext<'_>) -> Html {
 /// Maximum number of bars below a store card on a crowded stage.
 const MAX_BARS: usize = 16;
 
-/// The regions that have a peer on a store, as chips; none if there is only one region. On a
-/// crowded stage they are bars, which are higher if the store leads the region.
-pub fn chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+/// Renders a chip for each region that has a peer on `store`, or nothing if there is only one
+/// region. A crowded stage uses bars instead, which are taller for regions that the store leads.
+pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(frame) = cx
         .state
         .frame
@@ -315,7 +316,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fewer_wide_chips_fit() {
+    fn fewer_chips_fit_when_chips_are_wider() {
         let count = |chip| count_fitting_chips(std::iter::repeat_n(chip, 30));
         assert_eq!((count((1, false)), count((2, false))), (7, 5));
         assert_eq!((count((2, true)), count((4, true))), (4, 2));

@@ -8,7 +8,7 @@ use super::{
     button::{button, button_with_disabled},
     context::{ViewContext, bool_attr},
     course,
-    finder::{self, with_code_spans},
+    finder::{self, render_code_spans},
     lecture,
 };
 use crate::{
@@ -18,12 +18,12 @@ use crate::{
 
 /// Renders the run's heading. For the live cluster, renders the steps of the active bug demo, if
 /// any.
-pub fn heading(cx: ViewContext<'_>) -> Html {
+pub fn render_heading(cx: ViewContext<'_>) -> Html {
     if let Some(file) = cx.state.shown_file() {
-        return lecture::heading(cx, file);
+        return lecture::render_heading(cx, file);
     }
     if !cx.state.has_run_heading() {
-        return finder::guide(cx);
+        return finder::render_demo_guide(cx);
     }
     match (cx.state.scene, &cx.state.shown_bug) {
         (Some(scene), _) => html! {
@@ -38,13 +38,13 @@ pub fn heading(cx: ViewContext<'_>) -> Html {
                         }
                     </span>
                 </p>
-                { back_to_causes(cx) }
-                { lecture::chapters(cx) }
+                { back_to_dialog_button(cx) }
+                { lecture::render_chapters(cx) }
             </section>
         },
         (None, Some(bug)) if bug.guesses.is_empty() => render_bug_heading(cx, bug),
         (None, Some(bug)) => render_quiz(cx, bug),
-        (None, None) => course::caption(cx).unwrap_or_default(),
+        (None, None) => course::render_step_caption(cx).unwrap_or_default(),
     }
 }
 
@@ -73,7 +73,7 @@ pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
 fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let (text, other) = match bug.has_bug {
         true => (
-            html! { <>{ store_hint(cx, bug) }{ " " }{ with_code_spans(&bug.effect) }</> },
+            html! { <>{ store_hint(cx, bug) }{ " " }{ render_code_spans(&bug.effect) }</> },
             "shown-bug-off",
         ),
         false => (cx.t("shown-bug-is-off").into(), "shown-bug-on"),
@@ -83,10 +83,10 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
             data-seed={bug.demo.seed.to_string()} aria-label={cx.t("run-label")}>
             <p>
                 if bug.is_guessed { <b role="status">{ cx.t("guess-right") }</b> }
-                <b>{ with_code_spans(&bug.title) }</b><span>{ text }</span>
+                <b>{ render_code_spans(&bug.title) }</b><span>{ text }</span>
             </p>
             <div class="gd-act">
-                { back_to_causes(cx) }
+                { back_to_dialog_button(cx) }
                 { button(cx, "btn sm", "bug-switch", "", other, PastMsg::SwitchBug) }
                 if !cx.state.window.small {
                     { button(cx, "btn sm", "bug-compare", "", "compare-open", PastMsg::Compare) }
@@ -100,21 +100,24 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     }
 }
 
-/// Names the store that shows the effect.
+/// A hint that names the store on which the bug's effect is visible.
 fn store_hint(cx: ViewContext<'_>, bug: &ShownBug) -> String {
-    let store = cx.state.store_to_look_at(bug);
+    let store = cx.state.affected_store(bug);
     let say = |store: StoreId| cx.tr("shown-bug-look", [("store", store.to_string().into())]);
     store.map(say).unwrap_or_default()
 }
 
-/// The quiz about which bug the run has. A wrong guess shows that bug's effect.
+/// Renders the quiz in which the user guesses the injected bug. A wrong guess shows the effect of
+/// the guessed bug.
 fn render_quiz(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let guess = |(nth, guess): (usize, &Guess)| {
         html! {
             <li>
                 <button type="button" class="btn sm" data-testid="bug-guess"
                     data-right={bool_attr(guess.title == bug.title)} disabled={guess.is_wrong}
-                    onclick={cx.on(PastMsg::Guess(nth))}>{ with_code_spans(&guess.title) }</button>
+                    onclick={cx.on(PastMsg::Guess(nth))}>
+                    { render_code_spans(&guess.title) }
+                </button>
                 if guess.is_wrong {
                     <span role="status">
                         { cx.tr("guess-wrong", [("effect", guess.effect.clone().into())]) }
@@ -127,18 +130,18 @@ fn render_quiz(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
         <section class="guide is-run" data-testid="guesses" aria-label={cx.t("run-label")}>
             <p><b>{ cx.t("guess-title") }</b><span>{ cx.t("guess-more") }</span></p>
             <ul class="gd-act">{ for bug.guesses.iter().enumerate().map(guess) }</ul>
-            { back_to_causes(cx) }
+            { back_to_dialog_button(cx) }
         </section>
     }
 }
 
 /// A button back to the dialog that opened the shown run.
-pub fn back_to_causes(cx: ViewContext<'_>) -> Html {
+pub fn back_to_dialog_button(cx: ViewContext<'_>) -> Html {
     let from = cx.state.opened_from.as_ref();
     from.map_or_else(Html::default, |from| back_button(cx, from))
 }
 
-/// A button back to the symptom finder or the log dialog, which keep their content.
+/// Renders a button that reopens the symptom finder or the log dialog with its previous content.
 pub fn back_button(cx: ViewContext<'_>, to: &Overlay) -> Html {
     let key = match to {
         Overlay::OwnLog => "own-log-back",

@@ -34,7 +34,7 @@ const DEFAULT_COMMANDS: [&str; 7] = [
     "shortcuts",
 ];
 
-/// One result.
+/// A search result.
 struct Hit {
     id: String,
     icon_name: &'static str,
@@ -57,10 +57,10 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders the search dialog.
-pub fn search(cx: ViewContext<'_>) -> Html {
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let (commands, lessons, symptoms) = (command_hits(cx), lesson_hits(cx), symptom_hits(cx));
     let (scenes, tests) = match cx.state.setup.embed {
-        // These would open another run, which an embed cannot do.
+        // Scenes and course tests open another run, which an embed cannot do.
         true => Default::default(),
         false => (scene_hits(cx), test_hits(cx)),
     };
@@ -120,7 +120,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
     let option = |(nth, hit): (usize, &Hit)| {
         let place = from + nth;
         let is_on = place == at;
-        let click = run_hit(cx, hit.msg.clone());
+        let click = on_run_hit(cx, hit.msg.clone());
         html! {
             <div id={format!("hit-{place}")} role="option" aria-selected={bool_attr(is_on)}
                 aria-disabled={bool_attr(hit.msg.is_none())} data-testid="search-hit"
@@ -201,7 +201,7 @@ fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
         .collect()
 }
 
-/// The matching prepared runs.
+/// The built-in scenes that match the query.
 fn scene_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let hit = |id: &'static str| {
@@ -220,7 +220,7 @@ fn scene_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     SCENES.into_iter().filter_map(hit).collect()
 }
 
-/// The matching lessons, by their names and by what the paper calls their subject.
+/// The lessons whose title or paper reference matches the query.
 fn lesson_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let hit = |(nth, lesson): (usize, &Entry)| {
@@ -259,8 +259,8 @@ fn test_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     all.filter_map(hit).take(MAX_TESTS).collect()
 }
 
-/// The matching symptoms. If the user has to select a course first, one result that opens the
-/// finder.
+/// The symptoms that match the query. If the user must select a course first, returns a single
+/// result that opens the symptom finder.
 fn symptom_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let finder = &cx.state.finder;
     let query = &cx.state.forms.search.text;
@@ -300,8 +300,8 @@ fn symptom_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     }
 }
 
-/// Closes the search and runs the selected result.
-fn run_hit(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
+/// A listener that closes the search dialog and runs the selected result.
+fn on_run_hit(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
     let send = cx.send.clone();
     Callback::from(move |()| {
         if let Some(msg) = &msg {
@@ -319,9 +319,9 @@ fn on_keydown(
     chosen: Option<Msg>,
 ) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
-    let choose = run_hit(cx, chosen);
+    let choose = on_run_hit(cx, chosen);
     Callback::from(move |event: KeyboardEvent| {
-        // While an input method composes a character, these keys belong to it.
+        // Leave these keys to the input method while it is composing a character.
         if event.is_composing() || count == 0 {
             return;
         }
@@ -336,7 +336,8 @@ fn on_keydown(
     })
 }
 
-/// Several pasted words are an error line or other output of a test, so they go to the finder.
+/// A paste listener. Pasted text with several words is assumed to be test output and is sent to the
+/// symptom finder.
 fn on_paste(cx: ViewContext<'_>) -> Callback<Event> {
     let send = cx.send.clone();
     Callback::from(move |event: Event| {

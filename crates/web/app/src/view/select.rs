@@ -1,5 +1,5 @@
-//! A select element that always shows the state. Browsers keep showing the user's last choice,
-//! whatever the options say. So this component sets the element's value after each rendering.
+//! A controlled select element. Browsers keep showing the user's last choice regardless of the
+//! options' `selected` attributes, so this component sets the element's value after each render.
 
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -7,14 +7,14 @@ use yew::prelude::*;
 /// The properties of a [`Select`].
 #[derive(Debug, PartialEq, Properties)]
 pub struct SelectProps {
-    /// Its test id.
+    /// The element's `data-testid`.
     pub id: AttrValue,
     /// The value of the selected option.
     pub value: AttrValue,
-    /// Its classes.
+    /// The element's CSS classes.
     #[prop_or("in")]
     pub class: &'static str,
-    /// Its ARIA label, or `None` if another element labels it.
+    /// The element's ARIA label, or `None` if another element labels it.
     #[prop_or_default]
     pub label: Option<AttrValue>,
     /// Called when the user chooses an option.

@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// Renders the status bar.
-pub fn status_bar(cx: ViewContext<'_>) -> Html {
+pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return html! { <footer class="status-bar"></footer> };
     };
@@ -25,10 +25,12 @@ pub fn status_bar(cx: ViewContext<'_>) -> Html {
             { render_workload(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
-                <b>{ frame.messages.len() }</b>{ explanation::term(cx, "status-in-flight") }
+                <b>{ frame.messages.len() }</b>
+                { explanation::explained_term(cx, "status-in-flight") }
             </span>
             <span class="st-cell" data-testid="event" data-value={frame.event.to_string()}>
-                { explanation::term(cx, "status-event") }<b>{ group_digits(frame.event.seq) }</b>
+                { explanation::explained_term(cx, "status-event") }
+                <b>{ group_digits(frame.event.seq) }</b>
                 if frame.event.segment > 1 {
                     <small>
                         { cx.tr("status-segment",
@@ -38,16 +40,16 @@ pub fn status_bar(cx: ViewContext<'_>) -> Html {
             </span>
             <span class="spacer"></span>
             <span class="st-cell mut" data-testid="seed" data-value={settings.seed.to_string()}>
-                { explanation::term(cx, "status-seed") }<b>{ settings.seed }</b>
+                { explanation::explained_term(cx, "status-seed") }<b>{ settings.seed }</b>
             </span>
             <span class="st-cell mut" data-testid="run-hash"
                 data-value={format!("{:016x}", frame.run_hash)}
                 title={format!("{} {:016x}", cx.t("status-hash-explained"), frame.run_hash)}>
-                { explanation::term(cx, "status-hash") }
+                { explanation::explained_term(cx, "status-hash") }
                 <b>{ format!("{:08x}", frame.run_hash >> 32) }</b>
             </span>
             { render_disks(cx) }
-            { verdict::chips(cx) }
+            { verdict::render_chips(cx) }
         </footer>
     }
 }
@@ -89,7 +91,8 @@ fn render_operations(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The operations of workloads, which the history check counts along with the user's.
+/// Renders the number of completed workload operations. The history check includes them along with
+/// the user's operations.
 fn render_workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let done = frame.load.done;
     html! {

@@ -35,7 +35,7 @@ extern "C" {
 }
 
 /// The page's query without `view`, or `None` if the URL selects another route.
-pub(super) fn query() -> Option<String> {
+pub(super) fn submissions_query() -> Option<String> {
     let search = browser::window().location().search().ok()?;
     let params = UrlSearchParams::new_with_str(&search).ok()?;
     let view = params.get("view")?;
@@ -67,12 +67,12 @@ pub(super) enum Msg {
 
 pub(super) struct SubmissionsPage {
     lang: Lang,
-    /// `None` until the locale file has arrived.
+    /// The page's translations, or `None` until the locale file has loaded.
     texts: Option<Locale>,
     file: Option<File>,
     worker: Option<Client<Job, Response>>,
     error: String,
-    /// Has no rows while the form is shown.
+    /// The results of the check. It has no rows while the form is shown.
     report: Report,
     copied: Option<bool>,
     /// The id of the element to focus after the next render.
@@ -111,7 +111,7 @@ impl Component for SubmissionsPage {
                 browser::document().set_title(&self.text("title"));
                 with_element("boot", |boot| boot.remove());
             }
-            Msg::Click(Click::Check) => self.check(ctx.link()),
+            Msg::Click(Click::Check) => self.start_check(ctx.link()),
             Msg::Click(Click::Choose) => with_element("file", |input| input.click()),
             Msg::Click(Click::Remove) => (self.file, self.focus) = (None, Some("choose")),
             Msg::Click(Click::Copy) => copy_to_clipboard(ctx.link().clone(), &self.report.table),
@@ -173,7 +173,7 @@ impl Component for SubmissionsPage {
 }
 
 impl SubmissionsPage {
-    /// The message `submissions-{name}`.
+    /// The translation of the key `submissions-{name}`.
     fn text(&self, name: &str) -> String {
         let text = |texts: &Locale| texts.t(&format!("submissions-{name}"));
         self.texts.as_ref().map(text).unwrap_or_default()
@@ -185,7 +185,7 @@ impl SubmissionsPage {
         self.error = error;
     }
 
-    fn check(&mut self, link: &Scope<Self>) {
+    fn start_check(&mut self, link: &Scope<Self>) {
         self.show_form(String::new());
         let link = link.clone();
         let on_response = move |response: Result<Response, port::Error>| {
@@ -208,7 +208,8 @@ impl SubmissionsPage {
         });
     }
 
-    /// Spreadsheets export UTF-8, UTF-16, or the legacy encoding of their locale.
+    /// Decodes a file and appends it to the list of submissions. Spreadsheets export UTF-8, UTF-16,
+    /// or the legacy encoding of their locale.
     fn append_to_list(&self, bytes: &[u8]) {
         let encoding = match bytes {
             [0xff, 0xfe, ..] => "utf-16le".to_owned(),
@@ -234,33 +235,33 @@ impl SubmissionsPage {
                 &browser::chosen_files(&event).unwrap_or_default(),
                 true,
             );
-            // Otherwise choosing the same file again would fire no event.
+            // Clear the input, or choosing the same file again would fire no event.
             with_element("file", |input| input.set_value(""));
         });
         let file = self.file.as_ref().map(|file| file.name.clone());
         html! {
             <section class="subm-new" hidden={!self.report.rows.is_empty()}>
-                { self.label("h1", "", "title") }
-                { self.label("p", "", "intro") }
+                { self.render_label("h1", "", "title") }
+                { self.render_label("p", "", "intro") }
                 <form autocomplete="off" {onsubmit}>
-                    { self.field("textarea", "list", "list-help", "list-example") }
-                    { self.label("p", "list-help", "list-help") }
+                    { self.render_field("textarea", "list", "list-help", "list-example") }
+                    { self.render_label("p", "list-help", "list-help") }
                     <div class="subm-line">
-                        { self.field("input", "embed", "embed-help", "embed-example") }
-                        { self.button(link, "btn", "choose", "file", Click::Choose) }
+                        { self.render_field("input", "embed", "embed-help", "embed-example") }
+                        { self.render_button(link, "btn", "choose", "file", Click::Choose) }
                         <input id="file" type="file" accept=".toml,.raftrec" hidden=true
                             {onchange} />
                     </div>
                     <div class="subm-file" hidden={file.is_none()}>
                         { text_element("code", "file-name", file.unwrap_or_default()) }
-                        { self.button(link, "btn sm", "remove", "x", Click::Remove) }
+                        { self.render_button(link, "btn sm", "remove", "x", Click::Remove) }
                     </div>
-                    { self.label("p", "embed-help", "embed-help") }
+                    { self.render_label("p", "embed-help", "embed-help") }
                     <div class="subm-pair">
-                        { self.field("input", "goal", "goal-help", "inherited") }
-                        { self.field("input", "allow", "goal-help", "inherited") }
+                        { self.render_field("input", "goal", "goal-help", "inherited") }
+                        { self.render_field("input", "allow", "goal-help", "inherited") }
                     </div>
-                    { self.label("p", "goal-help", "goal-help") }
+                    { self.render_label("p", "goal-help", "goal-help") }
                     <p id="error" class="subm-error" role="alert" data-testid="error"
                         hidden={self.error.is_empty()}>{ self.error.clone() }</p>
                     <button class="btn primary" data-testid="check"
@@ -280,7 +281,7 @@ impl SubmissionsPage {
             None => String::new(),
         };
         // A student's URL could point anywhere, so runs always open in this playground.
-        let base = format!("./?{}", query().unwrap_or_default());
+        let base = format!("./?{}", submissions_query().unwrap_or_default());
         let mut rows = Vec::new();
         for (index, row) in report.rows.iter().enumerate() {
             rows.push(self.render_row(index, row, &base));
@@ -294,28 +295,29 @@ impl SubmissionsPage {
                         <h1 id="summary" data-testid="summary" tabindex="-1">
                             { report.summary.clone() }
                         </h1>
-                        { self.label("p", "", "privacy") }
+                        { self.render_label("p", "", "privacy") }
                     </div>
                     <span id="copy-status" role="status">{ status }</span>
-                    { self.button(link, "btn primary", "copy", "double", Click::Copy) }
+                    { self.render_button(link, "btn primary", "copy", "double", Click::Copy) }
                 </div>
                 <textarea id="table" class="in" rows="4" wrap="off" aria-labelledby="copy-status"
                     readonly=true hidden={self.copied != Some(false)}
                     value={report.table.clone()} />
                 <div class="subm-goal">
                     <dl>
-                        { self.definition("goal", &report.goal) }
-                        { self.definition("allow", &report.allow) }
+                        { self.render_definition("goal", &report.goal) }
+                        { self.render_definition("allow", &report.allow) }
                     </dl>
-                    { self.button(link, "btn sm", "change", "settings", Click::Edit("goal")) }
-                    { self.button(link, "btn sm", "add", "plus", Click::Edit("list")) }
+                    { self.render_button(link, "btn sm", "change", "settings",
+                        Click::Edit("goal")) }
+                    { self.render_button(link, "btn sm", "add", "plus", Click::Edit("list")) }
                 </div>
                 <table class="subm-table">
                     <thead><tr>
-                        { self.label("th", "", "name") }
-                        { self.label("th", "", "goal") }
-                        { self.label("th", "", "at") }
-                        { self.label("th", "", "details") }
+                        { self.render_label("th", "", "name") }
+                        { self.render_label("th", "", "goal") }
+                        { self.render_label("th", "", "at") }
+                        { self.render_label("th", "", "details") }
                         { text_element("td", "", String::new()) }
                     </tr></thead>
                     <tbody id="rows">{ rows }</tbody>
@@ -358,18 +360,26 @@ impl SubmissionsPage {
         }
     }
 
-    fn label(&self, name: &'static str, id: &'static str, key: &str) -> Html {
+    fn render_label(&self, name: &'static str, id: &'static str, key: &str) -> Html {
         text_element(name, id, self.text(key))
     }
 
-    fn definition(&self, key: &str, value: &str) -> Html {
+    fn render_definition(&self, key: &str, value: &str) -> Html {
         html! {
-            <div>{ self.label("dt", "", key) }{ text_element("dd", "", value.to_owned()) }</div>
+            <div>
+                { self.render_label("dt", "", key) }{ text_element("dd", "", value.to_owned()) }
+            </div>
         }
     }
 
     /// A labeled text field. `id` is also the key of its label.
-    fn field(&self, name: &'static str, id: &'static str, help: &'static str, hint: &str) -> Html {
+    fn render_field(
+        &self,
+        name: &'static str,
+        id: &'static str,
+        help: &'static str,
+        hint: &str,
+    ) -> Html {
         html! {
             <label>
                 { self.text(id) }
@@ -379,8 +389,8 @@ impl SubmissionsPage {
         }
     }
 
-    /// `id` is also the key of the label.
-    fn button(
+    /// Renders a button. `id` is both its element id and the key of its label.
+    fn render_button(
         &self,
         link: &Scope<Self>,
         class: &'static str,
@@ -404,7 +414,8 @@ fn text_element(name: &'static str, id: &'static str, text: String) -> Html {
     html! { <@{name} {id} data-testid={id}>{ text }</@> }
 }
 
-/// The cast is unchecked: callers use only members that the element has.
+/// Finds an element by id and casts it to an input. The cast is unchecked, so callers must use only
+/// members that the element has.
 fn input_by_id(id: &str) -> Option<HtmlInputElement> {
     let element = browser::document().get_element_by_id(id);
     element.map(JsCast::unchecked_into)
@@ -420,7 +431,8 @@ fn input_value(id: &str) -> String {
         .unwrap_or_default()
 }
 
-/// Reads each file as the exercise if `is_exercise` or its name says so, and otherwise as a list.
+/// Reads the given files. A file is the exercise if `is_exercise` is set or its extension is `toml`
+/// or `raftrec`. Any other file is a list of submissions.
 fn read_files(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
     for file in Array::from(files).iter() {
         let (file, link): (NamedBlob, _) = (file.unchecked_into(), link.clone());

@@ -12,7 +12,7 @@ use crate::{
     update::{Msg, PageMsg, PastMsg, TimeMsg},
     view::{
         button::{button_with_disabled, icon_button},
-        choices::{Choice, choices},
+        choices::{Choice, render_radio_group},
         context::{ViewContext, bool_attr},
         icons::{icon, logo},
         overlay::{menu, until},
@@ -25,17 +25,17 @@ use crate::{
 const SPEEDS: [u32; 4] = [100, 500, 1_000, 4_000];
 
 /// Renders the top bar.
-pub fn topbar(cx: ViewContext<'_>) -> Html {
+pub fn render_top_bar(cx: ViewContext<'_>) -> Html {
     html! {
         <header class="topbar">
             { cluster_button(cx) }
             <div class="transport" role="group" aria-label={cx.t("transport-label")}>
                 { play_button(cx) }
                 { step_button(cx) }
-                { until_button(cx) }
+                { run_until_button(cx) }
                 { speed_buttons(cx, &SPEEDS) }
             </div>
-            { clock(cx) }
+            { render_clock(cx) }
             { status_pill(cx) }
             { slowdown_note(cx) }
             <span class="spacer"></span>
@@ -48,7 +48,7 @@ pub fn topbar(cx: ViewContext<'_>) -> Html {
 }
 
 /// The button that opens the menu of events at which virtual time can pause.
-fn until_button(cx: ViewContext<'_>) -> Html {
+fn run_until_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::UntilMenu);
     let text = cx.t("until-menu");
     html! {
@@ -57,12 +57,12 @@ fn until_button(cx: ViewContext<'_>) -> Html {
                 aria-expanded={bool_attr(open)} title={text.clone()} aria-label={text}
                 disabled={cx.state.phase != Phase::Open}
                 onclick={cx.on(Msg::Open(Overlay::UntilMenu))}>{ icon("hourglass") }</button>
-            if open { { until::menu(cx) } }
+            if open { { until::render_menu(cx) } }
         </div>
     }
 }
 
-/// Opens the settings.
+/// Renders the button that opens the settings dialog.
 pub fn settings_button(cx: ViewContext<'_>) -> Html {
     let text = cx.t("settings-title");
     html! {
@@ -70,8 +70,8 @@ pub fn settings_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The button that opens the cluster's menu. It shows the name of the page, and that of the cluster
-/// unless it is the default one, or the page chose it for a lesson or an exercise.
+/// Renders the button that opens the cluster menu. It shows the product name, followed by the
+/// cluster name unless that is the default or was generated for a lesson or an exercise.
 pub fn cluster_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::ClusterMenu);
     let cluster = cx.state.setup.cluster.as_str();
@@ -91,7 +91,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
                 { render_preset(cx) }
                 { icon("chevron") }
             </button>
-            if open { { menu::cluster(cx) } }
+            if open { { menu::render_cluster_menu(cx) } }
         </div>
     }
 }
@@ -112,7 +112,7 @@ fn render_preset(cx: ViewContext<'_>) -> Html {
 
 /// The button that starts or pauses virtual time.
 pub fn play_button(cx: ViewContext<'_>) -> Html {
-    let running = cx.state.running();
+    let running = cx.state.is_running();
     let text = cx.t(if running {
         "transport-pause"
     } else {
@@ -140,7 +140,8 @@ pub fn step_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Buttons for the `offered` speeds, in thousandths. The current speed is always included.
+/// Renders buttons for the `offered` speeds, in thousandths of real time, and for the current
+/// speed.
 pub fn speed_buttons(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     let now = cx.state.speed();
     let mut all = offered.to_vec();
@@ -156,11 +157,11 @@ pub fn speed_buttons(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     };
     let disabled = cx.state.phase != Phase::Open;
     let all = all.iter().map(choice).collect();
-    choices(cx, "speed", cx.t("speed-label"), disabled, all)
+    render_radio_group(cx, "speed", cx.t("speed-label"), disabled, all)
 }
 
 /// The speed as one button that steps through the speeds, for small screens.
-pub fn speed_button(cx: ViewContext<'_>) -> Html {
+pub fn speed_cycle_button(cx: ViewContext<'_>) -> Html {
     let speed = format_speed(cx.state.speed());
     html! {
         <button type="button" class="mo-speed" data-testid="speed-cycle"
@@ -171,9 +172,9 @@ pub fn speed_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// The virtual time display.
-pub fn clock(cx: ViewContext<'_>) -> Html {
+pub fn render_clock(cx: ViewContext<'_>) -> Html {
     html! {
-        // The painter writes the text, so that it stays in sync with the animation.
+        // The painter updates the text, so that it stays in sync with the animation.
         <span class="clock" title={cx.t("clock-virtual")}>
             <b id="clock" data-testid="clock"></b><span>{ "s" }</span>
         </span>
@@ -182,7 +183,7 @@ pub fn clock(cx: ViewContext<'_>) -> Html {
 
 /// A note that virtual time runs slower than requested.
 pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
-    let Some(slow) = cx.state.slow() else {
+    let Some(slow) = cx.state.slowdown() else {
         return Html::default();
     };
     let reached = format_measured_speed(slow.permille);
@@ -200,7 +201,7 @@ pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
 
 /// The state of the cluster in one word.
 pub fn status_pill(cx: ViewContext<'_>) -> Html {
-    let running = cx.state.running();
+    let running = cx.state.is_running();
     let (state, class, key) = match (&cx.state.phase, running) {
         (Phase::Open, _) if cx.state.is_preparing_step() || cx.state.is_opening_run() => {
             ("off", "live is-off", "live-loading")

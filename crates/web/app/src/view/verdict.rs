@@ -23,11 +23,11 @@ use crate::{
 };
 
 /// Renders the status chips of the checks.
-pub fn chips(cx: ViewContext<'_>) -> Html {
+pub fn render_chips(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
-    // The past is shown without running checks. Only the violation that was found there is known.
+    // Checks do not run for past moments, so only an already detected violation can be shown.
     let is_live = cx.state.past.is_none();
     html! {
         <span class="checks" role="group" aria-label={cx.t("checks-label")}>
@@ -71,9 +71,9 @@ fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
     }
 }
 
-/// A replica that makes no progress although nothing blocks it.
+/// Renders a warning chip if a replica has stalled although nothing blocks it.
 fn progress_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
-    let Some(stall) = cx.state.stalls.longest(frame.now) else {
+    let Some(stall) = cx.state.stalls.longest_stall(frame.now) else {
         return Html::default();
     };
     let seconds = frame.now.since(stall.since) / 1_000_000;
@@ -181,15 +181,19 @@ fn history_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
     )
 }
 
-/// The panel with details while it is open. It replaces the inspector.
-pub fn card(cx: ViewContext<'_>) -> Option<Html> {
+/// Renders the check details panel in place of the inspector, or returns `None` if it is closed.
+pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
     match (cx.state.shown_verdict()?, &frame.checks.history.verdict) {
-        (Verdict::Invariant, _) => Some(violation::card(cx, frame, cx.state.violation.as_deref()?)),
+        (Verdict::Invariant, _) => Some(violation::render_panel(
+            cx,
+            frame,
+            cx.state.violation.as_deref()?,
+        )),
         (Verdict::History, HistoryVerdict::Broken(unplaced)) => {
             Some(history_violation_panel(cx, unplaced.as_ref()))
         }
-        (Verdict::Why, _) => why::card(cx),
+        (Verdict::Why, _) => why::render_panel(cx),
         (Verdict::History, _) => None,
     }
 }

@@ -24,7 +24,7 @@ use crate::{
 const MAX_TRACE_STEPS: usize = 60;
 
 /// Renders the violation panel.
-pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
+pub fn render_panel(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let key = verdicts::invariant_key(violation.invariant);
     let at = seconds(violation.moment.at.get());
     let caption = cx.tr("verdict-at", [("at", at.into())]);
@@ -49,7 +49,7 @@ pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
             { render_reasons(cx, frame, violation) }
             if state.past.is_none() {
                 <p class="cd-note">{ cx.t("verdict-stopped") }</p>
-                if !state.running() {
+                if !state.is_running() {
                     { button(cx, "btn primary cd-on", "verdict-go-on", "", "verdict-go-on",
                         TimeMsg::PlayOrPause) }
                 }
@@ -60,7 +60,7 @@ pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     panel_frame(cx, "invariant", caption, cx.t(key), body)
 }
 
-/// The store with an injected bug that caused this violation.
+/// Renders a note that names the injected bug, if the violating store has one.
 fn render_injected_bug(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let mut stores = frame.stores.iter();
     let store = stores.find(|store| store.id == violation.store);
@@ -85,17 +85,18 @@ fn render_reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> 
     let last = last.filter(|_| !reasons.last().is_some_and(|line| is_last(line)));
     let line = |line: &&Line| {
         let (actor, text) = match &line.what {
-            What::Action(action) => (cx.actor(), variants::describe_action(action)),
-            What::Links { blocked, unblocked } => {
-                (cx.actor(), variants::describe_links(blocked, unblocked))
-            }
+            What::Action(action) => (cx.actor_name(), variants::describe_action(action)),
+            What::Links { blocked, unblocked } => (
+                cx.actor_name(),
+                variants::describe_links(blocked, unblocked),
+            ),
             What::Fact(fact) => (
                 fact.store.to_string(),
                 facts::describe(fact, frame, &cx.state.feed.peers),
             ),
             What::Late(_) | What::Skipped(_) => return Html::default(),
         };
-        render_event(cx, actor, &text, line.newest(), is_last(line))
+        render_event(cx, actor, &text, line.latest_event_time(), is_last(line))
     };
     html! {
         <ol class="cd-steps" data-testid="verdict-steps">
@@ -109,7 +110,7 @@ fn render_reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> 
     }
 }
 
-/// An event. A click shows its moment.
+/// Renders an event. Clicking it seeks to the event's time.
 fn render_event(
     cx: ViewContext<'_>,
     actor: String,
@@ -129,7 +130,10 @@ fn render_event(
 
 /// The report of the checker.
 fn render_details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
-    let (letter, number) = (violation.invariant.letter(), violation.invariant.number());
+    let (letter, number) = (
+        violation.invariant.label_prefix(),
+        violation.invariant.number(),
+    );
     let steps = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
     let note = cx.tr(
         "verdict-steps-shown",

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Renders the welcome, or returns `None` if it is not shown.
-pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
+pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
     if !cx.state.shows_welcome() {
         return None;
     }
@@ -36,7 +36,7 @@ pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
                     { icon("chevron") }
                 </button>
                 { lab::open_button(cx) }
-                { scenes(cx) }
+                { render_scene_list(cx) }
                 <button type="button" class="wl-row" data-testid="welcome-lessons"
                     onclick={cx.on(Msg::Lesson(LessonMsg::List))}>
                     { icon("lesson") }
@@ -49,8 +49,8 @@ pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
     })
 }
 
-/// The list of prepared runs.
-pub fn scenes(cx: ViewContext<'_>) -> Html {
+/// Renders the list of built-in scenes.
+pub fn render_scene_list(cx: ViewContext<'_>) -> Html {
     let scene = |id: &'static str| {
         let run = OtherRun::Scene(id.to_owned());
         html! {
@@ -66,7 +66,7 @@ pub fn scenes(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The proposed action, which fits the state of the cluster.
+/// Renders a suggested first action, based on the state of the cluster.
 fn render_suggested_action(cx: ViewContext<'_>, stores: usize) -> Html {
     let step = cx.state.first_step();
     let (name, text, more, button) = match step {

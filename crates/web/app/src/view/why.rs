@@ -32,8 +32,8 @@ pub fn why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
     }
 }
 
-/// The answer while it is open. It replaces the inspector.
-pub fn card(cx: ViewContext<'_>) -> Option<Html> {
+/// Renders the *Why?* panel in place of the inspector, or returns `None` if it is closed.
+pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     let why = cx.state.why.as_ref()?;
     let frame = cx.state.frame.as_deref()?;
     let reasons = match &why.reasons {
@@ -69,8 +69,8 @@ pub fn card(cx: ViewContext<'_>) -> Option<Html> {
     })
 }
 
-/// The last sentence of the answer, while it is open.
-pub fn conclusion(cx: ViewContext<'_>) -> Option<String> {
+/// The last sentence of the *Why?* answer, or `None` if the panel is closed.
+pub fn conclusion_text(cx: ViewContext<'_>) -> Option<String> {
     let why = cx.state.why.as_ref();
     let why = why.filter(|_| cx.state.verdict == Some(Verdict::Why))?;
     let (frame, reasons) = (cx.state.frame.as_deref()?, why.reasons.as_ref()?);
@@ -154,7 +154,7 @@ fn subject_status(
         }
         WhyTopic::Entry(store, index) => (store, index),
         WhyTopic::Operation(_) => match reasons.iter().rev().find_map(find_proposal) {
-            Some((store, at)) => match cx.state.is_replaced(store, at) {
+            Some((store, at)) => match cx.state.is_replacement_committed(store, at) {
                 Some(true) => return Some(cx.t("why-replaced")),
                 Some(false) => return Some(cx.t("why-overwritten")),
                 None => (store, at.index),
@@ -167,13 +167,14 @@ fn subject_status(
     Some(explanation::describe_entry(cx, &story))
 }
 
-/// Why the first election of a region is not for term 1.
+/// A note that explains why a region's first election is not for term 1, or `None` if logs start
+/// empty.
 fn first_term_note(cx: ViewContext<'_>, frame: &Frame) -> Option<String> {
     let begins_at_one = frame.settings.dialect().empty_log_at_start;
     (!begins_at_one).then(|| cx.t("why-first-term"))
 }
 
-/// The leader that appended an operation, and its log position.
+/// If `reason` is a proposal, returns the leader that appended it and the entry's log position.
 fn find_proposal(reason: &TimelineItem) -> Option<(StoreId, LogPosition)> {
     match reason {
         TimelineItem::Fact(fact) => match fact.fact.body {
@@ -184,7 +185,8 @@ fn find_proposal(reason: &TimelineItem) -> Option<(StoreId, LogPosition)> {
     }
 }
 
-/// The ends of the two logs that a voter compared.
+/// Describes the last log positions that a voter compared before granting its vote. Returns an
+/// empty string for other events.
 fn log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
     match body {
         FactBody::Raft(RaftFact::VoteDecided {
@@ -222,7 +224,7 @@ fn describe_event(
         ),
         TimelineItem::Act { at, action, .. } => {
             let text = cx.format(&variants::describe_action(action));
-            (cx.actor(), text, *at, Goal::Time(*at))
+            (cx.actor_name(), text, *at, Goal::Time(*at))
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The program of a live cluster: its conductor and its stores.
+//! The worker binary for a live cluster: the conductor and the stores.
 
 fn main() {
     worker::start();

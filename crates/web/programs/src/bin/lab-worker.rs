@@ -1,4 +1,4 @@
-//! The program for students' own code and logs. It is fetched on demand.
+//! The worker binary that checks students' own code and logs. It is fetched on demand.
 
 fn main() {
     #[cfg(target_arch = "wasm32")]

@@ -1,4 +1,4 @@
-//! The program for everything that starts from a recording. It is fetched on demand.
+//! The worker binary for all jobs that replay a recording. It is fetched on demand.
 
 fn main() {
     worker::start_replay();

@@ -37,7 +37,8 @@ pub(super) struct Autosave {
     /// The last saved state and when it was saved, in real microseconds.
     last: Option<(SavedCluster, u64)>,
     reported_error: Option<String>,
-    /// Distinguishes this cluster from a later one in the same worker.
+    /// An identity token. A save that completes after the cluster was replaced sees a different
+    /// token and discards its result.
     token: Rc<()>,
 }
 
@@ -64,7 +65,8 @@ impl Autosave {
         }
     }
 
-    /// Returns when to check again, in real microseconds, or `None` if no timer is needed.
+    /// Returns when to next check whether a save is due, in real microseconds, or `None` if no
+    /// timer is needed.
     pub(super) fn deadline(&self, running: bool, visible: bool) -> Option<u64> {
         let last = self.last.as_ref().filter(|_| !self.is_requested);
         let due = last.map_or(0, |(_, saved_us)| saved_us + idle_interval_us(visible));
@@ -91,7 +93,7 @@ impl Autosave {
 
     /// Starts the recording with the encoded chunks of earlier segments.
     pub(super) fn prepend_segments(&mut self, earlier: Vec<u8>) {
-        self.chunks.push_back(Chunk::earlier(earlier));
+        self.chunks.push_back(Chunk::from_earlier_segments(earlier));
     }
 
     fn push_chunk(&mut self, chunk: Bytes) {
@@ -116,7 +118,7 @@ const fn idle_interval_us(visible: bool) -> u64 {
 impl Live {
     /// Saves the cluster if a save is due. Must be called between rounds, so that the saved state
     /// is consistent.
-    pub(super) fn save(&mut self, real_us: u64) {
+    pub(super) fn save_if_due(&mut self, real_us: u64) {
         let (running, visible) = (self.is_advancing(), self.is_visible());
         let autosave = &mut self.autosave;
         let due = autosave.is_requested || running;
@@ -178,18 +180,18 @@ impl Live {
     pub(super) fn flush_chunk(&mut self) {
         let chunk = Bytes::from(self.conductor.take_chunk());
         if !chunk.is_empty() {
-            self.replay.continue_recording(&chunk);
+            self.replay.buffer_chunk(&chunk);
             self.autosave.push_chunk(chunk);
         }
     }
 
     /// Performs a final save before another tab takes over the cluster.
-    pub(super) async fn final_save(&mut self) {
+    pub(super) async fn save_before_handover(&mut self) {
         self.flush_chunk();
         if let Some(db) = self.handle.save_target() {
             let result = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
             if let Err(error) = result {
-                port::log(&format!("the cluster was not saved: {error}"));
+                port::log_error(&format!("the cluster was not saved: {error}"));
             }
         }
     }

@@ -53,7 +53,7 @@ impl Clock {
         self.running
     }
 
-    pub(super) const fn permille(&self) -> u32 {
+    pub(super) const fn speed_permille(&self) -> u32 {
         self.permille
     }
 
@@ -61,14 +61,14 @@ impl Clock {
     pub(super) fn set_running(&mut self, running: bool, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
         self.running = running;
-        self.limit_lead(now, self.max_gap_us);
+        self.clamp_target(now, self.max_gap_us);
     }
 
     /// Changes the speed. Values out of range are clamped.
     pub(super) fn set_speed(&mut self, permille: u32, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
         self.permille = permille.clamp(MIN_SPEED, self.max_permille);
-        self.limit_lead(now, self.max_gap_us);
+        self.clamp_target(now, self.max_gap_us);
     }
 
     /// Sets whether the page is hidden. The clock is then read less often.
@@ -90,12 +90,13 @@ impl Clock {
         if self.running {
             self.target += elapsed * u64::from(self.permille);
         }
-        self.limit_lead(now, MAX_LAG_US.max(self.max_gap_us));
+        self.clamp_target(now, MAX_LAG_US.max(self.max_gap_us));
         self.target()
     }
 
-    /// Clamps the target to between `now` and `real_us` real microseconds after it.
-    fn limit_lead(&mut self, now: VirtualTime, real_us: u64) {
+    /// Clamps the target so that it is not before `now`, and at most `real_us` microseconds of real
+    /// time ahead of it.
+    fn clamp_target(&mut self, now: VirtualTime, real_us: u64) {
         let now_ns = now.get() * 1_000;
         let max_ns = now_ns + real_us * u64::from(self.permille);
         self.target = self.target.min(max_ns).max(now_ns);
@@ -113,8 +114,9 @@ impl Clock {
     }
 }
 
-/// The measurement window and the sampling interval, in real microseconds.
+/// Length of the window over which the speed is averaged, in real microseconds.
 const METER_WINDOW_US: u64 = 1_000_000;
+/// Minimum interval between speed samples, in real microseconds.
 const SAMPLE_INTERVAL_US: u64 = 50_000;
 
 /// Measures the average speed over the last second.
@@ -141,7 +143,7 @@ impl Meter {
     }
 
     /// Returns the measured speed, in permille of real time.
-    pub(super) fn permille(&self, now: VirtualTime, real_us: u64) -> u32 {
+    pub(super) fn speed_permille(&self, now: VirtualTime, real_us: u64) -> u32 {
         let Some(&(real, virt)) = self.samples.front() else {
             return 0;
         };
@@ -231,7 +233,7 @@ mod tests {
     #[test]
     fn meter_reports_speed_over_last_second() {
         let mut meter = Meter::default();
-        assert_eq!(meter.permille(at(0), 0), 0);
+        assert_eq!(meter.speed_permille(at(0), 0), 0);
         for step in 0..40_u64 {
             meter.record(at(step * 100_000), step * 100_000);
         }
@@ -239,6 +241,6 @@ mod tests {
             let (virt, real_us) = (at(4_000_000 + step * 50_000), 4_000_000 + step * 100_000);
             meter.record(virt, real_us);
         }
-        assert_eq!(meter.permille(at(6_000_000), 8_000_000), 500);
+        assert_eq!(meter.speed_permille(at(6_000_000), 8_000_000), 500);
     }
 }

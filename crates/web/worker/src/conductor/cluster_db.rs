@@ -36,7 +36,7 @@ pub(crate) struct Chunk {
 
 impl Chunk {
     /// Wraps complete earlier segments in a chunk that sorts before all others.
-    pub(crate) fn earlier(segments: Vec<u8>) -> Self {
+    pub(crate) fn from_earlier_segments(segments: Vec<u8>) -> Self {
         Self {
             segment: 0,
             n: 0,
@@ -84,7 +84,7 @@ impl ClusterDb {
         if row.is_undefined() {
             return Ok(None);
         }
-        let bytes = bytes_of(&row).ok_or_else(|| OpenError::Corrupt {
+        let bytes = decode_bytes(&row).ok_or_else(|| OpenError::Corrupt {
             reason: "the saved cluster has no data".to_owned(),
         })?;
         match SavedCluster::decode(&bytes) {
@@ -112,9 +112,9 @@ impl ClusterDb {
         let request = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(key)))
-            .map_err(|error| save_error(&error))?;
+            .map_err(|error| to_save_error(&error))?;
         transaction.end().await?;
-        request.result().map_err(|error| save_error(&error))
+        request.result().map_err(|error| to_save_error(&error))
     }
 
     /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
@@ -141,20 +141,20 @@ impl ClusterDb {
         let last = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(SAVED_KEY)))
-            .map_err(|error| save_error(&error))?;
-        let last = last.await.map_err(|error| save_error(&error))?;
-        if last.and_then(|last| segment_of(&last)) > Some(saved.segment) {
+            .map_err(|error| to_save_error(&error))?;
+        let last = last.await.map_err(|error| to_save_error(&error))?;
+        if last.and_then(|last| decode_segment(&last)) > Some(saved.segment) {
             transaction.abort();
             return Err(DiskError::Refused {
                 what: "save the cluster",
-                reason: "it was taken over by another tab".to_owned(),
+                reason: "another tab took it over".to_owned(),
             });
         }
-        transaction.issue(|| {
+        transaction.issue_requests(|| {
             transaction
                 .table(CLUSTER_TABLE)?
                 .put(&row, Some(&JsValue::from_str(SAVED_KEY)))
-                .map_err(|error| save_error(&error))?;
+                .map_err(|error| to_save_error(&error))?;
             put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)
         })?;
         transaction.end().await
@@ -170,14 +170,14 @@ impl ClusterDb {
             .await
     }
 
-    /// Deletes the cluster and its recording.
+    /// Replaces the saved cluster and its recording with a tombstone.
     pub(crate) async fn mark_deleted(&self) -> Result<(), DiskError> {
         match self
             .replace_all(Some((TOMBSTONE_KEY, &JsValue::TRUE)), &[])
             .await
         {
-            // No space for the tombstone, so only delete. If the disks are not wiped now, the user
-            // is asked about them later.
+            // There is no space for the tombstone, so only clear the tables. If the disks are not
+            // wiped now, the page later asks the user what to do with them.
             Err(DiskError::Full) => self.replace_all(None, &[]).await,
             result => result,
         }
@@ -202,10 +202,10 @@ impl ClusterDb {
         chunks: &[Chunk],
     ) -> Result<(), DiskError> {
         let transaction = self.database().write(&TABLES, Durability::Relaxed)?;
-        transaction.issue(|| {
+        transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
-                cleared.map_err(|error| save_error(&error))?;
+                cleared.map_err(|error| to_save_error(&error))?;
             }
             put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)?;
             let Some((key, value)) = row else {
@@ -214,27 +214,29 @@ impl ClusterDb {
             let put = transaction
                 .table(CLUSTER_TABLE)?
                 .put(value, Some(&JsValue::from_str(key)));
-            put.map(drop).map_err(|error| save_error(&error))
+            put.map(drop).map_err(|error| to_save_error(&error))
         })?;
         transaction.end().await
     }
 
     /// Reads all segments of the recording, merged with the possibly unsaved chunks in `newest`.
-    pub(super) async fn recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
+    pub(super) async fn load_recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
         let transaction = self.database().read(&[RECORDING_TABLE])?;
         let table = transaction.table(RECORDING_TABLE)?;
         let keys = table.get_all_keys(None, None);
-        let keys = keys.map_err(|error| save_error(&error))?;
+        let keys = keys.map_err(|error| to_save_error(&error))?;
         let values = table.get_all(None, None);
-        let values = values.map_err(|error| save_error(&error))?;
+        let values = values.map_err(|error| to_save_error(&error))?;
         transaction.end().await?;
         let array = |result: Result<JsValue, idb::Error>| -> Result<Array, DiskError> {
-            Ok(result.map_err(|error| save_error(&error))?.unchecked_into())
+            Ok(result
+                .map_err(|error| to_save_error(&error))?
+                .unchecked_into())
         };
         let (keys, values) = (array(keys.result())?, array(values.result())?);
         let mut chunks = SortedMap::new();
         for (key, value) in keys.iter().zip(values.iter()) {
-            let found = chunk_key(&key).zip(value.dyn_ref::<Uint8Array>());
+            let found = decode_chunk_key(&key).zip(value.dyn_ref::<Uint8Array>());
             let (key, bytes) = found.ok_or_else(|| DiskError::Refused {
                 what: "read the recording",
                 reason: format!("{key:?} is not a chunk"),
@@ -255,7 +257,7 @@ fn put_chunks<'a>(
     for chunk in chunks {
         let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.n));
         let put = recording.put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key));
-        put.map_err(|error| save_error(&error))?;
+        put.map_err(|error| to_save_error(&error))?;
     }
     Ok(())
 }
@@ -269,22 +271,22 @@ fn encode_row(saved: &SavedCluster) -> JsValue {
     row.into()
 }
 
-fn segment_of(row: &JsValue) -> Option<u32> {
+fn decode_segment(row: &JsValue) -> Option<u32> {
     let segment = js_sys::Reflect::get(row, &JsValue::from_str("segment")).ok()?;
     Some(segment.as_f64()? as u32)
 }
 
-fn chunk_key(key: &JsValue) -> Option<(u32, u32)> {
+fn decode_chunk_key(key: &JsValue) -> Option<(u32, u32)> {
     let parts = key.dyn_ref::<Array>()?;
     let part = |at| Some(parts.get(at).as_f64()? as u32);
     Some((part(0)?, part(1)?))
 }
 
-fn bytes_of(row: &JsValue) -> Option<Vec<u8>> {
+fn decode_bytes(row: &JsValue) -> Option<Vec<u8>> {
     let bytes = js_sys::Reflect::get(row, &JsValue::from_str("bytes")).ok()?;
     Some(bytes.dyn_ref::<Uint8Array>()?.to_vec())
 }
 
-fn save_error(error: &idb::Error) -> DiskError {
-    disk::to_disk_error("keep the cluster", error)
+fn to_save_error(error: &idb::Error) -> DiskError {
+    disk::to_disk_error("save the cluster", error)
 }

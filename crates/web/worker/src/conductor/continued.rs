@@ -41,18 +41,18 @@ pub(super) fn open(
                 let mut live = Live::take_over(&host, Rc::clone(&handle), run);
                 if let Err(error) = live.replace_recording().await {
                     let reason = error.to_string();
-                    return host.fail_open(handle, OpenError::Browser { reason });
+                    return host.report_open_failure(handle, OpenError::Browser { reason });
                 }
                 if host.is_taken_over() {
                     return;
                 }
-                host.go_live(live);
+                host.enter_live_phase(live);
                 host.with_live(|live| live.notify_script_result(Ok(true)));
             }
             Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
             Err(reason) if handle.db.is_some() => {
-                host.fail_open(handle, OpenError::Corrupt { reason });
+                host.report_open_failure(handle, OpenError::Corrupt { reason });
             }
             Err(reason) => {
                 host.recording.take();
@@ -73,8 +73,9 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
     let mut last_yield_us = port::real_us();
     loop {
         let now = run.progress().0;
-        // Send a frame at each action: the page learns of starts and crashes only from frames.
-        let action = run.next_action().map(|at| at.max(now.plus(1)));
+        // Send a frame after each action, because the page detects store starts and crashes only by
+        // comparing frames.
+        let action = run.next_action_at().map(|at| at.max(now.plus(1)));
         let next = now.plus(interval);
         let next = action.map_or(next, |action| next.min(action));
         run = run.advance(next).map_err(|error| error.to_string())?;
@@ -110,7 +111,7 @@ impl Live {
         run: Continued<Server>,
     ) -> Self {
         let mut live = Self::new(Rc::downgrade(host), handle, run.conductor);
-        live.run(Run::Pause);
+        live.apply_run_command(Run::Pause);
         live.autosave.prepend_segments(run.earlier);
         live.memory = run.host;
         live

@@ -25,7 +25,7 @@ const RETRY_DELAY_MS: u32 = 500;
 /// A fault to inject into a disk.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum DiskFault {
-    /// Flips one bit. The number selects the row and the bit.
+    /// Flips one bit. The value selects the row and the bit within it.
     FlipBit(u64),
     /// Removes every row.
     Wipe,
@@ -113,12 +113,12 @@ impl Live {
                 TimeoutFuture::new(RETRY_DELAY_MS).await;
             }
             if let Some(host) = host.upgrade() {
-                host.with_live(|live| live.disk_fault_done(replacement));
+                host.with_live(|live| live.on_disk_fault_done(replacement));
             }
         });
     }
 
-    fn disk_fault_done(&mut self, replacement: StoreId) {
+    fn on_disk_fault_done(&mut self, replacement: StoreId) {
         let Some(work) = self.disk_faults.work.get_mut(&replacement) else {
             return;
         };
@@ -127,7 +127,7 @@ impl Live {
             && let Some(work) = self.disk_faults.work.remove(&replacement)
             && let Some((incarnation, wants_image)) = work.load
         {
-            self.load(replacement, incarnation, wants_image);
+            self.start_store_worker(replacement, incarnation, wants_image);
         }
         self.drive();
     }

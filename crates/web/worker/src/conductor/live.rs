@@ -26,11 +26,11 @@ use super::{
     ConductorWorker, PAGE,
     autosave::Autosave,
     clock::{Clock, Meter},
+    clock_running_after,
     disk_faults::{DiskFault, DiskFaults},
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
-    running_after,
     script::{ScriptProgress, Scripts},
     send_notice, to_store_message,
 };
@@ -54,19 +54,20 @@ const HIDDEN_BATCH_US: u64 = 1_000_000;
 const IDLE_TIMEOUT_US: u64 = 10_000_000;
 /// Minimum interval between frames, in real microseconds.
 const FRAME_INTERVAL_US: u64 = 15_000;
-/// Minimum interval between frames while rounds run back to back. Waiting longer lets the frame
-/// show a quieter state.
+/// Minimum interval between frames while rounds run back to back. The longer interval makes it more
+/// likely that a frame shows a settled state.
 const BUSY_FRAME_INTERVAL_US: u64 = 2 * BATCH_US;
-/// Minimum intervals between frames on a hidden page: normally, and when the next frame is close to
-/// its capacity.
+/// Minimum interval between frames on a hidden page, in real microseconds.
 const HIDDEN_FRAME_INTERVAL_US: u64 = 5_000_000;
+/// Replaces [`HIDDEN_FRAME_INTERVAL_US`] once the next frame is half full.
 const HIDDEN_BUSY_FRAME_INTERVAL_US: u64 = 1_000_000;
 /// Delay before the page shows what is blocking the clock, in real microseconds.
 const STALL_NOTICE_US: u64 = 10_000;
+/// Replaces [`STALL_NOTICE_US`] while the cluster opens.
+const STARTUP_STALL_NOTICE_US: u64 = 1_000_000;
 /// How long a simulated cluster runs before yielding to handle page messages, in real microseconds.
 /// Its stores respond synchronously, so it would otherwise never yield.
 const YIELD_INTERVAL_US: u64 = 30_000;
-const STARTUP_STALL_NOTICE_US: u64 = 1_000_000;
 
 /// A running cluster.
 pub(super) struct Live {
@@ -173,8 +174,8 @@ impl Live {
     }
 
     /// Starts the stores that should be up. No events run until [`Live::drive`] is called.
-    pub(super) fn begin(&mut self) {
-        let effects = self.conductor.begin();
+    pub(super) fn start_stores(&mut self) {
+        let effects = self.conductor.take_initial_effects();
         self.apply_effects(effects);
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate_spares();
@@ -184,12 +185,12 @@ impl Live {
     /// Handles a message from the page.
     pub(super) fn on_message(&mut self, message: ToConductor) {
         match message {
-            ToConductor::Act { id, action } => self.act(id, action),
-            ToConductor::Run(run) => self.run(run),
+            ToConductor::Act { id, action } => self.on_user_action(id, action),
+            ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Query { id, query } => self.on_query(id, query),
             ToConductor::Replay { id, job } => self.replay.enqueue(id, job),
             ToConductor::EndReplay => self.replay.terminate("it was canceled"),
-            ToConductor::Watch { id, run } => self.replay.open(id, run),
+            ToConductor::Watch { id, run } => self.replay.open_other_run(id, run),
             ToConductor::EndWatch => self.replay.end_watch(),
             ToConductor::Delete(cluster) => self.report_storage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
@@ -205,12 +206,12 @@ impl Live {
                 at,
             } => self.begin_script(lines, sequel, &line_numbers, at),
             ToConductor::Show(region) => {
-                self.conductor.show(region);
+                self.conductor.select_region(region);
                 self.frames.stale = true;
             }
             ToConductor::Hook(hook) => {
                 if let Some((store, message)) = to_store_message(hook) {
-                    self.send(store, &message);
+                    self.send_to_store(store, &message);
                 }
             }
             ToConductor::Open { .. } => send_notice(Notice::Refused {
@@ -221,8 +222,8 @@ impl Live {
         self.drive();
     }
 
-    fn act(&mut self, id: protocol::RequestId, action: Action) {
-        // A user action takes over from the script.
+    fn on_user_action(&mut self, id: protocol::RequestId, action: Action) {
+        // A user action cancels the rest of the running script.
         self.cancel_script();
         let result = self.execute_action(action);
         self.autosave.request();
@@ -259,29 +260,29 @@ impl Live {
         }
     }
 
-    pub(super) fn run(&mut self, run: Run) {
+    pub(super) fn apply_run_command(&mut self, run: Run) {
         let (now, real_us) = (self.conductor.now(), port::real_us());
         match run {
             Run::Speed(permille) => self.clock.set_speed(permille, now, real_us),
             Run::Step => self.steps += u32::from(!self.clock.is_running()),
             Run::Play | Run::Pause | Run::Until(_) => {}
         }
-        if let Some(running) = running_after(run) {
-            self.conductor.run_until(match run {
+        if let Some(running) = clock_running_after(run) {
+            self.conductor.set_stop_event(match run {
                 Run::Until(until) => Some(until),
                 Run::Play | Run::Pause | Run::Step | Run::Speed(_) => None,
             });
             self.clock.set_running(running, now, real_us);
             self.meter.clear();
             self.steps = 0;
-            // Nothing blocks a paused clock.
+            // Reset the pending waits, so that a paused clock is not reported as blocked.
             self.waits.clear();
             self.autosave.request();
         }
         self.frames.stale = true;
     }
 
-    pub(super) fn send(&self, store: StoreId, message: &ToStore) -> bool {
+    pub(super) fn send_to_store(&self, store: StoreId, message: &ToStore) -> bool {
         let host = self.host.upgrade();
         host.is_some_and(|host| host.pool.borrow().send(store, message))
     }
@@ -293,7 +294,7 @@ impl Live {
         pool.incarnation(store)
     }
 
-    fn terminate(&mut self, store: StoreId) {
+    fn terminate_store(&mut self, store: StoreId) {
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate(store);
         }
@@ -306,9 +307,9 @@ impl Live {
     /// Handles a message from a store's worker.
     pub(super) fn on_store_message(&mut self, store: StoreId, message: FromStore) {
         match message {
-            FromStore::Report(report) => self.deliver(store, report),
+            FromStore::Report(report) => self.deliver_report(store, report),
             FromStore::Durable(cycle) => {
-                self.conductor.disk_done(store, cycle);
+                self.conductor.on_write_done(store, cycle);
                 self.set_storage_full(Some(store), false);
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),
@@ -320,7 +321,7 @@ impl Live {
         self.drive();
     }
 
-    fn deliver(&mut self, store: StoreId, report: Report) {
+    fn deliver_report(&mut self, store: StoreId, report: Report) {
         // Timer resets do not count as activity, because every heartbeat causes one.
         let is_activity = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
         if matches!(&report, Report::Output(output) if output.facts.iter().any(is_activity)) {
@@ -342,7 +343,7 @@ impl Live {
 
     /// Handles a store that stopped itself.
     fn on_store_stopped(&mut self, store: StoreId, stop: Stop) {
-        self.terminate(store);
+        self.terminate_store(store);
         let effects = self.conductor.take_effects();
         self.apply_effects(effects);
         self.autosave.request();
@@ -353,18 +354,18 @@ impl Live {
     pub(super) fn apply_effects(&mut self, effects: Vec<HostEffect>) {
         for effect in effects {
             match effect {
-                HostEffect::Crash { store } => self.terminate(store),
+                HostEffect::Crash { store } => self.terminate_store(store),
                 HostEffect::Load {
                     store,
                     incarnation,
                     image,
                 } if !self.is_simulated => {
-                    self.load(store, incarnation, image);
+                    self.start_store_worker(store, incarnation, image);
                     continue;
                 }
                 HostEffect::Load { .. } => {}
                 HostEffect::Fill { store, full } => {
-                    self.send(store, &ToStore::Fill(full));
+                    self.send_to_store(store, &ToStore::Fill(full));
                 }
                 HostEffect::Corrupt { store, nth } => {
                     self.inject_disk_fault(store, store, DiskFault::FlipBit(nth));
@@ -378,7 +379,12 @@ impl Live {
     }
 
     /// Starts a store's worker on its disk.
-    pub(super) fn load(&mut self, store: StoreId, incarnation: Incarnation, wants_image: bool) {
+    pub(super) fn start_store_worker(
+        &mut self,
+        store: StoreId,
+        incarnation: Incarnation,
+        wants_image: bool,
+    ) {
         if self
             .disk_faults
             .defer_start(store, incarnation, wants_image)
@@ -413,10 +419,10 @@ impl Live {
             }
         };
         if self.conductor.is_disk_full(store) {
-            self.send(store, &ToStore::Fill(true));
+            self.send_to_store(store, &ToStore::Fill(true));
         }
         if let Err(stop) = assigned {
-            self.deliver(store, Report::LoadFailed(stop));
+            self.deliver_report(store, Report::LoadFailed(stop));
         }
     }
 
@@ -429,8 +435,8 @@ impl Live {
         }
         self.is_busy = false;
         while !self.is_busy && self.poll_once(real_us) {
-            // Yield only between rounds. An action between two answers would make the run depend on
-            // real time in a way that the recording does not capture.
+            // Yield only between rounds. An action that arrives between two store responses would
+            // make the run depend on real time in a way that the recording does not capture.
             let can_yield = self.is_simulated && !self.conductor.is_round_open();
             self.is_busy = can_yield && port::real_us() >= real_us + YIELD_INTERVAL_US;
         }
@@ -460,20 +466,21 @@ impl Live {
     /// Does one unit of work. Returns whether more may be ready immediately.
     fn poll_once(&mut self, real_us: u64) -> bool {
         if let Some((store, report)) = self.memory.next_report() {
-            self.deliver(store, report);
+            self.deliver_report(store, report);
             return true;
         }
         if self.conductor.is_round_open() {
             let pending = self.conductor.pending_outputs();
-            return self.wait_for(pending, real_us);
+            return self.track_pending_io(pending, real_us);
         }
         self.forward_history();
         if self.clock.is_running() && self.frames.visible {
-            self.replay.follow(real_us);
+            self.replay.catch_up_if_due(real_us);
         }
         self.dispatch_replay_jobs();
-        // Save and send frames here, because under load a round is almost always open elsewhere.
-        self.save(real_us);
+        // Save and send frames here, between rounds. Under load, a round is almost always open by
+        // the time `drive` returns.
+        self.save_if_due(real_us);
         self.send_frame(real_us, BUSY_FRAME_INTERVAL_US);
         // Hashes must describe a single state, so start no round until all have arrived.
         if self.poll_hashes(real_us) {
@@ -499,10 +506,10 @@ impl Live {
         };
         match next {
             Next::Round(round) => {
-                self.dispatch(round);
+                self.dispatch_round(round);
                 true
             }
-            Next::Held(pending) => self.wait_for(pending, real_us),
+            Next::Held(pending) => self.track_pending_io(pending, real_us),
             Next::Idle { next_at } => {
                 self.next_at = next_at;
                 self.steps = 0;
@@ -516,7 +523,7 @@ impl Live {
     pub(super) fn on_replay_message(&mut self, message: Result<FromReplay, port::Error>) {
         match message {
             Ok(message) => self.replay.on_message(message),
-            Err(error) => self.replay.fail(&error.to_string()),
+            Err(error) => self.replay.on_worker_failure(&error.to_string()),
         }
         self.frames.stale = true;
         self.drive();
@@ -526,19 +533,19 @@ impl Live {
     /// time and notifies the page.
     fn forward_history(&mut self) {
         self.replay.append_history(self.conductor.take_history());
-        if self.conductor.take_reached() {
-            self.run(Run::Pause);
+        if self.conductor.take_stop_event_reached() {
+            self.apply_run_command(Run::Pause);
         }
         let Some(violation) = self.conductor.violation().filter(|_| !self.is_violated) else {
             return;
         };
         let violation = Box::new(violation.clone());
         self.is_violated = true;
-        self.run(Run::Pause);
+        self.apply_run_command(Run::Pause);
         PAGE.send(&FromConductor::Violated(violation));
     }
 
-    fn dispatch(&mut self, round: Round) {
+    fn dispatch_round(&mut self, round: Round) {
         self.steps = self.steps.saturating_sub(1);
         self.waits.clear();
         self.frames.stale = true;
@@ -561,13 +568,13 @@ impl Live {
                 true => ToStore::CallAndCrashAtVote,
                 false => ToStore::Call,
             };
-            self.send(store, &call(delivery.request));
+            self.send_to_store(store, &call(delivery.request));
         }
     }
 
     /// Records which responses block the clock and marks overdue ones as late. Returns whether any
     /// were marked.
-    fn wait_for(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
+    fn track_pending_io(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
         let pending: SortedSet<PendingIo> = pending.into_iter().collect();
         self.waits.retain(|wait, _| pending.contains(wait));
         for wait in pending {
@@ -616,7 +623,7 @@ impl Live {
         let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);
         frame.arrived.drain(..too_many);
         frame.pace = self.pace(real_us);
-        frame.checks.history = self.replay.check();
+        frame.checks.history = self.replay.history_check();
         PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }
 
@@ -628,12 +635,13 @@ impl Live {
     }
 
     /// Returns when the next frame may be sent, in real microseconds, or `None` if nothing has
-    /// changed or the page has not processed the last frame. An open round gets a short time to
-    /// close.
+    /// changed or the page has not processed the last frame. While a round is open, the frame is
+    /// delayed briefly so that the round can finish.
     fn next_frame_at(&self, interval_us: u64) -> Option<u64> {
         let frames = &self.frames;
         let round = self.conductor.is_round_open();
-        // Simulated rounds close quickly, and during the first one the stores are still starting.
+        // Never send a frame during a simulated round. Such rounds finish quickly, and during the
+        // first one the stores are still starting.
         if !(frames.credit && frames.stale) || self.is_simulated && round {
             return None;
         }
@@ -660,10 +668,10 @@ impl Live {
             STALL_NOTICE_US
         };
         let held = held.filter(|(_, since)| real_us.saturating_sub(**since) >= shown_us);
-        let reached = self.meter.permille(self.conductor.now(), real_us);
+        let reached = self.meter.speed_permille(self.conductor.now(), real_us);
         Pace {
             running,
-            requested_permille: self.clock.permille(),
+            requested_permille: self.clock.speed_permille(),
             actual_permille: if running { reached } else { 0 },
             real_ms: real_us / 1_000,
             held_by: held.map(|(pending, _)| *pending),
@@ -673,7 +681,7 @@ impl Live {
     /// Sets the wakeup timer. An existing earlier timer is kept, because one spurious wakeup is
     /// cheaper than resetting the timer after every response.
     fn set_timer(&mut self, real_us: u64) {
-        let Some(wake) = self.next_wake() else {
+        let Some(wake) = self.next_wakeup_us() else {
             self.timer = None;
             return;
         };
@@ -696,7 +704,7 @@ impl Live {
 
     /// Returns the next wakeup time, in real microseconds, or `None` if virtual time is paused and
     /// there is nothing to send or save.
-    fn next_wake(&self) -> Option<u64> {
+    fn next_wakeup_us(&self) -> Option<u64> {
         if self.is_busy {
             return Some(0);
         }

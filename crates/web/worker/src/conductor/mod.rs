@@ -66,7 +66,8 @@ fn start(is_simulated: bool, resume: Option<ResumeFn>) {
         resume,
         recording: RefCell::default(),
     });
-    // Worker startup dominates load time, so begin before the page opens a cluster.
+    // Worker startup dominates load time, so start the store workers before the page opens a
+    // cluster.
     host.pool.borrow_mut().warm_up(DEFAULT_NODES);
     port::listen(move |data| {
         match PAGE.decode(data) {
@@ -114,7 +115,8 @@ enum Phase {
 }
 
 impl Phase {
-    /// If `is_paused` is set, queues a `Pause` so that it is handled before the first event.
+    /// Creates the `Opening` phase. If `is_paused` is set, queues a `Pause` so that it is handled
+    /// before the first event.
     fn opening(is_paused: bool) -> Self {
         Self::Opening(match is_paused {
             true => vec![ToConductor::Run(Run::Pause)],
@@ -141,7 +143,7 @@ impl ConductorWorker {
                 let handle = live.handle();
                 *phase = Phase::opening(is_paused);
                 drop(phase);
-                self.renew(handle, settings);
+                self.reset_cluster(handle, settings);
             }
             (Phase::Live(live), message) => live.on_message(message),
             (
@@ -154,7 +156,7 @@ impl ConductorWorker {
                 let handle = Rc::clone(handle);
                 *phase = Phase::opening(is_paused);
                 drop(phase);
-                self.renew(handle, settings);
+                self.reset_cluster(handle, settings);
             }
             (
                 Phase::Waiting,
@@ -187,16 +189,16 @@ impl ConductorWorker {
         }
     }
 
-    fn renew(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+    fn reset_cluster(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         self.pool.borrow_mut().terminate_all();
         let host = Rc::clone(self);
         spawn_local(async move { host.recreate(handle, settings).await });
     }
 
     /// Enters the `Live` phase and handles the queued page messages.
-    fn go_live(self: &Rc<Self>, live: Live) {
+    fn enter_live_phase(self: &Rc<Self>, live: Live) {
         let before = self.phase.replace(Phase::Live(Box::new(live)));
-        self.with_live(Live::begin);
+        self.with_live(Live::start_stores);
         if let Phase::Opening(backlog) = before {
             for message in backlog {
                 self.on_page_message(message);
@@ -206,7 +208,7 @@ impl ConductorWorker {
     }
 
     /// Reports that the cluster failed to open, while keeping its lock.
-    fn fail_open(&self, handle: Rc<ClusterHandle>, error: OpenError) {
+    fn report_open_failure(&self, handle: Rc<ClusterHandle>, error: OpenError) {
         if self.is_taken_over() {
             return;
         }
@@ -263,8 +265,9 @@ fn to_store_message(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
     }
 }
 
-/// Returns whether the clock runs after this command, or `None` if that is unchanged.
-const fn running_after(run: Run) -> Option<bool> {
+/// Returns whether the clock is running after the command `run`, or `None` if the command neither
+/// starts nor pauses it.
+const fn clock_running_after(run: Run) -> Option<bool> {
     match run {
         Run::Play | Run::Until(_) => Some(true),
         Run::Pause => Some(false),

@@ -19,20 +19,20 @@ use crate::{
     disk::{Disk, DiskError, Durability},
     locks::{self, Lock, LockMode},
     stored_clusters::{
-        Leftovers, claim_unused_name, find_leftovers, is_taken, lock_disk, wipe_all,
+        Leftovers, claim_unused_name, find_leftovers, is_name_taken, lock_disk, wipe_all_disks,
     },
 };
 
 /// How long another tab may take to release a cluster, in milliseconds.
 const HANDOVER_TIMEOUT_MS: u32 = 2_000;
-/// Time to wait for the lock before checking for another tab's reply, in milliseconds, and the
-/// number of attempts. A conductor that has just exited, for example on reload, does not reply, and
-/// a busy browser can take up to two seconds to release its lock.
+/// Time to wait for the lock before checking for another tab's reply, in milliseconds.
 const LOCK_WAIT_MS: u32 = 250;
+/// Number of attempts to acquire the lock. A conductor that has just exited, for example on reload,
+/// does not reply, and a busy browser can take up to two seconds to release its lock.
 const LOCK_ATTEMPTS: u32 = 12;
-/// Broadcast to request a takeover of the cluster.
+/// The message that a tab broadcasts to request a takeover of the cluster.
 const TAKE_OVER: &str = "take over";
-/// Broadcast before opening the cluster, to detect a current owner.
+/// The message that a tab broadcasts before opening the cluster, to detect a current owner.
 const PROBE: &str = "who is there";
 /// The current owner's reply to `PROBE`.
 const PROBE_REPLY: &str = "here";
@@ -41,7 +41,8 @@ const PROBE_REPLY: &str = "here";
 pub(super) struct ClusterHandle {
     pub(super) cluster: ClusterName,
     pub(super) disks: DiskKind,
-    /// `None` if the browser denies persistent storage. The fields below are then `None` too.
+    /// The cluster's database, or `None` if persistent storage is unavailable or not used. In that
+    /// case, `lock` and `channel` are `None` too.
     pub(super) db: Option<Rc<ClusterDb>>,
     lock: RefCell<Option<Lock>>,
     channel: RefCell<Option<Channel>>,
@@ -104,7 +105,7 @@ impl TabProbe {
                 }
             });
             inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-            // A failure only makes the wait longer.
+            // Ignore errors: without the probe, the caller just waits longer for the lock.
             let _ = inner.post_message(&JsValue::from_str(PROBE));
             Channel {
                 inner,
@@ -129,7 +130,7 @@ impl ConductorWorker {
         settings: Settings,
         take_over: bool,
     ) {
-        let handle = match self.claim(&cluster, take_over).await {
+        let handle = match self.claim_cluster(&cluster, take_over).await {
             Ok(Ok(handle)) => Rc::new(handle),
             Ok(Err(OpenElsewhere)) => {
                 self.phase.replace(Phase::Waiting);
@@ -142,7 +143,7 @@ impl ConductorWorker {
                 return;
             }
         };
-        self.listen(&handle);
+        self.listen_for_other_tabs(&handle);
         let saved = match &handle.db {
             Some(db) => db.load().await,
             None => Ok(None),
@@ -153,21 +154,21 @@ impl ConductorWorker {
             }
             Ok(Some(saved)) => {
                 let conductor = Conductor::resume(saved);
-                self.launch(handle, conductor, true).await;
+                self.launch_cluster(handle, conductor, true).await;
             }
             Ok(None) => match find_leftover_disks(&handle).await {
                 Ok(Leftovers::None) => self.create(handle, settings).await,
                 Ok(Leftovers::Deleted) => self.recreate(handle, settings).await,
-                Ok(Leftovers::Orphans) => self.fail_open(
+                Ok(Leftovers::Orphans) => self.report_open_failure(
                     handle,
                     OpenError::Corrupt {
                         reason: "its metadata is missing, but its stores' disks still exist"
                             .to_owned(),
                     },
                 ),
-                Err(error) => self.fail_open(handle, browser_error(&error)),
+                Err(error) => self.report_open_failure(handle, to_open_error(&error)),
             },
-            Err(error) => self.fail_open(handle, error),
+            Err(error) => self.report_open_failure(handle, error),
         }
     }
 
@@ -176,18 +177,18 @@ impl ConductorWorker {
         let (Some(resume), Some(db)) = (self.resume, handle.db.clone()) else {
             unreachable!("a branch requires a database and resume support");
         };
-        match db.recording(&[]).await {
+        match db.load_recording(&[]).await {
             // The branch was closed before anything was recorded.
             Ok(run) if run.is_empty() => self.create(handle, settings).await,
             Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
-            Err(error) => self.fail_open(handle, browser_error(&error)),
+            Err(error) => self.report_open_failure(handle, to_open_error(&error)),
         }
     }
 
     /// Deletes the saved cluster, wipes every disk and creates a new cluster.
     pub(super) async fn recreate(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         if let Err(error) = settings.validate() {
-            return self.fail_open(handle, error.into());
+            return self.report_open_failure(handle, error.into());
         }
         // Delete the saved cluster first. If we are interrupted, the next start finds no cluster
         // and wipes the disks.
@@ -195,7 +196,7 @@ impl ConductorWorker {
             return self.create(handle, settings).await;
         };
         let wiped = match db.mark_deleted().await {
-            Ok(()) => wipe_all(&handle.cluster).await,
+            Ok(()) => wipe_all_disks(&handle.cluster).await,
             Err(error) => Err(error),
         };
         match wiped {
@@ -204,7 +205,7 @@ impl ConductorWorker {
                 let handle = handle.with_disks(self.default_disks());
                 self.create(handle, settings).await;
             }
-            Err(error) => self.fail_open(handle, browser_error(&error)),
+            Err(error) => self.report_open_failure(handle, to_open_error(&error)),
         }
     }
 
@@ -215,14 +216,14 @@ impl ConductorWorker {
         }
         let settings = match settings.validate() {
             Ok(settings) => settings,
-            Err(error) => return self.fail_open(handle, error.into()),
+            Err(error) => return self.report_open_failure(handle, error.into()),
         };
         let workload = None;
         let conductor = Conductor::create(ClusterConfig { settings, workload });
-        self.launch(handle, conductor, false).await;
+        self.launch_cluster(handle, conductor, false).await;
     }
 
-    async fn launch(
+    async fn launch_cluster(
         self: &Rc<Self>,
         mut handle: Rc<ClusterHandle>,
         mut conductor: Conductor,
@@ -244,9 +245,9 @@ impl ConductorWorker {
                     for store in conductor.stores().filter(|_| resumed) {
                         copies.insert(store, load_into_memory(&handle.cluster, store).await);
                     }
-                    handle = handle.with_disks(in_memory(&error));
+                    handle = handle.with_disks(memory_fallback(&error));
                 }
-                Err(error) => return self.fail_open(handle, browser_error(&error)),
+                Err(error) => return self.report_open_failure(handle, to_open_error(&error)),
             }
         }
         // Another tab may have taken over in the meantime.
@@ -256,10 +257,10 @@ impl ConductorWorker {
         handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
         live.install_disk_copies(copies);
-        if live.handle.disks == in_memory(&DiskError::Full) {
+        if live.handle.disks == memory_fallback(&DiskError::Full) {
             live.set_storage_full(None, true);
         }
-        self.go_live(live);
+        self.enter_live_phase(live);
     }
 
     /// Returns the disk backend to use if the browser allows it.
@@ -271,7 +272,7 @@ impl ConductorWorker {
     }
 
     /// Selects the disk backend and acquires the cluster's lock.
-    async fn claim(
+    async fn claim_cluster(
         self: &Rc<Self>,
         cluster: &ClusterName,
         take_over: bool,
@@ -298,7 +299,7 @@ impl ConductorWorker {
         let (name, lock) = match self.lock_cluster(cluster, take_over).await {
             Ok(Some(taken)) => taken,
             Ok(None) => return Ok(Err(OpenElsewhere)),
-            Err(error) => return Ok(Ok(without_db(in_memory(&error)))),
+            Err(error) => return Ok(Ok(without_db(memory_fallback(&error)))),
         };
         match ClusterDb::open(&locks::cluster_name(&name)).await {
             Ok(db) => Ok(Ok(ClusterHandle {
@@ -311,7 +312,7 @@ impl ConductorWorker {
             Err(error @ DiskError::Newer { .. }) => Err(OpenError::Newer {
                 reason: error.to_string(),
             }),
-            Err(error) => Ok(Ok(without_db(in_memory(&error)))),
+            Err(error) => Ok(Ok(without_db(memory_fallback(&error)))),
         }
     }
 
@@ -326,7 +327,7 @@ impl ConductorWorker {
             return Ok(None);
         };
         // Earlier versions of the page allowed a real cluster to have this name.
-        if cluster.as_str() != NEW_CLUSTER || is_taken(cluster).await? {
+        if cluster.as_str() != NEW_CLUSTER || is_name_taken(cluster).await? {
             return Ok(Some((cluster.clone(), lock)));
         }
         let on_stolen = || {
@@ -348,7 +349,8 @@ impl ConductorWorker {
         if !take_over {
             let probe = TabProbe::new(name);
             for _ in 0..LOCK_ATTEMPTS {
-                let lock = locks::hold(name, LockMode::WaitFor(LOCK_WAIT_MS), on_stolen()).await?;
+                let lock =
+                    locks::acquire(name, LockMode::WaitFor(LOCK_WAIT_MS), on_stolen()).await?;
                 if lock.is_some() || probe.answered.get() {
                     return Ok(lock);
                 }
@@ -361,14 +363,14 @@ impl ConductorWorker {
             channel.close();
         }
         let acquired =
-            locks::hold(name, LockMode::WaitFor(HANDOVER_TIMEOUT_MS), on_stolen()).await?;
+            locks::acquire(name, LockMode::WaitFor(HANDOVER_TIMEOUT_MS), on_stolen()).await?;
         if acquired.is_some() {
             return Ok(acquired);
         }
-        locks::hold(name, LockMode::Steal, on_stolen()).await
+        locks::acquire(name, LockMode::Steal, on_stolen()).await
     }
 
-    fn listen(self: &Rc<Self>, handle: &ClusterHandle) {
+    fn listen_for_other_tabs(self: &Rc<Self>, handle: &ClusterHandle) {
         if handle.db.is_none() {
             return;
         }
@@ -404,7 +406,7 @@ impl ConductorWorker {
             let handle = match before {
                 Phase::Live(mut live) => {
                     if requested {
-                        live.final_save().await;
+                        live.save_before_handover().await;
                     }
                     Some(live.handle())
                 }
@@ -429,14 +431,14 @@ async fn find_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskEr
     }
 }
 
-fn browser_error(error: &DiskError) -> OpenError {
+fn to_open_error(error: &DiskError) -> OpenError {
     OpenError::Browser {
         reason: error.to_string(),
     }
 }
 
 /// Returns the in-memory backend, with `error` as the reason for the fallback.
-fn in_memory(error: &DiskError) -> DiskKind {
+fn memory_fallback(error: &DiskError) -> DiskKind {
     let reason = error.to_string();
     DiskKind::Memory { reason }
 }

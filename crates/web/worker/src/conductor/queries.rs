@@ -13,13 +13,14 @@ use super::{PAGE, live::Live, open::ClusterHandle};
 use crate::{
     disk::{Disk, DiskError, Durability},
     locks,
-    stored_clusters::{self, stores_of},
+    stored_clusters::{self, list_stores},
     wire::{Question, ToStore},
 };
 
-/// Timeout for a store's state, in real microseconds.
+/// Timeout for querying a store's state, in real microseconds.
 const VIEW_TIMEOUT_US: u64 = 1_000_000;
-/// Timeout for a store's hash, in real microseconds. Virtual time is blocked in the meantime.
+/// Timeout for querying a store's hash, in real microseconds. Virtual time is blocked while the
+/// query is pending.
 const HASH_TIMEOUT_US: u64 = 100_000;
 
 /// Queries awaiting a response from a store.
@@ -130,7 +131,7 @@ impl Live {
         if let Some(simulated) = simulated.filter(|_| is_running) {
             return send_answer(id, Ok(Answer::Store(Box::new(simulated.view()))));
         }
-        if !is_running || !self.send(store, &ToStore::View(question)) {
+        if !is_running || !self.send_to_store(store, &ToStore::View(question)) {
             return send_answer(id, Err(QueryError::Unresponsive { store }));
         }
         let deadline_us = port::real_us() + VIEW_TIMEOUT_US;
@@ -198,7 +199,7 @@ impl Live {
             if let Some(cluster) = delete
                 && let Err(error) = stored_clusters::delete(&cluster).await
             {
-                port::log(&format!("{cluster:?} was not deleted: {error}"));
+                port::log_error(&format!("{cluster:?} was not deleted: {error}"));
             }
             let used = stored_clusters::storage_use().await;
             let Some(host) = host.upgrade() else { return };
@@ -224,7 +225,7 @@ impl Live {
         let handle = self.handle();
         async move {
             match &handle.db {
-                Some(db) => db.recording(&unsaved).await,
+                Some(db) => db.load_recording(&unsaved).await,
                 None => Ok(unsaved
                     .iter()
                     .flat_map(|chunk| chunk.bytes.clone())
@@ -242,7 +243,8 @@ impl Live {
                 continue;
             }
             let recording = self.read_recording();
-            self.replay.read_recording(self.autosave.next_chunk());
+            self.replay
+                .mark_recording_loading(self.autosave.next_chunk());
             let host = self.host.clone();
             spawn_local(async move {
                 let recording = recording.await;
@@ -283,7 +285,7 @@ impl Live {
                 if let Some(simulated) = self.memory.node(store) {
                     let state = simulated.state_hash();
                     collected.push(StoreHash { state, ..pending });
-                } else if self.send(store, &ToStore::Hash(question)) {
+                } else if self.send_to_store(store, &ToStore::Hash(question)) {
                     open.insert(question, pending);
                 }
             }
@@ -313,9 +315,9 @@ impl Live {
 /// Answers a query from the saved data of a cluster that failed to open.
 pub(super) async fn query_failed_cluster(handle: Rc<ClusterHandle>, id: RequestId, query: Query) {
     let result = match (query, &handle.db) {
-        (Query::Recording, Some(db)) => db.recording(&[]).await.map(Answer::Recording),
+        (Query::Recording, Some(db)) => db.load_recording(&[]).await.map(Answer::Recording),
         (Query::Disks, Some(_)) => {
-            let disks = load_disks(&handle, &stores_of(&handle.cluster).await).await;
+            let disks = load_disks(&handle, &list_stores(&handle.cluster).await).await;
             disks.map(Answer::Disks)
         }
         _ => Err(DiskError::NoDatabase),

@@ -27,7 +27,8 @@ const FOLLOW_INTERVAL_US: u64 = 5_000_000;
 
 /// Memory usage above which the replay worker evicts keyframes, in bytes.
 const MAX_MEMORY_BYTES: u32 = 150 << 20;
-/// Lower limit for simulated clusters, since a page can embed many. The baseline usage is 4 MB.
+/// A smaller memory limit for simulated clusters, since a page can embed many of them. The baseline
+/// usage is 4 MB.
 const MAX_SIMULATED_MEMORY_BYTES: u32 = 12 << 20;
 
 /// The replay worker and its jobs.
@@ -119,7 +120,7 @@ impl ReplayWorker {
     }
 
     /// Returns the current result of the linearizability check.
-    pub(super) fn check(&self) -> HistoryCheck {
+    pub(super) fn history_check(&self) -> HistoryCheck {
         let mut check = self.check.clone();
         check.behind = self.history.len().saturating_sub(self.checked_count) as u64;
         let is_settled = matches!(check.verdict, HistoryVerdict::Broken(_));
@@ -137,7 +138,7 @@ impl ReplayWorker {
     /// Periodically has the worker catch up with the run, so that seeks start from a nearby
     /// keyframe. Before the first seek, this happens only if the worker is already running and
     /// the cluster is not simulated, since a page can embed many simulated clusters.
-    pub(super) fn follow(&mut self, real_us: u64) {
+    pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
             Loaded::None => !self.is_simulated && self.running.is_some() && self.file.is_none(),
@@ -150,8 +151,9 @@ impl ReplayWorker {
         }
     }
 
-    /// Opens another run.
-    pub(super) fn open(&mut self, id: RequestId, run: OtherRun) {
+    /// Loads a run other than this cluster's into the worker, such as a file, a scene or a bug
+    /// demo.
+    pub(super) fn open_other_run(&mut self, id: RequestId, run: OtherRun) {
         self.jobs.insert(id);
         self.file = Some(run.clone());
         self.recording = Loaded::File;
@@ -163,13 +165,10 @@ impl ReplayWorker {
             OtherRun::Test { test, has_bug } => {
                 (ReplayJob::Test { test, has_bug }, JobRecording::Known)
             }
-            // Another worker shows such runs.
+            // Traces and runs of the user's own servers are played by a different worker.
             OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
                 self.end_watch();
-                return self.fail_job(
-                    id,
-                    "it was not recorded by the playground's own stores".to_owned(),
-                );
+                return self.fail_job(id, "the run does not use the built-in stores".to_owned());
             }
             OtherRun::Scene(name) => (ReplayJob::Scene(name), JobRecording::Known),
             OtherRun::Scenario(text) => (ReplayJob::Scenario(text), JobRecording::Known),
@@ -184,7 +183,7 @@ impl ReplayWorker {
     }
 
     /// Buffers a new chunk of this cluster's recording if the worker has the preceding ones.
-    pub(super) fn continue_recording(&mut self, chunk: &Bytes) {
+    pub(super) fn buffer_chunk(&mut self, chunk: &Bytes) {
         if let Loaded::Reading(new) | Loaded::Own(new) = &mut self.recording {
             new.chunks.push(chunk.clone());
         }
@@ -196,7 +195,7 @@ impl ReplayWorker {
     }
 
     /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
-    pub(super) fn read_recording(&mut self, next: u32) {
+    pub(super) fn mark_recording_loading(&mut self, next: u32) {
         let chunks = Vec::new();
         self.recording = Loaded::Reading(NewChunks { next, chunks });
     }
@@ -216,7 +215,7 @@ impl ReplayWorker {
         if self.recording == Loaded::None
             && let Some(run) = self.file.clone()
         {
-            self.open(FOLLOW_REQUEST_ID, run);
+            self.open_other_run(FOLLOW_REQUEST_ID, run);
         }
         let recording = match &mut self.recording {
             Loaded::Own(new) => new.take(),
@@ -258,7 +257,7 @@ impl ReplayWorker {
             self.recording = Loaded::None;
         }
         if self.jobs.remove(&id) && id != FOLLOW_REQUEST_ID {
-            answer_error(id, ReplayError::Recording { reason });
+            send_replay_error(id, ReplayError::Recording { reason });
         }
     }
 
@@ -291,7 +290,7 @@ impl ReplayWorker {
         (self.checked_count, self.is_checking) = (0, false);
         for id in std::mem::take(&mut self.jobs) {
             let reason = reason.to_owned();
-            answer_error(id, ReplayError::Ended { reason });
+            send_replay_error(id, ReplayError::Ended { reason });
         }
     }
 
@@ -307,7 +306,8 @@ impl ReplayWorker {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
                 }
-                // The new schedule replaces the displayed run.
+                // Remember the demo that the job returned, so that a restarted worker reopens it
+                // instead of the original one.
                 if let (Some(OtherRun::Bug { demo, .. }), Some(found)) = (&mut self.file, found) {
                     *demo = found;
                 }
@@ -334,24 +334,24 @@ impl ReplayWorker {
     }
 
     /// Handles a failure of the worker.
-    pub(super) fn fail(&mut self, reason: &str) {
+    pub(super) fn on_worker_failure(&mut self, reason: &str) {
         self.failures += 1;
         self.terminate(reason);
     }
 
     /// Sends a message. Starts the worker if it is not running.
     pub(super) fn send(&mut self, message: &ToReplay) {
-        match self.running.take().map_or_else(|| self.start(), Ok) {
+        match self.running.take().map_or_else(|| self.spawn_worker(), Ok) {
             Ok(worker) => self.running.insert(worker).send(message),
             Err(error) => {
-                port::log(&format!("the replay worker did not start: {error}"));
+                port::log_error(&format!("the replay worker did not start: {error}"));
                 self.failures = MAX_FAILURES;
                 self.terminate(&error.to_string());
             }
         }
     }
 
-    fn start(&self) -> Result<Client<ToReplay, FromReplay>, port::Error> {
+    fn spawn_worker(&self) -> Result<Client<ToReplay, FromReplay>, port::Error> {
         let host = self.host.clone();
         let worker = port::spawn_child("replay", &JsValue::NULL)?;
         let worker = Client::new(worker, move |message| {
@@ -371,7 +371,7 @@ impl ReplayWorker {
     }
 }
 
-fn answer_error(id: RequestId, error: ReplayError) {
+fn send_replay_error(id: RequestId, error: ReplayError) {
     let result = Err(error);
     PAGE.send(&FromConductor::Replay { id, result });
 }

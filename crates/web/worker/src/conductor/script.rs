@@ -39,11 +39,12 @@ impl Live {
         line_numbers: &[u32],
         at: Option<VirtualTime>,
     ) {
-        self.run(Run::Pause);
+        self.apply_run_command(Run::Pause);
         let (first, later) = line_numbers.split_at(lines.len().min(line_numbers.len()));
-        // With store workers, actions would arrive too late.
+        // Scripts require simulated stores. With store workers, actions would arrive too late.
         let scripts = match self.is_simulated {
-            true => Script::read(lines).and_then(|script| Ok((script, Script::sequel(sequel)?))),
+            true => Script::read(lines)
+                .and_then(|script| Ok((script, Script::read_continuation(sequel)?))),
             false => Err("scenarios need simulated disks".to_owned()),
         };
         let (before, after, result) = match scripts {
@@ -79,7 +80,7 @@ impl Live {
             return ScriptProgress::None;
         };
         let mut frame = self.conductor.frame();
-        // Keep these for the next frame sent to the page.
+        // Keep the facts and message arrivals for the next frame that is sent to the page.
         self.facts.append(&mut frame.facts);
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_at();
@@ -103,7 +104,7 @@ impl Live {
                         break;
                     }
                 }
-                // The page learns of starts and crashes only from frames.
+                // The page detects store starts and crashes only by comparing frames.
                 self.send_frame_now();
             }
             Ok(ScriptStep::End) if is_after => match at {
@@ -123,7 +124,8 @@ impl Live {
         ScriptProgress::Acted
     }
 
-    /// Cancels the remaining script after a user action, except for a preparation in progress.
+    /// Cancels the remaining script after a user action. A script that is still fast-forwarding to
+    /// the scenario's key moment continues.
     pub(super) fn cancel_script(&mut self) {
         self.scripts.after = None;
         if !self.scripts.is_preparing {
@@ -131,7 +133,8 @@ impl Live {
         }
     }
 
-    /// Ends the full-speed phase of the script, or the phase that follows the clock.
+    /// Ends the current phase of the script: either the initial fast-forward, or the remainder that
+    /// runs at the clock's speed.
     fn end_script(&mut self, result: Result<bool, String>) {
         let was_preparing = std::mem::take(&mut self.scripts.is_preparing);
         if result.is_err() || !was_preparing {
@@ -146,7 +149,7 @@ impl Live {
 
     /// Pauses the cluster and reports the script's result to the page.
     pub(super) fn notify_script_result(&mut self, result: Result<bool, String>) {
-        self.run(Run::Pause);
+        self.apply_run_command(Run::Pause);
         // Send a frame first, so that the page has the final state when it gets the result.
         self.send_frame_now();
         PAGE.send(&FromConductor::Scripted(result));

@@ -46,15 +46,15 @@ impl WorkerPool {
     /// Starts workers until there are `count` spares.
     pub(super) fn warm_up(&mut self, count: usize) {
         while !self.is_simulated && self.spare.len() < count {
-            if let Err(error) = self.start() {
+            if let Err(error) = self.spawn_worker() {
                 // `assign` reports the error later.
-                port::log(&format!("a worker did not start: {error}"));
+                port::log_error(&format!("a worker did not start: {error}"));
                 return;
             }
         }
     }
 
-    fn start(&mut self) -> Result<WorkerId, port::Error> {
+    fn spawn_worker(&mut self) -> Result<WorkerId, port::Error> {
         self.last += 1;
         let (id, host) = (self.last, self.host.clone());
         let worker = port::spawn_child("store", &wasm_bindgen::module())?;
@@ -77,7 +77,7 @@ impl WorkerPool {
         self.terminate(store);
         let id = match self.spare.keys().next() {
             Some(&id) => id,
-            None => self.start()?,
+            None => self.spawn_worker()?,
         };
         let member = self.spare.remove(&id).expect("known spare");
         member.send(&ToStore::Open(open));

@@ -71,7 +71,7 @@ impl Database {
         let tables: Vec<String> = tables.iter().map(|&table| table.to_owned()).collect();
         let missing = Rc::new(Cell::new(false));
         let seen = Rc::clone(&missing);
-        let mut request = factory()?
+        let mut request = idb_factory()?
             .open(name, Some(version))
             .map_err(|error| to_disk_error("open", &error))?;
         request.on_upgrade_needed(move |event| {
@@ -88,11 +88,11 @@ impl Database {
             let existing = database.store_names();
             for table in tables.iter().filter(|table| !existing.contains(table)) {
                 if let Err(error) = database.create_object_store(table, ObjectStoreParams::new()) {
-                    port::log(&format!("{table} was not made: {error}"));
+                    port::log_error(&format!("cannot create {table}: {error}"));
                 }
             }
             for row in first.iter().flatten().filter(|_| is_new) {
-                // A disk without its initial row would be treated as emptied.
+                // Without its initial row, the disk would appear to have been cleared externally.
                 if put_initial_row(&event, row).is_none() {
                     abort_upgrade(&event);
                 }
@@ -118,7 +118,7 @@ impl Database {
     /// Returns [`DiskError::NoDatabase`] if it is missing, or [`DiskError::Refused`] if the request
     /// fails.
     pub async fn open(name: &str) -> Result<Self, DiskError> {
-        let mut request = factory()?
+        let mut request = idb_factory()?
             .open(name, None)
             .map_err(|error| to_disk_error("open", &error))?;
         let missing = Rc::new(Cell::new(false));
@@ -142,7 +142,7 @@ impl Database {
     ///
     /// Returns [`DiskError::Refused`] if the request fails.
     pub async fn delete(name: &str) -> Result<(), DiskError> {
-        let request = factory()?.delete(name);
+        let request = idb_factory()?.delete(name);
         let request = request.map_err(|error| to_disk_error("delete", &error))?;
         request
             .await
@@ -150,9 +150,9 @@ impl Database {
     }
 
     /// Lists the existing databases.
-    pub async fn existing() -> Existing {
+    pub async fn list_names() -> Existing {
         let listing = async {
-            let factory: JsValue = factory().ok()?.into();
+            let factory: JsValue = idb_factory().ok()?.into();
             let list = factory
                 .unchecked_into::<ListingFactory>()
                 .databases()
@@ -188,7 +188,7 @@ impl Database {
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
     pub fn write(&self, tables: &[&str], durability: Durability) -> Result<Transaction, DiskError> {
         let options = js::object(&[("durability", JsValue::from_str(durability.name()))]);
-        self.begin(tables, "readwrite", &options)
+        self.begin_transaction(tables, "readwrite", &options)
     }
 
     /// Opens a read-only transaction over `tables`.
@@ -197,10 +197,10 @@ impl Database {
     ///
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
     pub fn read(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
-        self.begin(tables, "readonly", &js::object(&[]))
+        self.begin_transaction(tables, "readonly", &js::object(&[]))
     }
 
-    fn begin(
+    fn begin_transaction(
         &self,
         tables: &[&str],
         mode: &str,
@@ -216,7 +216,7 @@ impl Database {
             .transaction(&names, mode, options)
             .map_err(|error| DiskError::Refused {
                 what: "begin a transaction",
-                reason: js::reason(&error),
+                reason: js::error_message(&error),
             })?;
         Ok(Transaction { inner })
     }
@@ -238,11 +238,12 @@ impl Transaction {
     pub fn table(&self, name: &str) -> Result<idb::ObjectStore, DiskError> {
         idb::Transaction::from(self.inner.clone())
             .object_store(name)
-            .map_err(|error| to_disk_error("find a table", &error))
+            .map_err(|error| to_disk_error("open a table", &error))
     }
 
-    /// Issues requests. If one of them fails, the transaction is aborted.
-    pub(crate) fn issue(
+    /// Runs `requests`, which adds requests to this transaction, and aborts the transaction if it
+    /// returns an error.
+    pub(crate) fn issue_requests(
         &self,
         requests: impl FnOnce() -> Result<(), DiskError>,
     ) -> Result<(), DiskError> {
@@ -285,7 +286,7 @@ impl Transaction {
                 what: "commit",
                 reason: error.map_or_else(
                     || "AbortError: the transaction was aborted".to_owned(),
-                    |error| js::reason(&error),
+                    |error| js::error_message(&error),
                 ),
             }
         })?;
@@ -416,7 +417,7 @@ impl Disk {
         sort::ascending(&mut tables);
         tables.dedup();
         let transaction = self.database.write(&tables, self.durability)?;
-        transaction.issue(|| {
+        transaction.issue_requests(|| {
             let mut ops = write.ops.iter();
             ops.try_for_each(|op| issue_op(&transaction, op))
         })?;
@@ -439,7 +440,7 @@ impl Disk {
 
     async fn replace_all(&self, row: Option<&Row>) -> Result<(), DiskError> {
         let transaction = self.database.write(&TABLES, self.durability)?;
-        transaction.issue(|| {
+        transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
                 cleared.map_err(|error| to_disk_error("clear", &error))?;
@@ -456,13 +457,13 @@ impl Disk {
     /// # Errors
     ///
     /// Returns [`DiskError::Refused`] if the write fails.
-    pub async fn mark(&self, count: u32) -> Result<(), DiskError> {
+    pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
         let transaction = self
             .database
             .write(&[Table::Meta.name()], self.durability)?;
         let value = js::object(&[("count", JsValue::from(count))]);
         let key = JsValue::from_str(HOOK_KEY);
-        transaction.issue(|| {
+        transaction.issue_requests(|| {
             let put = transaction
                 .table(Table::Meta.name())?
                 .put(&value, Some(&key));
@@ -530,8 +531,8 @@ fn request_results(request: &impl Request) -> Result<Array, DiskError> {
     })
 }
 
-fn factory() -> Result<Factory, DiskError> {
-    Factory::new().map_err(|error| to_disk_error("find IndexedDB", &error))
+fn idb_factory() -> Result<Factory, DiskError> {
+    Factory::new().map_err(|error| to_disk_error("open IndexedDB", &error))
 }
 
 pub(crate) fn to_disk_error(what: &'static str, error: &idb::Error) -> DiskError {

@@ -19,7 +19,8 @@ use types::{
 
 use crate::locks::LockError;
 
-/// The kinds of failure that a committed write survives.
+/// The durability level of a transaction, which determines the failures that a committed write
+/// survives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Durability {
     /// Survives a crash of the worker, the tab or the browser.
@@ -45,8 +46,8 @@ impl Durability {
 pub enum DiskError {
     /// A newer version of the playground created the database.
     #[error(
-        "a newer version of the playground made the database (layout {found}, here {known}); \
-         reload the page to update it"
+        "the database is from a newer playground version (format {found}, expected {known}); \
+         reload the page to update"
     )]
     Newer {
         /// The schema version of the database.
@@ -64,7 +65,7 @@ pub enum DiskError {
         table: Table,
     },
     /// A row is invalid.
-    #[error("a row of {}: {reason}", table.name())]
+    #[error("invalid row in {}: {reason}", table.name())]
     BadRow {
         /// The table of the row.
         table: Table,
@@ -78,7 +79,7 @@ pub enum DiskError {
     #[error("the browser's storage is full")]
     Full,
     /// The browser rejected the operation. A retry may succeed.
-    #[error("{what}: {reason}")]
+    #[error("cannot {what}: {reason}")]
     Refused {
         /// The operation that failed.
         what: &'static str,
@@ -98,11 +99,11 @@ impl DiskError {
             }),
             Self::NoDatabase => Some(Stop::CorruptRow {
                 table: Table::Meta,
-                reason: "the whole database is gone".to_owned(),
+                reason: "the database was deleted".to_owned(),
             }),
             Self::Emptied => Some(Stop::CorruptRow {
                 table: Table::Meta,
-                reason: "the whole database is empty".to_owned(),
+                reason: "the database is empty".to_owned(),
             }),
             Self::NoTable { table } => Some(Stop::CorruptRow {
                 table,

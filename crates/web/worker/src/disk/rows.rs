@@ -177,7 +177,8 @@ pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Optio
     }))
 }
 
-/// The conversion is exact because all stored numbers are below 2^53.
+/// Converts `value` to a JavaScript number. This is exact because all stored numbers are below
+/// 2^53.
 fn to_js_number(value: u64) -> JsValue {
     JsValue::from_f64(value as f64)
 }
@@ -200,7 +201,7 @@ fn parse_region_key(key: &JsValue) -> Result<RegionId, String> {
 }
 
 fn key_parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
-    let invalid = || format!("{key:?} is not a key of {N} parts");
+    let invalid = || format!("{key:?} is not a {N}-part key");
     let array: &Array = key.dyn_ref().ok_or_else(invalid)?;
     array.to_vec().try_into().map_err(|_| invalid())
 }
@@ -219,10 +220,10 @@ fn parse_bytes(value: &JsValue) -> Result<Bytes, String> {
     } else if let Some(buffer) = value.dyn_ref::<ArrayBuffer>() {
         Ok(Uint8Array::new(buffer).to_vec().into())
     } else {
-        Err(format!("{value:?} is not bytes"))
+        Err(format!("{value:?} is not a byte array"))
     }
 }
 
 fn get_property(object: &Object, name: &str) -> Result<JsValue, String> {
-    Reflect::get(object, &JsValue::from_str(name)).map_err(|error| crate::js::reason(&error))
+    Reflect::get(object, &JsValue::from_str(name)).map_err(|error| crate::js::error_message(&error))
 }

@@ -1,9 +1,9 @@
 use super::*;
-use crate::test_cluster::{TestCluster, at, expect_violation, index, peer, voters};
+use crate::test_cluster::{TestCluster, expect_violation, index, log_position, peer, voters};
 use types::raft::{CommitEvidence, MessageBody, RaftFact, Role, Snapshot, Term};
 use types::view::FactBody;
 
-fn joint(incoming: &[u64], outgoing: &[u64]) -> ConfState {
+fn joint_config(incoming: &[u64], outgoing: &[u64]) -> ConfState {
     ConfState {
         outgoing: voters(outgoing).voters,
         ..voters(incoming)
@@ -28,11 +28,11 @@ fn cluster_with_new_peers() -> TestCluster {
 /// Restores a snapshot at index 3 on peer 4.
 fn restore_snapshot_on_peer_4(cluster: &mut TestCluster) {
     let restored = RaftFact::SnapshotRestored {
-        last: at(3, 1),
-        prefix_hash: cluster.hash(1, 3),
+        last: log_position(3, 1),
+        prefix_hash: cluster.prefix_hash(1, 3),
     };
     cluster
-        .raft(4, restored)
+        .report_raft_fact(4, restored)
         .expect("the snapshot is committed");
 }
 
@@ -42,7 +42,7 @@ fn single_voter_and_joint_changes_are_allowed() {
     cluster.change_membership(1, &[2, 3], &voters(&[1, 2, 3, 4]));
     cluster.replicate(1, 4);
     cluster.change_membership(1, &[2, 3, 4], &voters(&[1, 2, 4]));
-    cluster.change_membership(1, &[2, 4], &joint(&[2, 4, 5], &[1, 2, 4]));
+    cluster.change_membership(1, &[2, 4], &joint_config(&[2, 4, 5], &[1, 2, 4]));
     cluster.replicate(1, 5);
     cluster.elect(2, 2, &[1, 4, 5]);
     cluster.change_membership(2, &[1, 4, 5], &voters(&[2, 4, 5]));
@@ -80,7 +80,7 @@ fn restarted_peer_reports_membership_at_applied_index() {
 #[test]
 fn canceled_change_is_skipped() {
     let mut cluster = cluster_with_new_peers();
-    cluster.write(1, &[2], EntryKind::ConfChange);
+    cluster.write_entry(1, &[2], EntryKind::ConfChange);
     cluster.change_membership(1, &[2], &voters(&[1, 2]));
     // Peer 3 applies both entries at once, and reports one change.
     cluster.replicate(1, 3);
@@ -94,13 +94,13 @@ fn canceled_change_is_skipped() {
 }
 
 #[test]
-fn first_reporter_may_skip_canceled_change() {
+fn first_membership_report_may_skip_canceled_change() {
     let mut cluster = cluster_with_new_peers();
     let commit = |cluster: &mut TestCluster| {
         cluster.append(1, EntryKind::ConfChange);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.commit(1);
+        cluster.commit_all(1);
     };
     commit(&mut cluster);
     cluster.apply(1);
@@ -140,7 +140,7 @@ fn detects_removal_without_conf_change() {
 #[test]
 fn detects_two_voters_changed_at_once() {
     let mut cluster = cluster_with_new_peers();
-    cluster.write(1, &[2, 3], EntryKind::ConfChange);
+    cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     let invalid = voters(&[1, 2, 4]);
     assert_eq!(
         expect_violation(cluster.report_conf_change(1, &invalid)),
@@ -153,21 +153,21 @@ fn detects_invalid_joint_transitions() {
     let mut cluster = cluster_with_new_peers();
     let change = |cluster: &TestCluster, invalid: &ConfState| {
         let mut cluster = cluster.clone();
-        cluster.write(1, &[2, 3], EntryKind::ConfChange);
+        cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
         expect_violation(cluster.report_conf_change(1, invalid))
     };
     assert_eq!(
-        change(&cluster, &joint(&[1, 4, 5], &[1, 2])),
+        change(&cluster, &joint_config(&[1, 4, 5], &[1, 2])),
         Invariant::Membership
     );
     assert_eq!(
-        change(&cluster, &joint(&[], &[1, 2, 3])),
+        change(&cluster, &joint_config(&[], &[1, 2, 3])),
         Invariant::Membership
     );
-    cluster.change_membership(1, &[2, 3], &joint(&[1, 2], &[1, 2, 3]));
+    cluster.change_membership(1, &[2, 3], &joint_config(&[1, 2], &[1, 2, 3]));
     assert_eq!(change(&cluster, &voters(&[1, 2, 3])), Invariant::Membership);
     assert_eq!(
-        change(&cluster, &joint(&[1], &[1, 2, 3])),
+        change(&cluster, &joint_config(&[1], &[1, 2, 3])),
         Invariant::Membership
     );
     let with_learner = ConfState {
@@ -180,7 +180,7 @@ fn detects_invalid_joint_transitions() {
 #[test]
 fn detects_learner_that_is_also_voter() {
     let mut cluster = cluster_with_new_peers();
-    cluster.write(1, &[2, 3], EntryKind::ConfChange);
+    cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     let invalid = ConfState {
         learners: vec![peer(3)],
         ..voters(&[1, 2, 3])
@@ -194,7 +194,7 @@ fn detects_learner_that_is_also_voter() {
 #[test]
 fn detects_different_memberships_at_same_index() {
     let mut cluster = cluster_with_new_peers();
-    cluster.write(1, &[2, 3], EntryKind::ConfChange);
+    cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     cluster
         .report_conf_change(1, &voters(&[1, 2]))
         .expect("the first report is trusted");
@@ -233,7 +233,7 @@ fn snapshot_must_carry_membership_at_its_index() {
         .expect("membership matches index 3");
     let snapshot = |conf_state: &ConfState| MessageBody::Snapshot {
         snapshot: Box::new(Snapshot {
-            last: at(3, 1),
+            last: log_position(3, 1),
             conf_state: conf_state.clone(),
             ..Snapshot::default()
         }),
@@ -251,7 +251,7 @@ fn snapshot_must_carry_membership_at_its_index() {
 fn detects_second_pending_change() {
     let mut cluster = TestCluster::settled();
     cluster.append(1, EntryKind::ConfChange);
-    let invalid = crate::test_cluster::brief(5, 1, EntryKind::ConfChange);
+    let invalid = crate::test_cluster::entry_brief(5, 1, EntryKind::ConfChange);
     assert_eq!(
         expect_violation(cluster.report_append(1, &[invalid], 0)),
         Invariant::Membership
@@ -266,14 +266,14 @@ fn new_leader_must_apply_inherited_change_first() {
     cluster.replicate(1, 2);
     cluster.elect(2, 2, &[3]);
     cluster.append(2, EntryKind::NoOp);
-    let invalid = crate::test_cluster::brief(6, 2, EntryKind::ConfChange);
+    let invalid = crate::test_cluster::entry_brief(6, 2, EntryKind::ConfChange);
     assert_eq!(
         expect_violation(cluster.clone().report_append(2, &[invalid], 0)),
         Invariant::Membership
     );
     cluster.persist(2);
     cluster.replicate(2, 3);
-    cluster.commit(2);
+    cluster.commit_all(2);
     cluster.apply(2);
     cluster.append(2, EntryKind::ConfChange);
 }
@@ -299,7 +299,7 @@ fn detects_candidate_with_unapplied_change() {
     cluster.append(1, EntryKind::ConfChange);
     cluster.persist(1);
     cluster.replicate(1, 2);
-    cluster.commit(1);
+    cluster.commit_all(1);
     let mut early = cluster.clone();
     early.advance_commit(2, 4);
     assert_eq!(

@@ -1,6 +1,6 @@
-//! A trial runs a raw group under random faults, for one seed, Raft dialect and rule table. R1 to
-//! R15 are checked after every step. The group is then *healed*: all faults end, and it must
-//! converge (R17).
+//! A trial runs a raw group under random faults, for one seed, Raft dialect and rule table.
+//! Invariants R1 to R15 are checked after every step. The group is then *healed*: all faults end,
+//! and the group must converge (R17).
 
 mod plan;
 mod reproduce;
@@ -32,7 +32,7 @@ use cluster::{
 use plan::TrialPlan;
 use steps::{StepEffects, Transferee};
 
-pub use reproduce::{FixedTrial, fixed_trial_of, format_steps, run_again, shrink_trial};
+pub use reproduce::{FixedTrial, format_steps, record_failing_trial, run_again, shrink_trial};
 
 /// The parameters of a trial, which fully determine its outcome.
 #[derive(Debug, Clone, Copy)]
@@ -55,7 +55,7 @@ pub struct Trial {
 /// Statistics from a successful trial.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Outcome {
-    /// Events that the checker counted.
+    /// Event counts collected by the invariant checker.
     pub counts: Counts,
     /// Number of messages delivered.
     pub messages: u64,
@@ -69,7 +69,7 @@ pub struct Outcome {
     pub events: u64,
     /// Virtual time with a leader, in microseconds.
     pub leader_us: u64,
-    /// Terms with two or more candidates and no leader.
+    /// Number of terms with two or more candidates and no leader.
     pub split_votes: u64,
     /// Number of requests acknowledged.
     pub requests_done: u64,
@@ -131,10 +131,7 @@ impl fmt::Display for Reason {
                 )
             }
             Self::Impossible { store, message, .. } => {
-                write!(
-                    f,
-                    "{store} received a message that no correct peer sends: {message}"
-                )
+                write!(f, "{store} received an illegal message: {message}")
             }
         }
     }
@@ -211,8 +208,8 @@ impl TrialRun {
         let region = sim.conductor().region();
         let peers = region.peers.iter().map(|peer| peer.id);
         let mut checker = Checker::new();
-        checker.begin();
-        checker.bootstrap(region.id, &plan.setup.first_members(peers));
+        checker.assume_full_history();
+        checker.bootstrap(region.id, &plan.setup.initial_members(peers));
         let metrics = SoakMetrics::new(region.id);
         Self {
             trial: *trial,
@@ -237,7 +234,7 @@ impl TrialRun {
     fn execute(&mut self) -> Result<Outcome, Reason> {
         self.run_faults()?;
         self.end_faults();
-        self.settle()?;
+        self.heal_and_converge()?;
         Ok(self.outcome())
     }
 
@@ -281,13 +278,13 @@ impl TrialRun {
         let end = VirtualTime::new(self.plan.max_duration_ms * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
-            self.stop_at(next)?;
+            self.advance_and_record_pause(next)?;
             if self.now() >= step_at {
                 self.take_step();
                 step_at = self.random_deadline(self.plan.step_pause_ms);
             }
             if self.now() >= submit_at {
-                self.submit();
+                self.submit_random_command();
                 submit_at = self.random_deadline(self.plan.submit_pause_ms);
             }
         }
@@ -299,29 +296,30 @@ impl TrialRun {
     fn add_last_fault(&mut self) -> Result<(), Reason> {
         match self.rng.below(6) {
             0 => {
-                self.transfer(Transferee::CannotReceive);
-                self.wait(5)?;
+                self.transfer_leader(Transferee::CannotReceive);
+                self.wait_ms(5)?;
             }
             1 => {
-                self.transfer(Transferee::CannotSend);
-                self.wait(30)?;
+                self.transfer_leader(Transferee::CannotSend);
+                self.wait_ms(30)?;
             }
             2 | 3 => {
                 let (name, value) = ("loss_permille".to_owned(), 400);
                 self.act(Action::Set { name, value });
-                self.wait(60)?;
+                self.wait_ms(60)?;
             }
             _ => {}
         }
         Ok(())
     }
 
-    fn wait(&mut self, ms: u64) -> Result<(), Reason> {
-        self.stop_at(self.now().plus(ms * US_PER_MS))
+    fn wait_ms(&mut self, ms: u64) -> Result<(), Reason> {
+        self.advance_and_record_pause(self.now().plus(ms * US_PER_MS))
     }
 
-    /// Advances time to `until`, and records that it stopped there.
-    fn stop_at(&mut self, until: VirtualTime) -> Result<(), Reason> {
+    /// Advances time to `until`. During the fault phase, also records a pause at that time, so that
+    /// a rerun stops at the same instants.
+    fn advance_and_record_pause(&mut self, until: VirtualTime) -> Result<(), Reason> {
         self.advance_to(until)?;
         if self.healed_at.is_none() {
             self.chosen_steps.push((self.now(), None));
@@ -369,7 +367,7 @@ impl TrialRun {
             if last != Some(event.store) {
                 self.check_follower_progress(event.store)?;
                 if self.trial.strict {
-                    self.check_messages(event.store)?;
+                    self.check_no_illegal_message(event.store)?;
                 }
             }
             last = Some(event.store);
@@ -377,7 +375,7 @@ impl TrialRun {
         Ok(())
     }
 
-    fn check_messages(&self, store: StoreId) -> Result<(), Reason> {
+    fn check_no_illegal_message(&self, store: StoreId) -> Result<(), Reason> {
         let Some(node) = self.sim.node(store) else {
             return Ok(());
         };

@@ -84,7 +84,8 @@ impl TrialPlan {
         let has_more = machine_rng.chance(400);
         let more = FaultKind::GROUP_FAULTS.into_iter();
         kinds.extend(more.filter(|_| machine_rng.chance(500) && has_more));
-        // Few groups install a snapshot, so this fault must be planned more often than others.
+        // Few groups install a snapshot, so `SnapshotCrash` is enabled more often than other
+        // faults.
         if machine_rng.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
             kinds.push(FaultKind::SnapshotCrash);
         }

@@ -40,7 +40,7 @@ impl TrialRun {
             match step.script_step.clone() {
                 None => {}
                 Some(ScriptStep::Act(action)) => {
-                    self.effects.count(&action);
+                    self.effects.count_put(&action);
                     drop(self.sim.act(action));
                 }
                 Some(ScriptStep::CrashAt { store, point }) => self.sim.crash_at(store, point),
@@ -55,7 +55,7 @@ impl TrialRun {
 
 /// Returns the steps of a failing trial, or `None` if it passes.
 #[must_use]
-pub fn fixed_trial_of(trial: &Trial) -> Option<(FixedTrial, Failure)> {
+pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
     let mut trial_run = TrialRun::new(trial);
     let reason = trial_run.execute().err()?;
     let fixed = FixedTrial {
@@ -86,18 +86,18 @@ pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> 
     let result = trial_run.run_steps(&fixed.run).and_then(|()| {
         trial_run.end_faults();
         if fixed.settles {
-            trial_run.settle()?;
+            trial_run.heal_and_converge()?;
         }
         Ok(trial_run.outcome())
     });
     result.map_err(|reason| trial_run.failure(reason))
 }
 
-/// Shrinks a trial that violates an invariant, with at most `budget` tries. If the trial has an
-/// injected bug, the result must pass without the bug. `None` if no such trial is found.
+/// Shrinks a trial that violates an invariant, using at most `budget` runs. If the trial has an
+/// injected bug, the result must pass without the bug. Returns `None` if no such trial is found.
 #[must_use]
 pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, Failure)> {
-    let (fixed, failure) = fixed_trial_of(trial)?;
+    let (fixed, failure) = record_failing_trial(trial)?;
     let Reason::Violation(violation) = &failure.reason else {
         return None;
     };

@@ -29,19 +29,19 @@ const FINAL_KEY: Bytes = Bytes::from_static(b"fresh");
 impl TrialRun {
     /// Heals all faults and checks that the group converges: first without a write, then with one,
     /// and then repeatedly with a bare quorum in which only one store is up to date.
-    pub(super) fn settle(&mut self) -> Result<(), Reason> {
+    pub(super) fn heal_and_converge(&mut self) -> Result<(), Reason> {
         self.heal();
         // MIT 6.824 leaders append no no-op after an election, so only a write commits entries from
         // earlier terms.
         if self.trial.preset != Preset::Mit6824 {
-            self.converge(None, CONVERGE_TIMEOUTS)?;
+            self.wait_for_convergence(None, CONVERGE_TIMEOUTS)?;
         }
         let value = self.next_value();
-        self.converge(Some(&value), CONVERGE_TIMEOUTS)?;
+        self.wait_for_convergence(Some(&value), CONVERGE_TIMEOUTS)?;
         for _ in 0..BARE_QUORUM_ROUNDS {
-            self.converge_with_quorum()?;
+            self.converge_with_bare_quorum()?;
             let value = self.next_value();
-            self.converge(Some(&value), CONVERGE_TIMEOUTS)?;
+            self.wait_for_convergence(Some(&value), CONVERGE_TIMEOUTS)?;
         }
         Ok(())
     }
@@ -50,7 +50,7 @@ impl TrialRun {
     ///
     /// Some groups apply only a few entries at a time, so the timeout restarts whenever the slowest
     /// member makes progress on the entries that existed when the wait began.
-    fn converge(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
+    fn wait_for_convergence(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
         let time_limit = timeouts * self.election_timeout_us();
         let mut end = self.now().plus(time_limit);
         let nodes = self.stores().into_iter();
@@ -68,7 +68,7 @@ impl TrialRun {
                 applied = now_applied;
                 end = self.now().plus(time_limit);
             }
-            match self.converged(value) {
+            match self.try_check_converged(value) {
                 Some(Ok(())) => break,
                 _ if self.now() < end => {}
                 Some(Err(reason)) => return Err(reason),
@@ -91,10 +91,10 @@ impl TrialRun {
         settings.election_ticks * settings.tick_ms * US_PER_MS
     }
 
-    /// Leaves a bare quorum in which only one store has the newest write. First the write reaches
-    /// only some followers. Then the leader and all but one of those followers crash. The survivor
-    /// must win the election.
-    fn converge_with_quorum(&mut self) -> Result<(), Reason> {
+    /// Checks convergence with a bare quorum in which only one store has the newest write. The
+    /// write first reaches only some followers. Then the leader and all but one of those followers
+    /// crash. The surviving follower must win the election.
+    fn converge_with_bare_quorum(&mut self) -> Result<(), Reason> {
         let Some((leader, raft)) = self.leader() else {
             return Ok(());
         };
@@ -115,7 +115,7 @@ impl TrialRun {
         self.act(Action::Block { ways });
         let value = self.next_value();
         self.drive_convergence(Some(&value));
-        self.wait(self.election_timeout_us() / 2 / US_PER_MS)?;
+        self.wait_ms(self.election_timeout_us() / 2 / US_PER_MS)?;
         others.pop();
         others.push(leader);
         for store in &others {
@@ -124,7 +124,7 @@ impl TrialRun {
         self.act(Action::Block { ways: Vec::new() });
         self.kept_down = others;
         let value = self.next_value();
-        self.converge(Some(&value), BARE_QUORUM_TIMEOUTS)?;
+        self.wait_for_convergence(Some(&value), BARE_QUORUM_TIMEOUTS)?;
         self.kept_down.clear();
         Ok(())
     }
@@ -132,10 +132,10 @@ impl TrialRun {
     fn heal(&mut self) {
         let initial = self.plan.config.cluster.settings;
         self.sim.heal(&initial);
-        self.start_all();
+        self.start_all_stores();
     }
 
-    fn start_all(&mut self) {
+    fn start_all_stores(&mut self) {
         for store in self.stores() {
             if self.kept_down.contains(&store) {
                 continue;
@@ -154,14 +154,14 @@ impl TrialRun {
             self.act(Action::Submit { command, via: None });
         }
         let Some((leader, raft)) = self.leader() else {
-            return self.start_all();
+            return self.start_all_stores();
         };
         let conf_state = raft.conf_state().clone();
         let has_committed = raft.log().term(raft.applied_index()) == Some(raft.term());
         let is_settled = !conf_state.is_joint() && !has_unapplied_change(raft);
         if conf_state.is_joint() && !conf_state.auto_leave {
             let change = ConfChange::leave_joint();
-            self.admin(leader, AdminCommand::ChangePeers { change });
+            self.send_admin_command(leader, AdminCommand::ChangePeers { change });
         }
         for store in self.stores() {
             if self.kept_down.contains(&store) {
@@ -169,7 +169,7 @@ impl TrialRun {
             }
             if conf_state.contains(PeerId::new(store.get())) {
                 self.act(Action::Start { store });
-            } else if is_settled && (has_committed || !self.is_needed(store)) {
+            } else if is_settled && (has_committed || !self.is_in_any_configuration(store)) {
                 self.act(Action::Crash { store });
             }
         }
@@ -177,7 +177,7 @@ impl TrialRun {
 
     /// Whether any member still has the removed store in its configuration. If not, the store is
     /// only disruptive: its elections can end every term before the leader commits anything.
-    fn is_needed(&self, removed: StoreId) -> bool {
+    fn is_in_any_configuration(&self, removed: StoreId) -> bool {
         let peer = PeerId::new(removed.get());
         let members = self.members().into_iter();
         let mut members = members.filter_map(|store| self.sim.node(store));
@@ -193,7 +193,7 @@ impl TrialRun {
     }
 
     /// Checks convergence. Returns `None` if there is no leader or it has not applied `value` yet.
-    fn converged(&mut self, value: Option<&Bytes>) -> Option<Result<(), Reason>> {
+    fn try_check_converged(&mut self, value: Option<&Bytes>) -> Option<Result<(), Reason>> {
         let written = match value {
             Some(value) => self.applied_index_with(value)?,
             None => self.leader()?.1.commit(),
@@ -221,7 +221,7 @@ impl TrialRun {
         };
         let result = self
             .checker
-            .converged(self.sim.conductor().moment(), &input);
+            .check_converged(self.sim.conductor().moment(), &input);
         result.map_err(Reason::Violation)
     }
 }

@@ -24,7 +24,7 @@ pub(super) enum Transferee {
     CannotSend,
 }
 
-/// The effects of the steps so far.
+/// State left by earlier steps: a write counter, and the faults that must be reverted.
 #[derive(Default)]
 pub(super) struct StepEffects {
     /// Number of values written.
@@ -36,9 +36,9 @@ pub(super) struct StepEffects {
 }
 
 impl StepEffects {
-    /// Counts the value that an action of a fixed list writes. Later values are then the same as in
-    /// the original run.
-    pub(super) fn count(&mut self, action: &Action) {
+    /// Increments the value counter if `action` is a put. A rerun of recorded steps calls this so
+    /// that it generates the same values afterward as the original run.
+    pub(super) fn count_put(&mut self, action: &Action) {
         if let Action::Submit {
             command: Command::Put { .. },
             ..
@@ -63,7 +63,7 @@ impl TrialRun {
         (1..=stores).map(StoreId::new).collect()
     }
 
-    pub(super) fn admin(&mut self, store: StoreId, command: AdminCommand) {
+    pub(super) fn send_admin_command(&mut self, store: StoreId, command: AdminCommand) {
         let region = self.sim.conductor().region().id;
         let request = AdminRequest { region, command };
         self.act(Action::Admin { store, request });
@@ -71,7 +71,7 @@ impl TrialRun {
 
     /// Reverts expired steps and takes a new random one.
     pub(super) fn take_step(&mut self) {
-        self.revert_expired();
+        self.revert_expired_faults();
         let kind = self.rng.pick(&self.plan.step_kinds);
         let stores = self.stores();
         let some_store = self.rng.pick(&stores);
@@ -80,24 +80,24 @@ impl TrialRun {
         };
         match kind {
             StepKind::Change => self.change_membership(),
-            StepKind::Transfer => self.transfer(Transferee::Connected),
+            StepKind::Transfer => self.transfer_leader(Transferee::Connected),
             StepKind::TransferToUnreachable => {
                 let cannot_receive = self.rng.chance(500);
-                self.transfer(if cannot_receive {
+                self.transfer_leader(if cannot_receive {
                     Transferee::CannotReceive
                 } else {
                     Transferee::CannotSend
                 });
             }
-            StepKind::Compact => self.compact(store),
-            StepKind::Campaign => self.admin(store, AdminCommand::Campaign),
-            StepKind::Forget => self.admin(store, AdminCommand::ForgetLeader),
+            StepKind::Compact => self.compact_logs(store),
+            StepKind::Campaign => self.send_admin_command(store, AdminCommand::Campaign),
+            StepKind::Forget => self.send_admin_command(store, AdminCommand::ForgetLeader),
             StepKind::CrashLeader => self.crash_leader(),
             StepKind::CutFromLeader => self.cut_from_leader(store),
         }
     }
 
-    fn revert_expired(&mut self) {
+    fn revert_expired_faults(&mut self) {
         let now = self.now();
         let due = self.effects.crashed.extract_if(.., |_, at| *at <= now);
         let due: Vec<StoreId> = due.map(|(store, _)| store).collect();
@@ -120,18 +120,18 @@ impl TrialRun {
 
     /// Compacts the logs of the leader and `store`, or sometimes of all stores, so that lagging
     /// followers need a snapshot.
-    fn compact(&mut self, store: StoreId) {
+    fn compact_logs(&mut self, store: StoreId) {
         let keep = self.rng.below(6);
         let all = self.rng.chance(300);
         let leader = self.leader().map(|(store, _)| store);
         let stores = if all { self.stores() } else { vec![store] };
         for store in stores.into_iter().chain(leader) {
-            self.admin(store, AdminCommand::CompactLog { keep });
+            self.send_admin_command(store, AdminCommand::CompactLog { keep });
         }
     }
 
     /// Transfers leadership to a random voter.
-    pub(super) fn transfer(&mut self, transferee: Transferee) {
+    pub(super) fn transfer_leader(&mut self, transferee: Transferee) {
         let Some((store, raft)) = self.leader() else {
             return;
         };
@@ -145,26 +145,29 @@ impl TrialRun {
         match transferee {
             Transferee::Connected => {}
             Transferee::CannotReceive => {
-                self.block(others.map(|other| (other, target)).collect(), 2);
+                self.block_links(others.map(|other| (other, target)).collect(), 2);
             }
-            Transferee::CannotSend => self.block(others.map(|other| (target, other)).collect(), 2),
+            Transferee::CannotSend => {
+                self.block_links(others.map(|other| (target, other)).collect(), 2)
+            }
         }
-        self.admin(store, AdminCommand::TransferLeader { to });
+        self.send_admin_command(store, AdminCommand::TransferLeader { to });
     }
 
     /// Blocks the links between the leader and another store. All other stores still reach both.
     fn cut_from_leader(&mut self, other: StoreId) {
         if let Some(leader) = self.leader().map(|(store, _)| store) {
-            self.block(vec![(leader, other), (other, leader)], 4);
-            // The other store may start an election before its timeout.
+            self.block_links(vec![(leader, other), (other, leader)], 4);
+            // Sometimes make the disconnected store campaign before its election timeout expires.
             if self.rng.chance(500) {
-                self.admin(other, AdminCommand::Campaign);
+                self.send_admin_command(other, AdminCommand::Campaign);
             }
         }
     }
 
-    /// Blocks only these links, for `timeouts` minimum election timeouts.
-    fn block(&mut self, ways: Vec<(StoreId, StoreId)>, timeouts: u64) {
+    /// Blocks the one-way links in `ways` for `timeouts` minimum election timeouts, and unblocks
+    /// all other links.
+    fn block_links(&mut self, ways: Vec<(StoreId, StoreId)>, timeouts: u64) {
         self.act(Action::Block { ways });
         let settings = self.sim.conductor().settings();
         let ms = settings.election_ticks * settings.tick_ms * timeouts;
@@ -181,7 +184,7 @@ impl TrialRun {
         } else {
             self.draw_change(&conf_state)
         };
-        self.admin(store, AdminCommand::ChangePeers { change });
+        self.send_admin_command(store, AdminCommand::ChangePeers { change });
     }
 
     /// Generates a membership change of up to three peers that leaves at least two voters.
@@ -234,7 +237,7 @@ impl TrialRun {
     }
 
     /// Submits a random command. The client locates the leader.
-    pub(super) fn submit(&mut self) {
+    pub(super) fn submit_random_command(&mut self) {
         let key = Bytes::from(format!("k{}", self.rng.below(4)));
         let writes = self.rng.chance(self.plan.write_permille);
         let command = match self.rng.below(7) {

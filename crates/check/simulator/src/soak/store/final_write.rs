@@ -44,7 +44,7 @@ impl FinalWrite {
     }
 
     /// Returns the leader's commit index at the time the write was acknowledged.
-    pub(super) fn written(&self) -> Option<LogIndex> {
+    pub(super) fn acked_commit_index(&self) -> Option<LogIndex> {
         self.done.map(|(_, commit)| commit)
     }
 }
@@ -58,15 +58,15 @@ mod tests {
     }
 
     #[test]
-    fn write_completes_when_acked_with_leader() {
+    fn final_write_needs_ack_and_known_leader() {
         let mut write = FinalWrite::default();
         write.update(leader_state(8, 474), false);
         write.update(None, true);
-        assert_eq!(write.written(), None);
+        assert_eq!(write.acked_commit_index(), None);
         write.update(leader_state(8, 475), true);
         write.update(leader_state(8, 480), true);
         write.update(None, true);
-        assert_eq!(write.written(), Some(LogIndex::new(475)));
+        assert_eq!(write.acked_commit_index(), Some(LogIndex::new(475)));
     }
 
     #[test]
@@ -75,7 +75,7 @@ mod tests {
         write.update(leader_state(38, 25), false);
         write.tried.insert(OperationId::new(1));
         write.update(leader_state(39, 25), true);
-        assert_eq!(write.written(), None);
+        assert_eq!(write.acked_commit_index(), None);
         assert!(write.tried.is_empty(), "a new write should be required");
     }
 
@@ -85,7 +85,7 @@ mod tests {
         write.tried.insert(OperationId::new(1));
         write.update(leader_state(8, 475), true);
         write.update(leader_state(10, 474), true);
-        assert_eq!(write.written(), None);
+        assert_eq!(write.acked_commit_index(), None);
         assert!(
             write.tried.is_empty(),
             "attempts under the old leader should be discarded"

@@ -13,7 +13,8 @@ use crate::shrink::{Reproduction, Step, list_steps};
 use cluster::sim::ScriptStep;
 
 impl Plan {
-    /// The same cluster with the faults of `run`. Clients start no operation after its last step.
+    /// Returns a copy of this plan that uses the faults of `run`. Clients stop issuing operations
+    /// after the last step of `run`.
     pub(in super::super) fn with_faults(&self, run: &Reproduction) -> Self {
         let mut plan = self.clone();
         let settings = &mut plan.config.cluster.settings;
@@ -22,7 +23,8 @@ impl Plan {
         if is_smaller {
             settings.replicas = settings.replicas.min((run.stores - 1) / 2 * 2 + 1);
         }
-        // If the cluster shrank or has no core, heal all stores that keep their disks.
+        // If the cluster shrank or no stores were selected for healing, heal all stores that keep
+        // their disks.
         if is_smaller || plan.core.is_empty() {
             plan.lost_disks = lost_disks(
                 run.steps
@@ -59,8 +61,8 @@ impl Plan {
 }
 
 impl SoakRun {
-    /// The faults so far, as a list. The last step is a pause until the healing. If the healing has
-    /// not begun, the pause ends one millisecond from now.
+    /// Returns the faults injected so far as a list of steps. The last step is a pause that lasts
+    /// until the healing phase, or until one millisecond from now if that phase has not begun.
     pub(super) fn reproduction(&self) -> Reproduction {
         let (end, until) = match self.effective_faults {
             Some(_) => (self.plan.until, self.plan.until),

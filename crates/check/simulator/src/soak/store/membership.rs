@@ -106,7 +106,7 @@ impl SoakRun {
         region: &Region,
         unavailable: &Unavailable,
     ) -> Condition {
-        let condition = self.condition(store);
+        let condition = self.store_condition(store);
         let blocks_range = |other: &Region| {
             let overlaps = other.contains(&region.start) || region.contains(&other.start);
             let is_lost = unavailable.contains_key(&other.id) && !other.peers.is_empty();

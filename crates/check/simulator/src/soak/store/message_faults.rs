@@ -39,7 +39,7 @@ impl MessageFaults {
         }
     }
 
-    fn draw(&mut self, (min, max): (u64, u64)) -> u64 {
+    fn random_in_range(&mut self, (min, max): (u64, u64)) -> u64 {
         self.rng.between(min, max)
     }
 }
@@ -53,7 +53,7 @@ impl SoakRun {
         }
         let is_idle = self.message_faults.kinds.is_empty() && self.operator.is_idle();
         while !is_idle && self.now() < self.plan.until {
-            let pause = self.message_faults.draw(INTERVAL_MS) * US_PER_MS;
+            let pause = self.message_faults.random_in_range(INTERVAL_MS) * US_PER_MS;
             self.advance_to(self.now().plus(pause).min(self.plan.until))?;
             self.chosen_steps.push((self.now(), None));
             self.inject_message_fault();
@@ -79,7 +79,7 @@ impl SoakRun {
         let mut messages = self.sim.conductor_mut().frame().messages;
         messages.retain(|message: &MessageFrame| message.held.is_none());
         let message = self.message_faults.rng.pick(&messages);
-        let ms = self.message_faults.draw(DURATION_MS);
+        let ms = self.message_faults.random_in_range(DURATION_MS);
         let (Some(kind), Some(message)) = (kind, message) else {
             return;
         };

@@ -42,7 +42,7 @@ pub(super) use shrink::{run_again, shrink};
 
 /// The budget for the linearizability check. Few histories need even 1% of it. The most expensive
 /// ones have many unknown outcomes on one key.
-const BUDGET: Budget = Budget {
+const LINEARIZABILITY_BUDGET: Budget = Budget {
     steps: 1_000_000_000,
     cache_size: 1 << 21,
 };
@@ -56,14 +56,14 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
     soak_run.fill_report(report);
     let failed = match end {
         Ok(End::Converged) => soak_run.check_history(report),
-        Ok(End::Excused(expected_unavailable)) => {
+        Ok(End::Unavailable(expected_unavailable)) => {
             report.excused.push(expected_unavailable);
             soak_run.check_history(report)
         }
         Err(reason) => Err(reason),
     };
     if let Err(reason) = failed {
-        report.fail(soak_run.failure(seed, &reason));
+        report.add_failure(soak_run.failure(seed, &reason));
     }
 }
 
@@ -85,8 +85,8 @@ pub(crate) fn end_hashes(seed: u64) -> (u64, u64) {
 enum End {
     /// The core (the healed stores) converged and accepted new writes.
     Converged,
-    /// The core could not converge, for this reason.
-    Excused(ExpectedUnavailable),
+    /// The healed stores could not converge, which is expected because faults destroyed a quorum.
+    Unavailable(ExpectedUnavailable),
 }
 
 /// A store run in progress.
@@ -109,7 +109,7 @@ struct SoakRun {
     written_values: u64,
     /// The steps chosen before healing. `None` is a pause in which no action was taken.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
-    /// The run ends at this event.
+    /// The sequence number of the event at which the run is aborted. The shrinker sets this limit.
     stops_at: u64,
 }
 
@@ -182,9 +182,9 @@ impl SoakRun {
     fn execute(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
-        self.returned_stores = self.count_replacements();
+        self.returned_stores = self.count_replaced_stores();
         self.heal();
-        if self.has_many_regions() {
+        if self.is_multi_region() {
             self.settle_regions()
         } else {
             self.settle()
@@ -192,7 +192,7 @@ impl SoakRun {
     }
 
     /// Whether this is a multi-region run with a scheduler.
-    fn has_many_regions(&self) -> bool {
+    fn is_multi_region(&self) -> bool {
         self.plan.profile == Profile::MultiRaft
     }
 
@@ -217,8 +217,8 @@ impl SoakRun {
         self.sim.act(action).is_ok()
     }
 
-    /// Runs to the end and checks everything, including the history.
-    fn finish(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
+    /// Runs the fault and healing phases, then checks that the client history is linearizable.
+    fn run_and_check(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
         self.execute()?;
         let history = self.sim.conductor_mut().take_history();
         self.client_history.add(history);
@@ -307,7 +307,7 @@ impl SoakRun {
         ] {
             report.count_event(event, times);
         }
-        if self.has_many_regions() {
+        if self.is_multi_region() {
             self.report_regions(report);
         } else {
             let is_bare = core == stores / 2 + 1;
@@ -317,7 +317,7 @@ impl SoakRun {
     }
 
     fn report_regions(&self, report: &mut SeedReport) {
-        let (counts, regions) = (self.checker.counts(), self.metrics.regions());
+        let (counts, regions) = (self.checker.counts(), self.metrics.region_counts());
         report.add_membership_counts(&counts);
         let fault_counts = self.sim.conductor().fault_counts();
         for (event, times) in [
@@ -345,7 +345,7 @@ impl SoakRun {
     }
 
     /// Counts the running stores that were wiped and rejoined with a new ID.
-    fn count_replacements(&self) -> u64 {
+    fn count_replaced_stores(&self) -> u64 {
         let stores = self.sim.conductor().settings().stores;
         let running = self.sim.conductor().running_stores().into_iter();
         let replacements = running.filter(|(id, _)| id.get() > stores);
@@ -362,7 +362,7 @@ impl SoakRun {
         let operations = self.client_history.operations();
         let operations = operations.map_err(|error| invalid(error.to_string()))?;
         let history = History::new(operations).map_err(|error| invalid(error.to_string()))?;
-        match check(&history, BUDGET).verdict {
+        match check(&history, LINEARIZABILITY_BUDGET).verdict {
             Verdict::Linearizable { .. } => Ok(()),
             Verdict::Unknown { .. } => {
                 report.unknown += 1;
@@ -376,7 +376,7 @@ impl SoakRun {
             } => {
                 let (all, (_, key)) = (history.operations(), decode_key(&key));
                 let what = format!(
-                    "key {} is not linearizable with {}",
+                    "key {} is not linearizable at {}",
                     String::from_utf8_lossy(&key),
                     format_operation(&all[blocked])
                 );

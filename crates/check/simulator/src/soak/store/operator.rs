@@ -60,7 +60,8 @@ impl Operator {
         self.region_commands.is_empty()
     }
 
-    /// Records requests that must be undone at the end.
+    /// Tracks which stores `action` takes offline or brings online, so that the healing phase can
+    /// bring all of them back online.
     pub(super) fn record_request(&mut self, action: &Action) {
         match action {
             Action::Operator {
@@ -111,13 +112,13 @@ impl SoakRun {
         };
         let region = leader.region.id;
         match command {
-            RegionCommand::Split => self.split(&leader),
+            RegionCommand::Split => self.split_region(&leader),
             RegionCommand::Move => {
                 let (from, to) = (self.random_peer(&leader), self.store_without_peer(&leader));
                 if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
                     self.send_request(OperatorRequest::MovePeer { region, from, to });
                     if self.operator.rng.chance(300) {
-                        self.split(&leader);
+                        self.split_region(&leader);
                     }
                 }
             }
@@ -135,17 +136,21 @@ impl SoakRun {
             RegionCommand::Transfer => self.transfer_leader(&leader),
             RegionCommand::Compact => {
                 let keep = self.operator.rng.below(6);
-                self.admin(leader.store, region, AdminCommand::CompactLog { keep });
+                self.send_admin_command(leader.store, region, AdminCommand::CompactLog { keep });
             }
             RegionCommand::Snapshot => {
                 if let Some(PeerMeta { id: to, .. }) = self.random_follower(&leader) {
-                    self.admin(leader.store, region, AdminCommand::SendSnapshot { to });
+                    self.send_admin_command(
+                        leader.store,
+                        region,
+                        AdminCommand::SendSnapshot { to },
+                    );
                 }
             }
-            RegionCommand::ChangeJointly => self.replace_jointly(&leader),
+            RegionCommand::ChangeJointly => self.replace_peer_jointly(&leader),
             RegionCommand::Campaign => {
                 if let Some(PeerMeta { store, .. }) = self.random_follower(&leader) {
-                    self.admin(store, region, AdminCommand::Campaign);
+                    self.send_admin_command(store, region, AdminCommand::Campaign);
                 }
             }
             RegionCommand::ToggleOffline => self.toggle_offline(),
@@ -155,13 +160,13 @@ impl SoakRun {
     }
 
     /// Brings all offline stores back online.
-    pub(super) fn undo_requests(&mut self) {
+    pub(super) fn bring_stores_online(&mut self) {
         while let Some(store) = self.operator.offline.pop() {
             self.send_request(OperatorRequest::BringOnline { store });
         }
     }
 
-    fn admin(&mut self, store: StoreId, region: RegionId, command: AdminCommand) {
+    fn send_admin_command(&mut self, store: StoreId, region: RegionId, command: AdminCommand) {
         let request = AdminRequest { region, command };
         self.act(Action::Admin { store, request });
     }
@@ -187,7 +192,7 @@ impl SoakRun {
         self.operator.rng.pick(&stores)
     }
 
-    fn split(&mut self, leader: &RegionLeader) {
+    fn split_region(&mut self, leader: &RegionLeader) {
         let region = leader.region.id;
         let keys = u64::from(self.plan.clients.keys);
         let key = format!("k{:03}", self.operator.rng.below(keys));
@@ -196,7 +201,7 @@ impl SoakRun {
             self.send_request(OperatorRequest::Split { region, key });
         } else {
             let step = OperatorStep::Split { key };
-            self.admin(leader.store, region, AdminCommand::Step(step));
+            self.send_admin_command(leader.store, region, AdminCommand::Step(step));
         }
     }
 
@@ -210,12 +215,12 @@ impl SoakRun {
             self.send_request(OperatorRequest::TransferLeader { region, to });
         } else {
             let to = to.id;
-            self.admin(leader.store, region, AdminCommand::TransferLeader { to });
+            self.send_admin_command(leader.store, region, AdminCommand::TransferLeader { to });
         }
     }
 
     /// Replaces a peer with one on another store in a single joint change.
-    fn replace_jointly(&mut self, leader: &RegionLeader) {
+    fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
         let (Some(old), Some(store)) = (
             self.random_follower(leader),
             self.store_without_peer(leader),
@@ -224,7 +229,7 @@ impl SoakRun {
         };
         let others = leader.region.peers.iter().filter(|peer| **peer != old);
         let voters = others.map(|peer| peer.store).chain([store]).collect();
-        self.admin(
+        self.send_admin_command(
             leader.store,
             leader.region.id,
             AdminCommand::ChangeVoters { voters },
@@ -233,7 +238,7 @@ impl SoakRun {
 
     fn toggle_offline(&mut self) {
         if !self.operator.offline.is_empty() {
-            self.undo_requests();
+            self.bring_stores_online();
             return;
         }
         let stores = self.store_ids();

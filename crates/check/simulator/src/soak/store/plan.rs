@@ -22,9 +22,9 @@ use cluster::{
 };
 
 /// Probability that a seed enables a given kind of fault, in thousandths (swarm testing).
-const SWARM_PERMILLE: u64 = 600;
-/// Like `SWARM_PERMILLE`, for the faults that the host injects on its own.
-const HOST_PERMILLE: u64 = 250;
+const ENABLE_FAULT_PERMILLE: u64 = 600;
+/// Like `ENABLE_FAULT_PERMILLE`, for the faults that the host injects on its own.
+const ENABLE_HOST_FAULT_PERMILLE: u64 = 250;
 /// The chance, in thousandths, of healing every store that keeps its disk.
 const HEAL_ALL_PERMILLE: u64 = 400;
 
@@ -82,7 +82,7 @@ impl Plan {
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let swarm = |kind: &FaultKind, rng: &mut Rng| {
-            let is_enabled = rng.chance(SWARM_PERMILLE);
+            let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
             let is_region_fault = FaultKind::REGION_FAULTS.contains(kind);
             is_enabled
                 && (if has_many_regions {
@@ -109,12 +109,12 @@ impl Plan {
         if has_many_regions {
             clients.keys = to_u32(rng.between(20, 60));
             region_commands = RegionCommand::VARIANTS.to_vec();
-            region_commands.retain(|_| rng.chance(SWARM_PERMILLE));
+            region_commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
         }
         let mut script = draw_plan(seed, &settings, until, &kinds, timing);
         add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
-        let (core, lasting_fault) = draw_core(&settings, &lost_disks, &mut rng);
+        let (core, lasting_fault) = draw_stores_to_heal(&settings, &lost_disks, &mut rng);
         let lasting_fault = match !has_many_regions && rng.chance(500) {
             true if rng.chance(500) => LastingFault::DiskFull,
             true => LastingFault::CannotSend,
@@ -141,7 +141,8 @@ impl Plan {
         }
     }
 
-    /// The plan of a seed. With an injected Raft bug, it uses the dialect in which the bug shows.
+    /// Generates the plan for a seed. With an injected Raft bug, the plan uses the dialect that
+    /// exposes the bug.
     pub(in super::super) fn for_seed(
         seed: u64,
         profile: Profile,
@@ -217,7 +218,7 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
 fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
     let mut share = |max| {
         let share = rng.between(0, max);
-        let is_enabled = rng.chance(SWARM_PERMILLE);
+        let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
         if is_enabled { to_u32(share) } else { 0 }
     };
     let (delete_permille, append_permille) = (share(100), share(250));
@@ -255,7 +256,7 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
 fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
     let unreliable = HostConfig::unreliable(seed);
     let mut draw = |permille| {
-        let is_enabled = rng.chance(HOST_PERMILLE);
+        let is_enabled = rng.chance(ENABLE_HOST_FAULT_PERMILLE);
         if is_enabled { permille } else { 0 }
     };
     HostConfig {
@@ -312,7 +313,7 @@ pub(super) fn lost_disks<'a>(steps: impl Iterator<Item = &'a ScriptStep>) -> Vec
 }
 
 /// Chooses the stores to heal: all that keep their disks, or fewer, down to a bare quorum.
-fn draw_core(
+fn draw_stores_to_heal(
     settings: &Settings,
     lost_disks: &[StoreId],
     rng: &mut Rng,

@@ -79,7 +79,7 @@ impl SoakRun {
                 violation.trace.iter().map(ToString::to_string).collect(),
             ),
             Reason::Stopped(store, stop) => {
-                let region = (!self.has_many_regions()).then(|| self.sim.conductor().region().id);
+                let region = (!self.is_multi_region()).then(|| self.sim.conductor().region().id);
                 let location = Location {
                     region,
                     ..Location::default()

@@ -26,7 +26,8 @@ use super::{
     text::format_peer,
 };
 
-/// Appended to the first key of a region. The result lies in the region, and no client uses it.
+/// Appended to a region's start key to form the key of the final write. That key lies within the
+/// region, and no workload client uses it.
 const FINAL_KEY_SUFFIX: &[u8] = b"\0fresh";
 /// How long healed regions may take to converge, in minimum election timeouts. This is longer than
 /// for one group, because the replicas on dead stores are replaced one by one.
@@ -41,11 +42,12 @@ impl SoakRun {
             let (name, value) = (name.to_owned(), 0);
             self.act(Action::Set { name, value });
         }
-        self.undo_requests();
+        self.bring_stores_online();
     }
 
-    /// Waits until all regions have converged. A region is excused only if the faults destroyed a
-    /// quorum of its own voters. Every other region that does not converge is a violation.
+    /// Waits until all regions have converged. A region may stay unavailable only if the faults
+    /// destroyed a quorum of its own voters. Any other region that does not converge is a
+    /// violation.
     pub(super) fn settle_regions(&mut self) -> Result<End, Reason> {
         let end = self.regions_deadline();
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
@@ -60,12 +62,12 @@ impl SoakRun {
             }
         }
         self.read_all_regions()?;
-        self.audit()?;
+        self.audit_disks()?;
         let latest = self.latest_regions();
         let expected_unavailable = latest
             .values()
             .find_map(|latest| latest.expected_unavailable);
-        Ok(expected_unavailable.map_or(End::Converged, End::Excused))
+        Ok(expected_unavailable.map_or(End::Converged, End::Unavailable))
     }
 
     /// Returns the convergence deadline for a phase that starts now.
@@ -91,14 +93,15 @@ impl SoakRun {
     ) {
         for (id, latest) in available_regions(latest) {
             let write = writes.entry(*id).or_default();
-            let is_acked = write.written().is_none() && self.any_done(*id, &write.tried);
+            let is_acked =
+                write.acked_commit_index().is_none() && self.has_done_operation(*id, &write.tried);
             let leader = self.leader_of(*id).map(|(_, leader)| leader);
             write.update(leader, is_acked);
             if self.should_retry_write(*id, write, poll) {
                 let key: Bytes = [latest.region.start.as_ref(), FINAL_KEY_SUFFIX]
                     .concat()
                     .into();
-                write.tried.insert(self.write(*id, key));
+                write.tried.insert(self.submit_unique_put(*id, key));
             }
         }
     }
@@ -127,7 +130,8 @@ impl SoakRun {
         for store in &self.plan.core {
             let node = self.sim.node(*store).and_then(|node| node.store());
             let views = node.into_iter().flat_map(|node| node.view().peers);
-            // Views and groups are in the same order.
+            // Both iterators yield the peers of this store in the same order, so they can be
+            // zipped.
             peers.extend(views.zip(self.groups_on(*store)).map(|(view, (_, raft))| {
                 let text = format_peer(*store, &view, raft.conf_state());
                 (view.region.id, text)
@@ -143,15 +147,19 @@ impl SoakRun {
         writes: &BTreeMap<RegionId, FinalWrite>,
     ) -> Result<(), Reason> {
         for (id, latest) in available_regions(latest) {
-            let Some(written) = writes.get(id).and_then(FinalWrite::written) else {
-                return Err(stuck(Some(*id), StuckCause::Write, "region rejects writes"));
+            let Some(written) = writes.get(id).and_then(FinalWrite::acked_commit_index) else {
+                return Err(stuck_reason(
+                    Some(*id),
+                    StuckCause::Write,
+                    "region rejects writes",
+                ));
             };
             let input = ConvergenceInput {
                 region: *id,
                 stores: &latest.stores_with_peer,
                 written,
             };
-            let result = self.checker.converged(self.moment(), &input);
+            let result = self.checker.check_converged(self.moment(), &input);
             result.map_err(Reason::Violation)?;
         }
         self.check_region_layout(latest)?;
@@ -190,7 +198,7 @@ impl SoakRun {
                 shape: latest.region.clone(),
             })
         }));
-        let result = self.checker.regions_converged(self.moment(), &peers);
+        let result = self.checker.check_regions_converged(self.moment(), &peers);
         result.map_err(Reason::Violation)
     }
 
@@ -199,13 +207,17 @@ impl SoakRun {
     fn check_scheduler(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
-            return Err(stuck(None, StuckCause::Scheduler, "there is no scheduler"));
+            return Err(stuck_reason(
+                None,
+                StuckCause::Scheduler,
+                "there is no scheduler",
+            ));
         };
         let view = scheduler.view();
         for (id, latest) in available_regions(latest) {
             let known = view.regions.iter().find(|known| known.region.id == *id);
             let Some(known) = known else {
-                return Err(stuck(
+                return Err(stuck_reason(
                     Some(*id),
                     StuckCause::Scheduler,
                     "region is unknown to the scheduler",
@@ -214,7 +226,7 @@ impl SoakRun {
             let is_newest = latest.region.epoch == known.region.epoch;
             if !known.is_heard || known.leader.is_none() || !is_newest {
                 let what = format!("the scheduler's view is stale: {known:?}");
-                return Err(stuck(Some(*id), StuckCause::Scheduler, what));
+                return Err(stuck_reason(Some(*id), StuckCause::Scheduler, what));
             }
         }
         let is_excused = latest
@@ -223,14 +235,14 @@ impl SoakRun {
         if view.regions.len() > latest.len() && !is_excused {
             let (known, all) = (view.regions.len(), latest.len());
             let what = format!("the scheduler has {known} of {all} regions");
-            return Err(stuck(None, StuckCause::Scheduler, what));
+            return Err(stuck_reason(None, StuckCause::Scheduler, what));
         }
         Ok(())
     }
 
-    /// Like [`SoakRun::read_all`], but skips the keys of unavailable regions.
+    /// Like [`SoakRun::read_all_keys`], but skips the keys of unavailable regions.
     fn read_all_regions(&mut self) -> Result<(), Reason> {
-        for key in self.keys() {
+        for key in self.client_keys() {
             let latest = self.latest_regions();
             let mut available = available_regions(&latest);
             let Some((region, _)) = available.find(|(_, latest)| latest.region.contains(&key))
@@ -239,15 +251,15 @@ impl SoakRun {
             };
             let end = self.regions_deadline();
             let mut tried = BTreeSet::new();
-            while !self.any_done(*region, &tried) {
+            while !self.has_done_operation(*region, &tried) {
                 if self.now() >= end {
-                    return Err(stuck(
+                    return Err(stuck_reason(
                         Some(*region),
                         StuckCause::Read,
                         format!("no response to a read of {key:?}"),
                     ));
                 }
-                if !self.any_open(*region, &tried) {
+                if !self.has_open_operation(*region, &tried) {
                     let key = key.clone();
                     tried.insert(self.submit(*region, Command::get(key)));
                 }
@@ -258,14 +270,14 @@ impl SoakRun {
     }
 
     /// Audits the disks of the healed stores, individually and against each other.
-    fn audit(&self) -> Result<(), Reason> {
+    fn audit_disks(&self) -> Result<(), Reason> {
         let disks = self.plan.core.iter();
         let image = |store: &StoreId| Some((*store, self.sim.disk(*store)?.image()));
         let disks: Vec<_> = disks.filter_map(image).collect();
         let report = audit::check(&disks);
         match report.findings.first() {
             None => Ok(()),
-            Some(finding) => Err(stuck(
+            Some(finding) => Err(stuck_reason(
                 None,
                 StuckCause::Disks,
                 format!("the disks are inconsistent: {finding}"),
@@ -282,7 +294,7 @@ fn available_regions(
         .filter(|(_, latest)| latest.expected_unavailable.is_none())
 }
 
-fn stuck(region: Option<RegionId>, cause: StuckCause, what: impl Into<String>) -> Reason {
+fn stuck_reason(region: Option<RegionId>, cause: StuckCause, what: impl Into<String>) -> Reason {
     let what = what.into();
     Reason::Stuck {
         region,

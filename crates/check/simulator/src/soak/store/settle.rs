@@ -25,8 +25,8 @@ use super::{
 };
 use cluster::SavedProcessState;
 
-/// How long the core may take to converge, in minimum election timeouts. This allows for client
-/// timeouts, some failed elections, and resending long logs.
+/// How long the healed stores may take to converge, in minimum election timeouts. This allows for
+/// client timeouts, some failed elections, and resending long logs.
 const CONVERGE_TIMEOUTS: u64 = 120;
 /// Interval at which the cluster is polled.
 const POLL_INTERVAL_MS: u64 = 20;
@@ -41,7 +41,7 @@ impl SoakRun {
     pub(super) fn heal(&mut self) {
         let initial = self.plan.config.cluster.settings;
         self.sim.heal(&initial);
-        if self.has_many_regions() {
+        if self.is_multi_region() {
             self.act(Action::Start {
                 store: StoreId::SCHEDULER,
             });
@@ -100,43 +100,47 @@ impl SoakRun {
         for poll in 0.. {
             if self.should_retry_write(region, &final_write, poll) {
                 let key = Bytes::from_static(FINAL_KEY);
-                final_write.tried.insert(self.write(region, key));
+                final_write
+                    .tried
+                    .insert(self.submit_unique_put(region, key));
             }
             self.advance_and_check()?;
-            let is_acked =
-                final_write.written().is_none() && self.any_done(region, &final_write.tried);
+            let is_acked = final_write.acked_commit_index().is_none()
+                && self.has_done_operation(region, &final_write.tried);
             let leader = self.leader_of(region).map(|(_, leader)| leader);
             final_write.update(leader, is_acked);
-            let written = final_write.written();
+            let written = final_write.acked_commit_index();
             if let Some(written) = written {
                 match self.check_converged(written) {
                     Ok(()) => break,
-                    Err(reason) if self.now() >= end => return self.excused_or(reason),
+                    Err(reason) if self.now() >= end => return self.fail_unless_expected(reason),
                     Err(_) => {}
                 }
             }
             if self.now() >= end && written.is_none() {
                 return match self.check_converged(LogIndex::new(MAX_SAFE)) {
                     Ok(()) => unreachable!("no log reaches the maximum index"),
-                    Err(reason) => self.excused_or(reason),
+                    Err(reason) => self.fail_unless_expected(reason),
                 };
             }
         }
-        self.read_all(end)
+        self.read_all_keys(end)
     }
 
     /// Reads every key once more, so that the linearizability check (R16) detects lost writes.
-    fn read_all(&mut self, end: VirtualTime) -> Result<End, Reason> {
+    fn read_all_keys(&mut self, end: VirtualTime) -> Result<End, Reason> {
         let end = self.deadline_from(end);
         let region = self.sim.conductor().region().id;
-        for key in self.keys() {
+        for key in self.client_keys() {
             let mut tried = BTreeSet::new();
-            while !self.any_done(region, &tried) {
+            while !self.has_done_operation(region, &tried) {
                 if self.now() >= end {
                     let reason = self.check_converged(LogIndex::new(MAX_SAFE));
-                    return self.excused_or(reason.expect_err("no log reaches the maximum index"));
+                    return self.fail_unless_expected(
+                        reason.expect_err("no log reaches the maximum index"),
+                    );
                 }
-                if !self.any_open(region, &tried) {
+                if !self.has_open_operation(region, &tried) {
                     let key = key.clone();
                     tried.insert(self.submit(region, Command::get(key)));
                 }
@@ -147,7 +151,7 @@ impl SoakRun {
     }
 
     /// The keys that clients use.
-    pub(super) fn keys(&self) -> Vec<Bytes> {
+    pub(super) fn client_keys(&self) -> Vec<Bytes> {
         let keys = 0..self.plan.clients.keys;
         keys.map(|key| Bytes::from(format!("k{key:03}"))).collect()
     }
@@ -176,11 +180,13 @@ impl SoakRun {
         poll: u64,
     ) -> bool {
         let is_due = poll.is_multiple_of(POLLS_PER_WRITE);
-        is_due && final_write.written().is_none() && !self.any_open(region, &final_write.tried)
+        is_due
+            && final_write.acked_commit_index().is_none()
+            && !self.has_open_operation(region, &final_write.tried)
     }
 
     /// Submits a put with a unique value.
-    pub(super) fn write(&mut self, region: RegionId, key: Bytes) -> OperationId {
+    pub(super) fn submit_unique_put(&mut self, region: RegionId, key: Bytes) -> OperationId {
         self.written_values += 1;
         let value = Bytes::from(format!("fresh {}", self.written_values));
         self.submit(region, Command::put(key, value))
@@ -188,10 +194,10 @@ impl SoakRun {
 
     pub(super) fn submit(&mut self, region: RegionId, command: Command) -> OperationId {
         let conductor = self.sim.conductor_mut();
-        conductor.drive(verification_client(region), command)
+        conductor.submit_as_client(verification_client(region), command)
     }
 
-    fn any_in_state(
+    fn has_operation_in_state(
         &self,
         region: RegionId,
         ids: &BTreeSet<OperationId>,
@@ -204,14 +210,14 @@ impl SoakRun {
         states.any(is_wanted)
     }
 
-    pub(super) fn any_done(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
-        self.any_in_state(region, ids, |state| {
+    pub(super) fn has_done_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+        self.has_operation_in_state(region, ids, |state| {
             matches!(state, OperationState::Done { .. })
         })
     }
 
-    pub(super) fn any_open(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
-        self.any_in_state(region, ids, |state| *state == OperationState::Open)
+    pub(super) fn has_open_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+        self.has_operation_in_state(region, ids, |state| *state == OperationState::Open)
     }
 
     fn check_converged(&self, written: LogIndex) -> Result<(), Reason> {
@@ -221,27 +227,28 @@ impl SoakRun {
             stores: &self.plan.core,
             written,
         };
-        let result = self.checker.converged(self.moment(), &input);
+        let result = self.checker.check_converged(self.moment(), &input);
         result.map_err(Reason::Violation)
     }
 
-    /// Excuses the run if the stores' conditions explain its unavailability, and fails with
-    /// `reason` otherwise.
-    fn excused_or(&self, reason: Reason) -> Result<End, Reason> {
-        expected_unavailable(&self.conditions()).map_or(Err(reason), |expected_unavailable| {
-            Ok(End::Excused(expected_unavailable))
+    /// Ends the run as [`End::Unavailable`] if the stores' conditions explain why it did not
+    /// converge, and fails with `reason` otherwise.
+    fn fail_unless_expected(&self, reason: Reason) -> Result<End, Reason> {
+        expected_unavailable(&self.voter_conditions()).map_or(Err(reason), |expected_unavailable| {
+            Ok(End::Unavailable(expected_unavailable))
         })
     }
 
     /// The condition of each voter of the only region.
-    pub(super) fn conditions(&self) -> Vec<Condition> {
+    pub(super) fn voter_conditions(&self) -> Vec<Condition> {
         let stores = (1..=self.sim.conductor().settings().stores).map(StoreId::new);
-        stores.map(|store| self.condition(store)).collect()
+        stores.map(|store| self.store_condition(store)).collect()
     }
 
     /// Returns a store's condition after the faults. A store that is missing or stopped for a
-    /// reason other than a fault may count as available, so that a bug cannot excuse the run.
-    pub(super) fn condition(&self, id: StoreId) -> Condition {
+    /// reason other than a fault may count as available, so that an outage caused by a bug is
+    /// reported as a failure.
+    pub(super) fn store_condition(&self, id: StoreId) -> Condition {
         let saved = self.sim.conductor().saved().stores;
         let Some(store) = saved.iter().find(|store| store.id == id) else {
             let is_wiped = self.plan.lost_disks.contains(&id);

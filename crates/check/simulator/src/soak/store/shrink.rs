@@ -18,8 +18,8 @@ use super::{
 use crate::shrink::{Reproduction, Step, shrink as shrink_steps};
 use cluster::{ClientLoop, KeyChoice, sim::HostConfig};
 
-/// The budget is spent in this many parts. After each part the cluster is simplified. The last part
-/// is reserved for removing useless steps.
+/// Number of parts into which the run budget is divided. The cluster is simplified after each part,
+/// and the last part is reserved for removing steps that have no effect.
 const BUDGET_PARTS: u32 = 4;
 
 /// See [`crate::soak::shrink`].
@@ -31,7 +31,7 @@ pub(in super::super) fn shrink(
 ) -> Option<ShrunkFailure> {
     let plan = Plan::for_seed(seed, profile, bug);
     let mut soak_run = SoakRun::with_rules(plan.clone(), bug);
-    let reason = soak_run.finish(&mut SeedReport::new(seed)).err()?;
+    let reason = soak_run.run_and_check(&mut SeedReport::new(seed)).err()?;
     let before = soak_run.failure(seed, &reason);
     let events = soak_run.moment().event.seq;
     let mut search = ClusterSearch {
@@ -58,31 +58,31 @@ pub(in super::super) fn run_again(
     bug: Option<InjectedBug>,
 ) -> Result<(), Failure> {
     let mut soak_run = SoakRun::with_rules(plan.with_faults(run), bug);
-    let result = soak_run.finish(&mut SeedReport::new(seed));
+    let result = soak_run.run_and_check(&mut SeedReport::new(seed));
     result.map_err(|reason| soak_run.failure(seed, &reason))
 }
 
 struct ClusterSearch {
-    /// The cluster. Its faults come with each run.
+    /// The cluster configuration. Each candidate run supplies its own faults.
     plan: Plan,
     bug: Option<InjectedBug>,
-    /// A smaller run must fail in this way.
+    /// The original failure. A candidate is accepted only if its failure is of the same kind.
     reason: Reason,
     /// The number of events in the smallest failing run so far.
     events: u64,
-    /// When the smallest run fails. `None` if it fails after the healing began.
+    /// The time at which the smallest run fails, or `None` if it fails during the healing phase.
     failed_at: Option<VirtualTime>,
     tries: u32,
     budget: u32,
 }
 
 impl ClusterSearch {
-    /// Removes everything that the failure does not need, from the run and from its cluster. `None`
-    /// if no run fails in the same way.
+    /// Removes the steps and cluster features that are not needed to reproduce the failure. Returns
+    /// `None` if no candidate reproduces it.
     fn shrink(&mut self, mut run: Reproduction) -> Option<Reproduction> {
         let share = self.budget.div_ceil(BUDGET_PARTS);
         let mut is_found = false;
-        self.simplify(&run, &SIMPLIFICATIONS);
+        self.simplify_cluster(&run, &SIMPLIFICATIONS);
         while self.tries + share < self.budget {
             let last = self.events;
             let Some(shrunk) =
@@ -92,7 +92,7 @@ impl ClusterSearch {
             };
             is_found = true;
             run = self.truncate_after_failure(shrunk.run);
-            self.simplify(&run, &SIMPLIFICATIONS);
+            self.simplify_cluster(&run, &SIMPLIFICATIONS);
             if self.events == last {
                 break;
             }
@@ -100,21 +100,25 @@ impl ClusterSearch {
         is_found.then_some(run)
     }
 
-    /// The number of events until a run fails in the same way. `None` if it does not, or if it
-    /// takes more events than the smallest run so far.
+    /// Runs a candidate and returns the number of events until it reproduces the failure. Returns
+    /// `None` if it does not, or if it takes more events than the smallest run so far.
     fn events_until_failure(&mut self, run: &Reproduction) -> Option<u64> {
         self.tries += 1;
         let plan = self.plan.with_faults(run);
         let mut report = SeedReport::new(run.seed);
         let mut soak_run = SoakRun::with_rules(plan.clone(), self.bug);
         soak_run.stops_at = self.events + 1;
-        let reason = soak_run.finish(&mut report).err()?;
+        let reason = soak_run.run_and_check(&mut report).err()?;
         let events = soak_run.moment().event.seq;
         if !reason.is_same_kind(&self.reason) || events > self.events {
             return None;
         }
         // A run that also fails with the correct rules does not show the bug.
-        let passes_without_bug = |_| SoakRun::with_rules(plan, None).finish(&mut report).is_ok();
+        let passes_without_bug = |_| {
+            SoakRun::with_rules(plan, None)
+                .run_and_check(&mut report)
+                .is_ok()
+        };
         if !self.bug.is_none_or(passes_without_bug) {
             return None;
         }
@@ -123,7 +127,7 @@ impl ClusterSearch {
         Some(events)
     }
 
-    /// Returns `other` if it fails, too, or else `run`.
+    /// Returns `other` if it still reproduces the failure within the budget, and `run` otherwise.
     fn keep_if_failing(&mut self, other: Reproduction, run: Reproduction) -> Reproduction {
         if self.tries < self.budget && self.events_until_failure(&other).is_some() {
             other
@@ -177,7 +181,7 @@ impl ClusterSearch {
 
     /// Simplifies the cluster with all `changes` at once. If the run no longer fails, tries
     /// each half separately.
-    fn simplify(&mut self, run: &Reproduction, changes: &[fn(&mut Plan)]) {
+    fn simplify_cluster(&mut self, run: &Reproduction, changes: &[fn(&mut Plan)]) {
         let mut plan = self.plan.clone();
         for simplify in changes {
             simplify(&mut plan);
@@ -192,14 +196,14 @@ impl ClusterSearch {
         self.plan = before;
         if changes.len() > 1 {
             let (first, other) = changes.split_at(changes.len() / 2);
-            self.simplify(run, first);
-            self.simplify(run, other);
+            self.simplify_cluster(run, first);
+            self.simplify_cluster(run, other);
         }
     }
 }
 
-/// Ways to make a cluster simpler. Except for the last one, the result is a cluster that some seed
-/// could have drawn.
+/// Simplifications to try on a cluster. All but the last produce a configuration that a seed could
+/// also generate.
 const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
     |plan| plan.config.host = reliable_host(plan.config.host.seed),
     |plan| plan.core.clear(),
@@ -220,7 +224,7 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
         (settings.heartbeat_ticks, settings.election_ticks) = (4, 8);
     },
     |plan| {
-        if_multiraft(plan, |settings| {
+        change_multiraft_settings(plan, |settings| {
             (
                 settings.region_heartbeat_ticks,
                 settings.store_heartbeat_ticks,
@@ -228,17 +232,17 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
         });
     },
     |plan| {
-        if_multiraft(plan, |settings| {
+        change_multiraft_settings(plan, |settings| {
             (settings.balance_region, settings.balance_leader) = (false, false);
         });
     },
     |plan| {
-        if_multiraft(plan, |settings| {
+        change_multiraft_settings(plan, |settings| {
             (settings.repair, settings.replicas) = (false, 3);
         });
     },
-    |plan| if_multiraft(plan, |settings| settings.max_raft_state_bytes = 0),
-    |plan| if_multiraft(plan, |settings| settings.region_max_bytes = 0),
+    |plan| change_multiraft_settings(plan, |settings| settings.max_raft_state_bytes = 0),
+    |plan| change_multiraft_settings(plan, |settings| settings.region_max_bytes = 0),
 ];
 
 /// Returns a host that injects no faults of its own.
@@ -250,8 +254,9 @@ fn reliable_host(seed: u64) -> HostConfig {
     }
 }
 
-/// Changes settings that matter only with a scheduler.
-fn if_multiraft(plan: &mut Plan, change: impl Fn(&mut Settings)) {
+/// Applies `change` only to a multi-region plan, for settings that have no effect without a
+/// scheduler.
+fn change_multiraft_settings(plan: &mut Plan, change: impl Fn(&mut Settings)) {
     if plan.profile == Profile::MultiRaft {
         change(&mut plan.config.cluster.settings);
     }

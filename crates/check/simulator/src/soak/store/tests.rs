@@ -10,7 +10,7 @@ use types::{
 use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
-        history::{tests::read, verification_client},
+        history::{tests::verification_read, verification_client},
         tests::{REGISTRIES, registry_bug},
     },
     membership::{LatestRegion, Membership, Unavailable},
@@ -18,7 +18,8 @@ use super::{
 };
 use cluster::sim::ScriptStep;
 
-/// Returns a just-healed cluster with no corrupted or wiped disks and all stores in the core.
+/// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
+/// wiped.
 fn healed_run(seed: u64) -> SoakRun {
     let mut plan = Plan::draw(seed, Profile::Store);
     let stores = plan.config.cluster.settings.stores;
@@ -88,7 +89,7 @@ impl SoakRun {
 }
 
 #[test]
-fn quorum_loss_is_excused() {
+fn unavailability_is_expected_after_quorum_loss() {
     for (seed, (loss, expected_unavailable)) in (0..).zip(LOSSES) {
         let mut soak_run = healed_run(seed);
         let spare = soak_run.tolerated_failures();
@@ -97,14 +98,14 @@ fn quorum_loss_is_excused() {
         }
         assert_eq!(
             soak_run.settle(),
-            Ok(End::Excused(expected_unavailable)),
+            Ok(End::Unavailable(expected_unavailable)),
             "{loss:?} {seed}"
         );
     }
 }
 
 #[test]
-fn minority_loss_is_not_excused_and_converges() {
+fn cluster_converges_after_losing_minority() {
     for (seed, (loss, _)) in (0..).zip(LOSSES) {
         let mut soak_run = healed_run(seed);
         let spare = soak_run.tolerated_failures();
@@ -113,12 +114,12 @@ fn minority_loss_is_not_excused_and_converges() {
             soak_run.inject_loss(*store, loss);
         }
         assert_eq!(
-            expected_unavailable(&soak_run.conditions()),
+            expected_unavailable(&soak_run.voter_conditions()),
             None,
             "{loss:?} {seed}"
         );
         soak_run.plan.core.drain(..spare);
-        // A store with a full disk may still be leader, now from outside of the core.
+        // Crash the lost stores, because one with a full disk could otherwise remain leader.
         for store in lost {
             soak_run.act(Action::Crash { store });
         }
@@ -127,7 +128,7 @@ fn minority_loss_is_not_excused_and_converges() {
 }
 
 #[test]
-fn stuck_core_with_quorum_is_violation() {
+fn stuck_cluster_with_quorum_is_violation() {
     for seed in 0..5 {
         let mut soak_run = healed_run(seed);
         let set = Action::Set {
@@ -146,7 +147,7 @@ fn step_list_reproduces_run() {
         for seed in 0..2 {
             let plan = Plan::draw(seed, profile);
             let run_hash = |mut soak_run: SoakRun| {
-                let end = soak_run.finish(&mut SeedReport::new(seed));
+                let end = soak_run.run_and_check(&mut SeedReport::new(seed));
                 assert_eq!(end, Ok(()), "{profile} {seed}");
                 (soak_run.sim.conductor().run_hash(), soak_run.reproduction())
             };
@@ -164,9 +165,11 @@ fn history_check_detects_wrong_response() {
     let mut report = SeedReport::new(1);
     soak_run.fill_report(&mut report);
     let key = bytes::Bytes::from_static(b"k000");
-    soak_run
-        .client_history
-        .add(read(key, Some("never written"), soak_run.now()));
+    soak_run.client_history.add(verification_read(
+        key,
+        Some("never written"),
+        soak_run.now(),
+    ));
     let Err(reason) = soak_run.check_history(&mut report) else {
         panic!("the wrong response was not detected");
     };
@@ -275,7 +278,7 @@ fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
 }
 
 #[test]
-fn only_regions_without_quorum_are_excused() {
+fn only_regions_without_quorum_may_stay_unavailable() {
     for (loss, expected_unavailable) in LOSSES {
         let (mut soak_run, pair) = multi_region_run();
         for store in pair {
@@ -294,7 +297,7 @@ fn only_regions_without_quorum_are_excused() {
             soak_run.plan.core.retain(|store| !pair.contains(store));
             assert_eq!(
                 soak_run.settle_regions(),
-                Ok(End::Excused(expected_unavailable)),
+                Ok(End::Unavailable(expected_unavailable)),
                 "{loss:?}"
             );
         }
@@ -302,7 +305,7 @@ fn only_regions_without_quorum_are_excused() {
 }
 
 #[test]
-fn excused_region_does_not_mask_stuck_region() {
+fn region_without_quorum_does_not_mask_stuck_region() {
     let (mut soak_run, pair) = multi_region_run();
     for store in pair {
         soak_run.inject_loss(store, Loss::Crashed);
@@ -314,7 +317,7 @@ fn excused_region_does_not_mask_stuck_region() {
 }
 
 #[test]
-fn missing_peer_without_fault_is_not_excused() {
+fn missing_peer_does_not_count_as_quorum_loss() {
     let (soak_run, _) = multi_region_run();
     let latest = soak_run
         .latest_regions()
@@ -359,7 +362,7 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
 }
 
 #[test]
-fn membership_outlives_stores_and_excludes_learners() {
+fn quorum_check_reads_crashed_disks_and_ignores_learners() {
     let (mut soak_run, _) = multi_region_run();
     let (region, members) = add_learner(&mut soak_run);
     let known = soak_run.scheduler_memberships().into_iter();

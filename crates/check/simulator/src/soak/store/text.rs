@@ -38,7 +38,7 @@ fn format_action(action: &Action) -> String {
             ok,
         } => {
             let (expected, value) = (formatted(expected), text(value));
-            format!("swap {expected} for {value}, done: {ok}")
+            format!("compare-and-set {expected} to {value}: {ok}")
         }
     }
 }

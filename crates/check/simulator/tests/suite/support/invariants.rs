@@ -47,7 +47,7 @@ impl Invariants {
 }
 
 /// The commands of all acknowledged writes.
-pub(crate) fn acknowledged(history: &History) -> Vec<Command> {
+pub(crate) fn acknowledged_writes(history: &History) -> Vec<Command> {
     let mut invoked: BTreeMap<(ClientId, OperationId), Command> = BTreeMap::new();
     let mut done = Vec::new();
     for event in &history.events {

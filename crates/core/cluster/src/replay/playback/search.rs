@@ -10,7 +10,7 @@ impl<N: Node> Playback<N> {
     /// Seeks to the next or previous event that matches `until`.
     pub(super) fn search(&mut self, until: Until, is_later: bool) -> Result<(), SeekError> {
         let found = match is_later {
-            // A replay does not check invariants.
+            // A replay does not check invariants, so it can never find a violation.
             _ if until.event == UntilEvent::Violation => None,
             true => self.find_next(until)?,
             false => self.find_previous(until)?,
@@ -26,7 +26,7 @@ impl<N: Node> Playback<N> {
         for nth in current.segment..self.recording.segments.len() {
             let start = self.nearest_keyframe(nth, Target::Event(first, None));
             let events = first..=self.recording.segments[nth].end.seq;
-            if let Some(seq) = self.scan(start, events, until, true)? {
+            if let Some(seq) = self.scan_events(start, events, until, true)? {
                 return Ok(Some((nth, seq)));
             }
             first = 0;
@@ -47,7 +47,7 @@ impl<N: Node> Playback<N> {
             while last > 0 {
                 let start = self.nearest_keyframe(nth, Target::Event(last, None));
                 let first = start.0.seq;
-                if let Some(seq) = self.scan(start, first..=last, until, false)? {
+                if let Some(seq) = self.scan_events(start, first..=last, until, false)? {
                     return Ok(Some((nth, seq)));
                 }
                 last = first;
@@ -56,8 +56,9 @@ impl<N: Node> Playback<N> {
         Ok(None)
     }
 
-    /// Returns the first or last event in `events` that matches `until`.
-    fn scan(
+    /// Returns the first event in `events` that matches `until` if `is_first` is set, and the last
+    /// one otherwise.
+    fn scan_events(
         &self,
         (mut cursor, keyframe): (Cursor, Keyframe<N>),
         events: RangeInclusive<u64>,
@@ -66,8 +67,8 @@ impl<N: Node> Playback<N> {
     ) -> Result<Option<u64>, SeekError> {
         let segment = &self.recording.segments[cursor.segment];
         check_engine(segment)?;
-        let mut replayer = keyframe.replayer(segment, &self.setup);
-        replayer.conductor.run_until(Some(until));
+        let mut replayer = keyframe.into_replayer(segment, &self.setup);
+        replayer.conductor.set_stop_event(Some(until));
         let mut found = None;
         while replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
             drop(replayer.conductor.take_history());
@@ -77,7 +78,7 @@ impl<N: Node> Playback<N> {
             if cursor.seq > *events.end() {
                 break;
             }
-            if replayer.conductor.take_reached() && events.contains(&cursor.seq) {
+            if replayer.conductor.take_stop_event_reached() && events.contains(&cursor.seq) {
                 found = Some(cursor.seq);
                 if is_first {
                     break;

@@ -209,7 +209,7 @@ fn unanswered_operation_stays_open() {
 }
 
 #[test]
-fn late_reply_returns_at_arrival_time() {
+fn timed_out_operation_returns_when_late_reply_arrives() {
     let mut script = Script::default();
     let late = script.invoke(0, 1, put("1"));
     script.time_out(10, late);

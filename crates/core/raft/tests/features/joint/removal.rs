@@ -4,7 +4,7 @@ use super::*;
 
 fn network_led_by_1(preset: Preset) -> Network {
     let starts = (1..=3).map(|id| (preset_config(preset, id, 3), Restored::default()));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     network
 }
@@ -12,7 +12,7 @@ fn network_led_by_1(preset: Preset) -> Network {
 #[test]
 fn removed_leader_steps_down_with_etcd_preset() {
     let mut network = network_led_by_1(Preset::Etcd);
-    network.change(1, &remove(1));
+    network.propose_conf_change(1, &remove_member(1));
     let removed = network.node(1);
     assert_eq!((removed.role(), removed.leader()), (Role::Follower, None));
     network.campaign(1);
@@ -22,7 +22,7 @@ fn removed_leader_steps_down_with_etcd_preset() {
 #[test]
 fn followers_apply_removal_before_leader_steps_down() {
     let mut network = network_led_by_1(Preset::Etcd);
-    network.change(1, &remove(1));
+    network.propose_conf_change(1, &remove_member(1));
     for id in [2, 3] {
         assert_eq!(network.node(id).voters(), peers(&[2, 3]), "peer {id}");
     }
@@ -31,7 +31,7 @@ fn followers_apply_removal_before_leader_steps_down() {
 #[test]
 fn removed_leader_keeps_role_with_tinykv_preset() {
     let mut network = network_led_by_1(Preset::TinyKv);
-    network.change(1, &remove(1));
+    network.propose_conf_change(1, &remove_member(1));
     assert_eq!(network.node(1).role(), Role::Leader);
     for id in [2, 3] {
         assert_eq!(network.node(id).voters(), peers(&[2, 3]), "peer {id}");
@@ -43,8 +43,8 @@ fn removed_leader_keeps_role_with_tinykv_preset() {
 #[test]
 fn removed_leader_leaves_joint_before_stepping_down() {
     let mut network = network_led_by_1(Preset::Etcd);
-    let leave = change(Transition::JointImplicit, &[Remove(peer(1))]);
-    network.change(1, &leave);
+    let leave = conf_change(Transition::JointImplicit, &[Remove(peer(1))]);
+    network.propose_conf_change(1, &leave);
     for id in [2, 3] {
         let left = ConfState::from_voters(peers(&[2, 3]));
         assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
@@ -60,10 +60,10 @@ fn removed_leader_leaves_joint_before_stepping_down() {
 #[test]
 fn group_elects_new_leader_after_self_removal() {
     let starts = (1..=2).map(|id| (preset_config(Preset::Etcd, id, 2), Restored::default()));
-    let mut network = Network::from_starts(starts.collect());
+    let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     let node = network.node_mut(1);
-    propose(node, &remove(1)).expect("propose failed");
+    propose_change(node, &remove_member(1)).expect("propose failed");
     // Peer 2 receives the entry. All later messages to it are dropped.
     network.process_readys(1);
     let append = network.in_transit.pop_front().expect("no append was sent");
@@ -93,16 +93,16 @@ fn vote_rejection(at: u64, term_num: u64) -> MessageBody {
 }
 
 #[test]
-fn rejection_advances_commit_if_log_matches() {
+fn vote_rejection_advances_commit_if_log_matches() {
     for (commit, learned) in [
         (position(2, 1), 2),
         (position(3, 2), 0),
         (position(2, 2), 0),
         (position(4, 2), 0),
     ] {
-        let mut node = new_node(1, 3, crate::harness::restored(&[1, 1, 1]));
+        let mut node = new_node(1, 3, crate::harness::restored_log(&[1, 1, 1]));
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         step(
             &mut node,
             2,
@@ -110,7 +110,7 @@ fn rejection_advances_commit_if_log_matches() {
             vote_rejection(commit.index.get(), commit.term.get()),
         );
         assert_eq!(node.commit(), index(learned), "{commit}");
-        assert_eq!(take(&mut node).committed.len() as u64, learned);
+        assert_eq!(drain_readys(&mut node).committed.len() as u64, learned);
     }
 }
 
@@ -120,31 +120,37 @@ fn vote_messages_carry_committed_position() {
         || crate::harness::restored_with(crate::harness::hard_state(2, 0, 2), &[1, 2, 2]);
     let commit = position(2, 2);
     let mut node = new_node(1, 3, restored());
-    drain(&mut node);
+    drain_messages(&mut node);
     node.campaign();
     let body = MessageBody::RequestVote {
         last: position(3, 2),
         transfer: false,
         commit,
     };
-    assert_eq!(drain(&mut node)[0], message(1, 2, 3, body));
+    assert_eq!(drain_messages(&mut node)[0], message(1, 2, 3, body));
     let mut voter = new_node(1, 3, restored());
-    drain(&mut voter);
+    drain_messages(&mut voter);
     let request = crate::harness::request_vote(position(1, 1));
     step(&mut voter, 2, 3, request);
-    assert_eq!(drain(&mut voter), [message(1, 2, 3, vote_rejection(2, 2))]);
+    assert_eq!(
+        drain_messages(&mut voter),
+        [message(1, 2, 3, vote_rejection(2, 2))]
+    );
 }
 
 #[test]
 fn vote_request_advances_voter_commit_index() {
-    let mut voter = new_node(1, 3, crate::harness::restored(&[1, 1, 1]));
+    let mut voter = new_node(1, 3, crate::harness::restored_log(&[1, 1, 1]));
     let body = MessageBody::RequestVote {
         last: position(1, 1),
         transfer: false,
         commit: position(1, 1),
     };
     step(&mut voter, 2, 2, body);
-    assert_eq!(drain(&mut voter), [message(1, 2, 2, vote_rejection(1, 1))]);
+    assert_eq!(
+        drain_messages(&mut voter),
+        [message(1, 2, 2, vote_rejection(1, 1))]
+    );
     assert_eq!(voter.commit(), index(1));
 }
 
@@ -155,7 +161,7 @@ fn candidate_cannot_win_after_seeing_own_removal() {
         config.pre_vote = false;
         let removal = types::raft::Entry {
             kind: EntryKind::ConfChange,
-            data: types::codec::encode(&remove(2)).into(),
+            data: types::codec::encode(&remove_member(2)).into(),
             ..crate::harness::entry(1, 1)
         };
         let restored = Restored {
@@ -164,12 +170,12 @@ fn candidate_cannot_win_after_seeing_own_removal() {
         };
         let mut node = start(config, restored);
         node.campaign();
-        drain(&mut node);
+        drain_messages(&mut node);
         step(&mut node, 1, 2, vote_rejection(1, 1));
-        drain(&mut node);
+        drain_messages(&mut node);
         assert_eq!(node.voters(), peers(&[1, 3, 4]));
         for voter in [3, 4] {
-            step(&mut node, voter, 2, vote(true));
+            step(&mut node, voter, 2, request_vote_response(true));
         }
         assert_eq!(node.role(), Role::Follower, "{preset:?}");
     }
@@ -178,23 +184,23 @@ fn candidate_cannot_win_after_seeing_own_removal() {
 #[test]
 fn demoted_leader_steps_down_with_etcd_preset() {
     let mut network = network_led_by_1(Preset::Etcd);
-    network.change(1, &add_learner(1));
+    network.propose_conf_change(1, &add_learner(1));
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.node(1).conf_state().learners, peers(&[1]));
 }
 
 #[test]
-fn removed_leader_does_not_count_itself() {
+fn removed_leader_does_not_count_toward_quorum() {
     let mut node = start(config(1, 3), Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
-    propose(&mut node, &remove(1)).expect("propose failed");
+    propose_change(&mut node, &remove_member(1)).expect("propose failed");
     node.propose("needs 2 and 3".into())
         .expect("propose failed");
-    drain(&mut node);
-    step(&mut node, 2, 1, matched(3));
+    drain_messages(&mut node);
+    step(&mut node, 2, 1, append_matched(3));
     // Both entries are committed by peers 1 and 2, because the removal is not applied yet.
     assert_eq!(node.commit(), index(3));
-    drain(&mut node);
+    drain_messages(&mut node);
     assert_eq!(node.voters(), peers(&[2, 3]));
     let quorum = node.entry_quorum(index(3));
     assert_eq!(
@@ -207,7 +213,7 @@ fn removed_leader_does_not_count_itself() {
 fn removed_peer_does_not_disrupt_with_etcd_preset() {
     let mut network = network_led_by_1(Preset::Etcd);
     network.isolate(3);
-    network.change(1, &remove(3));
+    network.propose_conf_change(1, &remove_member(3));
     network.heal();
     for _ in 0..5 {
         network.time_out(3);
@@ -228,6 +234,6 @@ fn response_from_removed_peer_is_rejected() {
         Restored::default(),
     );
     elect_and_commit(&mut node, &[2]);
-    let result = node.step(message(3, 1, 1, matched(1)));
+    let result = node.step(message(3, 1, 1, append_matched(1)));
     assert!(matches!(result, Err(raft::StepError::UnknownPeer { .. })));
 }

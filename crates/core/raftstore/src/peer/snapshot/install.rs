@@ -34,11 +34,11 @@ pub(crate) struct Installing {
     conf_state: ConfState,
     data: Data,
     sessions: Sessions,
-    /// The last pair that was written.
+    /// The column family and key of the last key-value pair written.
     last_written: Option<(ColumnFamily, Bytes)>,
     /// The number of pairs that were written.
     written: u64,
-    /// Whether the last write has started.
+    /// Whether the final batch of key-value pairs has been staged for writing.
     is_written: bool,
 }
 
@@ -106,7 +106,7 @@ impl Peer {
         let installing = received.and_then(|received| Installing::new(*received, conf_state));
         let mut installing = installing.ok_or_else(|| Stop::InconsistentDisk {
             region: self.region.id,
-            reason: "a snapshot that was checked cannot be read".to_owned(),
+            reason: "a validated snapshot cannot be read".to_owned(),
         })?;
         if !(self.rules.installs_pairs)(installing.data.len()) {
             installing.data = Data::default();
@@ -157,7 +157,7 @@ impl Peer {
         if ops.is_last {
             let region = installing.region.id;
             applied = installing.last.index;
-            ops.rows.extend(installing.sessions.rows(region));
+            ops.rows.extend(installing.sessions.flush_all(region));
             ops.rows
                 .push(installing.region_state_op(self, PeerState::Normal));
             ops.rows.push(receive::delete_op(region));

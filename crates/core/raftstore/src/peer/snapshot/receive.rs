@@ -26,13 +26,14 @@ struct ChunkRequest {
     since: Option<u64>,
     /// Whether the request has been retried.
     is_retry: bool,
-    /// How many copies of the chunk were lost.
+    /// The number of transmissions of this chunk that were lost.
     lost: u32,
 }
 
 impl ChunkRequest {
-    /// The tick of the next retry: half a minimum election timeout at first, then once per timeout.
-    /// Retries also signal to the sender that the receiver is still waiting.
+    /// Returns the tick of the next retry. The first retry is due after half the minimum election
+    /// timeout, and each later one after a full timeout. Retries also signal to the sender that the
+    /// receiver is still waiting.
     fn retry_at(&self, election_ticks: u64) -> u64 {
         let wait = election_ticks / if self.is_retry { 1 } else { 2 };
         self.since.map_or(0, |since| since + wait.max(1))
@@ -116,7 +117,7 @@ impl Receiving {
     }
 
     pub(crate) fn is_complete(&self) -> bool {
-        self.received == self.header.chunks()
+        self.received == self.header.chunk_count()
     }
 
     /// Whether all chunks have arrived and the payload is valid.
@@ -130,8 +131,9 @@ impl Receiving {
         self.payload.finish().filter(|_| is_valid)
     }
 
-    /// Whether an offer describes the same payload and chunking, regardless of its sender.
-    fn is_same(&self, last: LogPosition, header: &Header) -> bool {
+    /// Whether an offered snapshot has the same payload and chunk size as this one, regardless of
+    /// its sender.
+    fn is_same_snapshot(&self, last: LogPosition, header: &Header) -> bool {
         let mut stripped = header.clone();
         stripped.take_inline();
         self.last == last && self.header == stripped
@@ -149,7 +151,7 @@ impl Receiving {
         SnapshotState::Receiving {
             last: self.last,
             got: self.received,
-            of: self.header.chunks(),
+            of: self.header.chunk_count(),
         }
     }
 
@@ -169,13 +171,13 @@ impl Peer {
             return;
         };
         if let Some(old) = &mut self.receiving {
-            if old.is_same(new.last, &new.header) {
+            if old.is_same_snapshot(new.last, &new.header) {
                 // The same snapshot was offered again, possibly in a later term. The received
                 // chunks remain valid.
                 if new.origin.message.term >= old.origin.message.term {
                     old.origin = new.origin;
                 }
-                let row = self.origin_row();
+                let row = self.snapshot_origin_ops();
                 self.storage.add_rows(row);
                 return;
             }
@@ -188,7 +190,7 @@ impl Peer {
             new.push_chunk(inline);
         }
         self.receiving = Some(Box::new(new));
-        let rows = self.origin_row();
+        let rows = self.snapshot_origin_ops();
         self.storage.add_rows(rows);
         if let Some(inline) = inline {
             let row = chunk_row(self.region.id, 0, inline);
@@ -196,7 +198,7 @@ impl Peer {
         }
     }
 
-    fn origin_row(&self) -> Vec<RowOp> {
+    fn snapshot_origin_ops(&self) -> Vec<RowOp> {
         let region = self.region.id;
         let origin = self.receiving.iter().map(|receiving| {
             let origin = Content::SnapshotOrigin(Box::new(receiving.origin.clone()));
@@ -251,7 +253,8 @@ impl Peer {
         Ok(())
     }
 
-    /// Requests the next chunk once the previous one is being written, and retries on timeout.
+    /// Requests the next chunk once the disk write of the previous one has started, and retries on
+    /// timeout.
     pub(in crate::peer) fn fetch_next_chunk(&mut self, ctx: &mut PeerContext<'_>) {
         let Some(receiving) = &mut self.receiving else {
             return;
@@ -294,7 +297,7 @@ impl Peer {
     }
 
     /// The number of ticks until the request for a missing chunk is retried.
-    pub(in crate::peer) fn ticks_to_fetch(&self, election_ticks: u64) -> Option<u64> {
+    pub(in crate::peer) fn ticks_to_chunk_retry(&self, election_ticks: u64) -> Option<u64> {
         let receiving = self.receiving.as_ref()?;
         let is_waiting = !self.is_blocked && !receiving.is_complete();
         is_waiting.then(|| receiving.ticks_to_deadline(self.ticked, election_ticks))

@@ -20,16 +20,17 @@ use crate::{
 
 /// The approximate maximum number of bytes encoded per step. Encoding blocks the whole store.
 const MAX_STEP_BYTES: u64 = 128 << 10;
-/// The maximum size of one step, in chunks.
+/// The maximum number of chunks encoded in one snapshot generation step.
 const MAX_STEP_CHUNKS: u64 = 4;
-/// The pause between steps, in microseconds, which lets the store do other work.
+/// The pause between snapshot generation steps, in microseconds, which lets the store do other
+/// work.
 const STEP_PAUSE_US: u64 = 1_000;
-/// How long to wait before resending an unanswered offer, in minimum election timeouts. The
-/// receiver responds immediately, so its clock rate does not matter.
+/// How long to wait before resending an unanswered snapshot message, in minimum election timeouts.
+/// The receiver responds immediately, so its clock rate does not matter.
 const OFFER_TIMEOUT: u64 = 2;
 /// How long a running transfer may go without a request before it fails, in minimum election
 /// timeouts. The receiver sends one request per timeout on its own clock, which may be the slowest.
-const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::MAX_DRIFT;
+const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::MAX_DRIFT_FACTOR;
 /// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
 /// minimum election timeouts. A follower that returns in time resumes where it left off. A running
 /// transfer retains its snapshot until the transfer times out.
@@ -43,7 +44,8 @@ struct CachedSnapshot {
     snapshot: Snapshot,
     header: Header,
     epoch: RegionEpoch,
-    /// Excluded from the state hash, because the header contains its checksum.
+    /// The encoded chunks. They are excluded from the state hash because the header contains their
+    /// checksum.
     #[serde(skip)]
     payload: Chunks,
     /// The tick at which the snapshot was generated or a chunk was last requested.
@@ -57,7 +59,7 @@ struct CachedSnapshot {
 struct SentCopy {
     /// The chunk index and the number of earlier copies that were lost.
     copy: (u32, u32),
-    /// The number of duplicate requests for this copy.
+    /// The number of duplicate requests received since this transmission.
     repeated: u32,
 }
 
@@ -95,7 +97,8 @@ struct Generation {
     region: Region,
     /// When the next generation step is due.
     due: StoreTime,
-    /// Excluded from the state hash, because `last` determines it.
+    /// The payload encoder. It is excluded from the state hash because `last` determines the
+    /// payload.
     #[serde(skip)]
     packer: Packer,
 }
@@ -169,7 +172,7 @@ impl Sending {
         let receivers = self.transfers.values().filter(|it| it.last == *index);
         SnapshotState::Sending {
             last: cached.snapshot.last,
-            chunks: cached.header.chunks(),
+            chunks: cached.header.chunk_count(),
             receivers: u32::try_from(receivers.count()).unwrap_or(u32::MAX),
         }
     }
@@ -194,7 +197,7 @@ impl Peer {
         let raft = &self.raft;
         let is_waiting = |to: PeerId| {
             let mut followers = raft.progress();
-            followers.any(|follower| follower.id() == to && follower.lacks_snapshot())
+            followers.any(|follower| follower.id() == to && follower.is_awaiting_snapshot())
         };
         self.sending.wanted.retain(|to| is_waiting(*to));
         if self.sending.wanted.is_empty() {
@@ -218,7 +221,8 @@ impl Peer {
                 let transfer = Transfer {
                     last: cached.snapshot.last.index,
                     last_contact: ctx.ticks,
-                    // A repeated offer does not trigger a new request.
+                    // A follower that is already fetching this snapshot does not respond to a
+                    // repeated offer, so treat its transfer as running.
                     is_running: cached.sent.contains_key(&to),
                 };
                 self.sending.transfers.insert(to, transfer);
@@ -307,9 +311,9 @@ impl Peer {
         copy: (u32, u32),
         ctx: &mut PeerContext<'_>,
     ) {
-        self.drop_outdated(to.id, last, copy);
+        self.drop_outdated_snapshot(to.id, last, copy);
         let has_chunk = |cached: &&mut CachedSnapshot| {
-            cached.snapshot.last == last && copy.0 < cached.header.chunks()
+            cached.snapshot.last == last && copy.0 < cached.header.chunk_count()
         };
         let cached = self.sending.cached.get_mut(&last.index).filter(has_chunk);
         let transfer = self.sending.transfers.get_mut(&to.id);
@@ -336,7 +340,7 @@ impl Peer {
     /// Drops an outdated snapshot if its only receiver lost the first chunk. No progress is wasted,
     /// and the receiver gets a newer snapshot, so it needs fewer entries afterwards. This helps
     /// when many regions queue for a slow link.
-    fn drop_outdated(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
+    fn drop_outdated_snapshot(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
         let Sending {
             cached, transfers, ..
         } = &mut self.sending;
@@ -356,7 +360,7 @@ impl Peer {
     pub(in crate::peer) fn check_snapshot_transfers(&mut self, ctx: &PeerContext<'_>) {
         if self.raft.role() == Role::Leader {
             self.close_transfers(ctx);
-            self.prune_catching_up(ctx);
+            self.prune_catching_up_followers(ctx);
         } else {
             self.sending.transfers.clear();
             self.sending.wanted.clear();
@@ -412,7 +416,7 @@ impl Peer {
     }
 
     /// Stops tracking followers that have caught up, need another snapshot, or are unresponsive.
-    fn prune_catching_up(&mut self, ctx: &PeerContext<'_>) {
+    fn prune_catching_up_followers(&mut self, ctx: &PeerContext<'_>) {
         let log = self.raft.log();
         let sent_from_log = log.truncated().index..log.last_index();
         self.sending.catching_up.retain(|id, last_contact| {
@@ -425,7 +429,7 @@ impl Peer {
 
     /// Returns the index after which the log must be retained, if any. A follower needs those
     /// entries after the snapshot that it is fetching or has just installed.
-    pub(in crate::peer) fn log_needed_after(&self) -> Option<LogIndex> {
+    pub(in crate::peer) fn log_retention_index(&self) -> Option<LogIndex> {
         let Sending {
             cached,
             generation,

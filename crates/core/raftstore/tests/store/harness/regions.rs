@@ -3,7 +3,7 @@
 use super::*;
 
 impl TestEnv {
-    /// The store whose peer leads `region` in the highest term.
+    /// Returns the ID of the store whose peer of `region` is the leader with the highest term.
     pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
         let peers = self
             .nodes
@@ -14,7 +14,7 @@ impl TestEnv {
         newest.map(|(id, _)| id.get())
     }
 
-    pub(crate) fn elect_in(&mut self, region: RegionId) -> u64 {
+    pub(crate) fn wait_for_leader_of(&mut self, region: RegionId) -> u64 {
         for _ in 0..200 {
             if let Some(leader) = self.leader_of(region) {
                 return leader;
@@ -24,19 +24,19 @@ impl TestEnv {
         panic!("{region} has no leader");
     }
 
-    pub(crate) fn admin(&mut self, region: RegionId, command: AdminCommand) {
-        let leader = self.elect_in(region);
+    pub(crate) fn run_admin(&mut self, region: RegionId, command: AdminCommand) {
+        let leader = self.wait_for_leader_of(region);
         let request = AdminRequest { region, command };
         self.deliver(leader, Input::Admin(request));
         self.run_ms(300);
     }
 
-    pub(crate) fn step(&mut self, region: RegionId, step: OperatorStep) {
-        self.admin(region, AdminCommand::Step(step));
+    pub(crate) fn run_step(&mut self, region: RegionId, step: OperatorStep) {
+        self.run_admin(region, AdminCommand::Step(step));
     }
 
-    pub(crate) fn split(&mut self, key: &str, peers: &[u64]) {
-        self.admin(
+    pub(crate) fn split_region(&mut self, key: &str, peers: &[u64]) {
+        self.run_admin(
             R1,
             AdminCommand::Split {
                 key: b(key),
@@ -56,16 +56,16 @@ impl TestEnv {
         region: RegionId,
         command: Command,
     ) -> Result<CommandResult, ReplyError> {
-        self.call_session(region, command, None)
+        self.call_with_session(region, command, None)
     }
 
-    pub(crate) fn call_session(
+    pub(crate) fn call_with_session(
         &mut self,
         region: RegionId,
         command: Command,
         session: Option<(u64, u64)>,
     ) -> Result<CommandResult, ReplyError> {
-        let leader = self.elect_in(region);
+        let leader = self.wait_for_leader_of(region);
         let epoch = self.region_on(leader, region).epoch;
         let seq = self.replies.len() as u64 + 1_000_000;
         let client = ClientId::new(session.map_or(9, |(client, _)| client));
@@ -99,7 +99,7 @@ impl TestEnv {
     }
 
     /// The keys that a store's peer of `region` holds in memory.
-    pub(crate) fn keys(&self, n: u64, region: RegionId) -> Vec<String> {
+    pub(crate) fn keys_on(&self, n: u64, region: RegionId) -> Vec<String> {
         let node = &self.nodes[n as usize - 1];
         let pairs = node.peer(region).map(|view| view.data).unwrap_or_default();
         let keys = pairs.iter().map(|(_, key, _)| String::from_utf8_lossy(key));
@@ -107,7 +107,7 @@ impl TestEnv {
     }
 
     pub(crate) fn assert_consistent(&self) {
-        let report = audit::check(&self.images());
+        let report = audit::check(&self.disk_images());
         assert!(report.is_clean(), "{:?}", report.findings);
     }
 

@@ -7,22 +7,22 @@ fn run_with_crash(nth: u64, point: CrashPoint) -> (TestEnv, bool) {
     let mut env = lagging_cluster(12);
     let nth = env.writes_done + nth;
     env.crash = Some(CrashPlan { nth, point });
-    env.reconnect();
+    env.reconnect_and_catch_up();
     let has_crashed = env.crash.is_none();
     env.crash = None;
     (env, has_crashed)
 }
 
 #[test]
-fn transfer_survives_crash_at_any_write() {
+fn snapshot_transfer_survives_crash_at_any_write() {
     let mut states = Vec::new();
     for nth in 1.. {
         let mut is_done = false;
         for point in CrashPoint::ALL {
             let (mut env, has_crashed) = run_with_crash(nth, point);
             is_done |= !has_crashed;
-            env.assert_installed();
-            assert_eq!(env.keys(LAGGING, R1).len(), 12, "write {nth}");
+            env.assert_snapshot_installed();
+            assert_eq!(env.keys_on(LAGGING, R1).len(), 12, "write {nth}");
             let writes = &env.node(LAGGING).writes;
             states.extend(
                 writes
@@ -47,14 +47,14 @@ fn transfer_survives_crash_at_any_write() {
 }
 
 #[test]
-fn install_restarts_after_crash() {
+fn snapshot_installation_restarts_after_crash() {
     let mut env = lagging_cluster(40);
     env.node(LAGGING).disk_stalls = true;
     env.isolated.clear();
     for _ in 0..1_000 {
         env.run_ms(10);
-        env.complete(LAGGING);
-        if let SnapshotState::Applying { moved, .. } = env.snapshot(LAGGING)
+        env.complete_write(LAGGING);
+        if let SnapshotState::Applying { moved, .. } = env.snapshot_state(LAGGING)
             && moved > 10
         {
             break;
@@ -62,7 +62,7 @@ fn install_restarts_after_crash() {
     }
     env.node(LAGGING).disk_stalls = false;
     env.restart(LAGGING);
-    let state = env.snapshot(LAGGING);
+    let state = env.snapshot_state(LAGGING);
     assert!(
         matches!(state, SnapshotState::Applying { of: 40, .. }),
         "{state:?}"
@@ -70,7 +70,7 @@ fn install_restarts_after_crash() {
     // All chunks are on disk, so the installation needs no other store.
     env.isolated.insert(StoreId::new(LAGGING));
     env.run_ms(500);
-    assert_eq!(env.keys(LAGGING, R1).len(), 40);
-    env.reconnect();
-    env.assert_installed();
+    assert_eq!(env.keys_on(LAGGING, R1).len(), 40);
+    env.reconnect_and_catch_up();
+    env.assert_snapshot_installed();
 }

@@ -10,13 +10,13 @@ use types::{
 use super::{LAGGING, chunk, lagging_cluster, options};
 use crate::harness::{R1, TestEnv, put};
 
-/// Enough large values for snapshot generation to take several steps.
+/// The number of large values to write so that snapshot generation takes several steps.
 const LARGE_VALUE_COUNT: u64 = 20;
 
 /// Partitions one store while large values are written. Returns the cluster and its leader.
 fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
     let mut env = lagging_cluster(40);
-    let leader = env.elect_in(R1);
+    let leader = env.wait_for_leader_of(R1);
     for n in 0..LARGE_VALUE_COUNT {
         let value = "v".repeat(64 << 10);
         env.submit(leader, put(&format!("large {n}"), &value));
@@ -34,12 +34,12 @@ fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
 #[test]
 fn snapshot_is_generated_incrementally() {
     let (mut env, leader) = lagging_cluster_with_large_values();
-    env.intercept = Some(Box::new(|message| chunk(message).is_none()));
+    env.intercept = Some(Box::new(|message| as_chunk(message).is_none()));
     env.isolated.clear();
     let mut steps = 0;
     for _ in 0..2_000 {
         env.run_ms(1);
-        match env.snapshot(leader) {
+        match env.snapshot_state(leader) {
             SnapshotState::Generating => {
                 steps += 1;
                 let id = env.submit(leader, put("late", "v"));
@@ -54,12 +54,12 @@ fn snapshot_is_generated_incrementally() {
     let (last, _) = env.receive_chunks(0);
     assert!(last.index < env.node(leader).view().applied);
     env.intercept = None;
-    env.reconnect();
+    env.reconnect_and_catch_up();
     assert_eq!(
-        env.keys(LAGGING, R1).len() as u64,
+        env.keys_on(LAGGING, R1).len() as u64,
         40 + LARGE_VALUE_COUNT + 1
     );
-    env.assert_installed();
+    env.assert_snapshot_installed();
 }
 
 #[test]
@@ -67,20 +67,20 @@ fn generation_is_canceled_when_follower_catches_up() {
     let (mut env, leader) = lagging_cluster_with_large_values();
     env.isolated.clear();
     for _ in 0..2_000 {
-        if env.snapshot(leader) == SnapshotState::Generating {
+        if env.snapshot_state(leader) == SnapshotState::Generating {
             break;
         }
         env.run_ms(1);
     }
-    assert_eq!(env.snapshot(leader), SnapshotState::Generating);
+    assert_eq!(env.snapshot_state(leader), SnapshotState::Generating);
     env.isolated.insert(StoreId::new(LAGGING));
     let view = env.node(leader).view();
     let result = AppendResult::Matched {
         index: view.last.index,
     };
     let body = MessageBody::AppendResponse { result };
-    let message = TestEnv::message(LAGGING, leader, view.last.term.get(), body);
+    let message = TestEnv::store_message(LAGGING, leader, view.last.term.get(), body);
     env.deliver(leader, Input::Message(message));
     env.run_ms(10);
-    assert_eq!(env.snapshot(leader), SnapshotState::Idle);
+    assert_eq!(env.snapshot_state(leader), SnapshotState::Idle);
 }

@@ -52,7 +52,7 @@ impl Goal {
 
 /// Checks that no request stays pending.
 pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
-    let has_ended = poll(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
+    let has_ended = run_until(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
         let mut requests = session.frame().admin.iter();
         requests.all(|request| request.state != AdminState::Pending)
     })?;
@@ -66,7 +66,7 @@ pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
 
 /// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
 pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
-    let is_resolved = poll(session, RECOVERY_TIMEOUT_MS, |session| {
+    let is_resolved = run_until(session, RECOVERY_TIMEOUT_MS, |session| {
         goals.retain(|goal| !goal.is_met(session.frame()));
         goals.len() <= session.notices.len()
     })?;
@@ -98,18 +98,19 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     session.run_ms(POLL_INTERVAL_MS)?;
     for region_frame in session.frame().regions.clone() {
         let id = region_frame.region.id;
-        if !write(session, &region_frame.region)? && has_quorum(session, id) {
+        if !write_to_region(session, &region_frame.region)? && has_quorum(session, id) {
             bail!("{id} has a quorum but does not accept a write");
         }
     }
-    // A peer of a dead region can block another region's snapshot on its store.
+    // Require catch-up only while all regions have a quorum, because a peer of a region without one
+    // can block another region's snapshot on the same store.
     let regions = session.frame().regions.clone();
     let all_have_quorum =
         |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
     for id in regions.iter().map(|region_frame| region_frame.region.id) {
         let is_done = |session: &Session| is_caught_up(session, id) || !all_have_quorum(session);
         ensure!(
-            poll(session, RECOVERY_TIMEOUT_MS, is_done)?,
+            run_until(session, RECOVERY_TIMEOUT_MS, is_done)?,
             "a voter of {id} does not catch up, or its joint phase does not end"
         );
     }
@@ -118,7 +119,7 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
 
 /// Writes to the first key of a region until that succeeds. Returns false after the timeout, or if
 /// the region has no quorum.
-pub(super) fn write(session: &mut Session, region: &Region) -> Result<bool> {
+pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<bool> {
     let key = [
         &region.start[..],
         &[0][..usize::from(region.start.is_empty())],
@@ -137,7 +138,7 @@ pub(super) fn write(session: &mut Session, region: &Region) -> Result<bool> {
             unreachable!("Submit always returns an operation ID");
         };
         let mut state = OperationState::Open;
-        poll(session, RECOVERY_TIMEOUT_MS, |session| {
+        run_until(session, RECOVERY_TIMEOUT_MS, |session| {
             let mut operations = session.frame().operations.iter();
             if let Some(operation) = operations.find(|operation| operation.id == id) {
                 state = operation.state.clone();
@@ -152,8 +153,8 @@ pub(super) fn write(session: &mut Session, region: &Region) -> Result<bool> {
     Ok(false)
 }
 
-/// Whether the region must be available. After data loss, that is certain only if every surviving
-/// member sees a majority of its own voters with data.
+/// Whether the region is guaranteed to have a quorum. After data loss, this requires that a
+/// majority of the voters in every surviving peer's configuration still have their data.
 fn has_quorum(session: &Session, id: RegionId) -> bool {
     if !has_lost_store(session) {
         return true;
@@ -174,8 +175,8 @@ fn has_quorum(session: &Session, id: RegionId) -> bool {
             .all(|(_, members)| has_majority(&members.voters) && has_majority(&members.outgoing))
 }
 
-/// Whether the region has left any joint phase, and its running voters have applied all that its
-/// leader has committed.
+/// Whether the region has left any joint phase, and its running voters have applied all entries
+/// that its leader has committed.
 fn is_caught_up(session: &Session, id: RegionId) -> bool {
     let groups = || {
         running_stores(session)
@@ -204,8 +205,9 @@ fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> 
     stores.filter_map(|store| session.sim.node(store)?.store())
 }
 
-/// Runs the cluster until `is_done`. Returns false after `timeout_ms` of virtual time.
-pub(super) fn poll(
+/// Runs the cluster until `is_done` returns true. Returns false if that takes more than
+/// `timeout_ms` of virtual time.
+pub(super) fn run_until(
     session: &mut Session,
     timeout_ms: u64,
     mut is_done: impl FnMut(&Session) -> bool,

@@ -60,7 +60,7 @@ impl Session {
 
     pub(super) fn reload(&mut self) {
         self.actions.push((self.sim.conductor().now(), None));
-        self.events_before_reload = self.events();
+        self.events_before_reload = self.event_count();
         self.sim.reload();
         self.page = new_page();
         self.connect(true);
@@ -77,7 +77,7 @@ impl Session {
         self.send_frame();
     }
 
-    pub(super) fn events(&self) -> u64 {
+    pub(super) fn event_count(&self) -> u64 {
         self.events_before_reload + self.sim.conductor().event().seq
     }
 
@@ -111,12 +111,12 @@ impl Session {
     pub(super) fn click(&mut self, command: Command) -> bool {
         self.page
             .confirmed(command)
-            .is_ok_and(|msg| self.input([msg]))
+            .is_ok_and(|msg| self.send_inputs([msg]))
     }
 
-    /// Gives the page a sequence of user inputs. Returns whether they sent an action. If not, the
-    /// page is restored, so that it never gets stuck in a dialog or in the past.
-    pub(super) fn input(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
+    /// Sends a sequence of user inputs to the page. Returns whether they produced an action. If
+    /// not, the page's state is restored, so that it is never left in a dialog or rewound.
+    pub(super) fn send_inputs(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
         let mut page = self.page.clone();
         let msgs = msgs.into_iter();
         let effects = msgs.flat_map(|msg| page.update(Event::Msg(msg), 0.0));
@@ -148,12 +148,12 @@ impl Session {
         let region = self.frame().regions[index].region.id;
         self.page
             .update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
-        self.sim.conductor_mut().show(region);
+        self.sim.conductor_mut().select_region(region);
         self.send_frame();
     }
 
     /// Heals all recoverable faults and turns off automatic scheduling.
-    pub(super) fn heal(&mut self) {
+    pub(super) fn heal_faults(&mut self) {
         self.sim.heal(&self.initial_settings);
         let off = |name: &str| Action::Set {
             name: name.to_owned(),
@@ -173,12 +173,14 @@ impl Session {
             ]);
         }
         for action in actions {
-            // Many do not apply. For example, a running store cannot be started.
+            // Ignore errors, because many of these actions do not apply, such as starting a running
+            // store.
             self.sim.act(action).ok();
         }
     }
 
-    /// The settings, every step of the user, and the final state of each peer.
+    /// Returns lines that describe the settings, every user action, and the final state of each
+    /// peer.
     pub(super) fn trace(&self) -> Vec<String> {
         let mut lines = vec![format!("{:?}", self.initial_settings)];
         lines.extend(self.actions.iter().map(|(at, action)| match action {

@@ -1,4 +1,4 @@
-//! Short soaks, and regression tests for bugs that only the page's own actions revealed.
+//! Short soak runs, and regression tests for bugs found by the `page` soak profile.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use super::{
     checks::{self, Goal},
     run, run_phases,
     session::Session,
-    user::{User, change_voters, split},
+    user::{User, change_voters, split_region},
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -25,7 +25,7 @@ const S1: StoreId = StoreId::new(1);
 const S4: StoreId = StoreId::new(4);
 
 /// Creates a cluster of five stores with S1 as the leader.
-fn cluster(replicas: u64, scheduler: bool) -> Result<Session> {
+fn start_cluster(replicas: u64, scheduler: bool) -> Result<Session> {
     let mut session = Session::open(Settings {
         replicas,
         scheduler,
@@ -38,7 +38,7 @@ fn cluster(replicas: u64, scheduler: bool) -> Result<Session> {
     Ok(session)
 }
 
-fn request_voters(session: &mut Session, voters: &[u64]) -> Goal {
+fn request_voter_change(session: &mut Session, voters: &[u64]) -> Goal {
     let voters: Vec<StoreId> = voters.iter().copied().map(StoreId::new).collect();
     assert!(
         change_voters(session, &voters),
@@ -51,7 +51,7 @@ fn request_voters(session: &mut Session, voters: &[u64]) -> Goal {
 fn wait_for_goals(session: &mut Session, goals: &[Goal]) -> Result<()> {
     let are_met = |session: &Session| goals.iter().all(|goal| goal.is_met(session.frame()));
     ensure!(
-        checks::poll(session, 10_000, are_met)?,
+        checks::run_until(session, 10_000, are_met)?,
         "not reached: {goals:?}"
     );
     checks::check_requests_complete(session, Vec::new())?;
@@ -60,8 +60,8 @@ fn wait_for_goals(session: &mut Session, goals: &[Goal]) -> Result<()> {
 }
 
 #[test]
-fn new_voter_outranks_tombstone_after_reload() -> Result<()> {
-    let mut session = cluster(3, true)?;
+fn removed_store_can_rejoin_as_voter_after_reload() -> Result<()> {
+    let mut session = start_cluster(3, true)?;
     session.reload();
     session.run_ms(3_000)?;
     assert!(session.click(commands::ADD_PEER.on(S4)));
@@ -69,17 +69,17 @@ fn new_voter_outranks_tombstone_after_reload() -> Result<()> {
     assert!(session.click(commands::REMOVE_PEER.on(S4)));
     wait_for_goals(&mut session, &[Goal::NoPeer(R1, S4)])?;
     session.run_ms(5_000)?;
-    let goal = request_voters(&mut session, &[1, 4]);
+    let goal = request_voter_change(&mut session, &[1, 4]);
     wait_for_goals(&mut session, &[goal])
 }
 
 #[test]
-fn ids_increase_across_reloads_without_scheduler() -> Result<()> {
-    let mut session = cluster(3, false)?;
+fn peer_ids_increase_across_reloads_without_scheduler() -> Result<()> {
+    let mut session = start_cluster(3, false)?;
     let mut ids = Vec::new();
     for _ in 0..3 {
         for voters in [&[1, 2, 4][..], &[1, 2, 3]] {
-            let goal = request_voters(&mut session, voters);
+            let goal = request_voter_change(&mut session, voters);
             wait_for_goals(&mut session, &[goal])?;
             ids.extend(session.frame().region.peers.last().map(|peer| peer.id));
         }
@@ -93,27 +93,27 @@ fn ids_increase_across_reloads_without_scheduler() -> Result<()> {
 #[test]
 fn voter_change_overlapping_split_gets_distinct_ids() -> Result<()> {
     for delay_ms in (0..=250).step_by(25) {
-        let mut session = cluster(3, true)?;
-        assert!(split(&mut session, "m"));
+        let mut session = start_cluster(3, true)?;
+        assert!(split_region(&mut session, "m"));
         session.run_ms(delay_ms)?;
-        let voters = request_voters(&mut session, &[1, 4, 5]);
+        let voters = request_voter_change(&mut session, &[1, 4, 5]);
         wait_for_goals(&mut session, &[Goal::Boundary("m".to_owned()), voters])?;
     }
     Ok(())
 }
 
 #[test]
-fn client_follows_region_without_scheduler() -> Result<()> {
-    let mut session = cluster(3, false)?;
-    let goal = request_voters(&mut session, &[4, 5]);
+fn client_finds_moved_region_without_scheduler() -> Result<()> {
+    let mut session = start_cluster(3, false)?;
+    let goal = request_voter_change(&mut session, &[4, 5]);
     wait_for_goals(&mut session, &[goal])
 }
 
 #[test]
-fn voter_change_replaces_both_of_two_peers() -> Result<()> {
+fn voter_change_succeeds_in_two_peer_region() -> Result<()> {
     for voters in [&[3][..], &[2], &[2, 3]] {
-        let mut session = cluster(2, true)?;
-        let goal = request_voters(&mut session, voters);
+        let mut session = start_cluster(2, true)?;
+        let goal = request_voter_change(&mut session, voters);
         wait_for_goals(&mut session, &[goal])?;
     }
     Ok(())
@@ -121,12 +121,12 @@ fn voter_change_replaces_both_of_two_peers() -> Result<()> {
 
 #[test]
 fn split_waits_for_joint_phase_to_end() -> Result<()> {
-    let mut session = cluster(3, true)?;
+    let mut session = start_cluster(3, true)?;
     session.click(commands::CRASH.on(S4));
-    let voters = request_voters(&mut session, &[1, 4]);
+    let voters = request_voter_change(&mut session, &[1, 4]);
     session.run_ms(1_000)?;
     assert!(session.page.joint().is_some());
-    assert!(split(&mut session, "m"));
+    assert!(split_region(&mut session, "m"));
     session.run_ms(1_000)?;
     assert_eq!(
         session.notices,
@@ -140,13 +140,13 @@ fn split_waits_for_joint_phase_to_end() -> Result<()> {
 /// After the reload, the stores start with different memberships, which is not a violation.
 #[test]
 fn reload_with_lagging_peer_reports_no_violation() -> Result<()> {
-    let mut session = cluster(5, true)?;
+    let mut session = start_cluster(5, true)?;
     session.click(commands::ISOLATE.on(S4));
-    let goal = request_voters(&mut session, &[5]);
+    let goal = request_voter_change(&mut session, &[5]);
     wait_for_goals(&mut session, &[goal])?;
     session.reload();
     session.run_ms(1_000)?;
-    session.heal();
+    session.heal_faults();
     checks::check_regions_recover(&mut session)
 }
 
@@ -155,20 +155,21 @@ fn same_seed_gives_same_run() {
     assert_eq!(run(7), run(7));
 }
 
-/// A new action must be reachable through the registry or added to [`User`].
+/// If this fails for a new action, add the action to the command registry or to [`User`].
 #[test]
-fn soak_passes_and_draws_every_action() {
+fn soak_passes_and_covers_every_action() {
     let mut drawn = BTreeSet::new();
     for seed in 0..100 {
         let mut user = User::new(seed);
-        let mut session = Session::open(user.settings(seed));
+        let mut session = Session::open(user.random_settings(seed));
         if let Err(error) = run_phases(&mut user, &mut session) {
             panic!("seed {seed}: {error}");
         }
         let name = |action: &Option<Action>| action.as_ref().map_or("reload", Into::into);
         drawn.extend(session.actions.iter().map(|(_, action)| name(action)));
     }
-    // Injected bugs are meant to fail, and only scenarios can clear the client's cache.
+    // The user never performs these two actions: injecting a bug would fail the run, and only
+    // scenarios can clear the client's route cache.
     drawn.extend(["rule", "forget-routes"]);
     let all = <Action as strum::VariantNames>::VARIANTS.iter().copied();
     assert_eq!(drawn, all.chain(["reload"]).collect());

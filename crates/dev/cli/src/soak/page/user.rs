@@ -16,7 +16,7 @@ use types::{action::Action, id::StoreId, raft::Preset, settings::Settings, store
 use super::{checks::Goal, session::Session};
 
 /// Live settings that the user may change, with maximums that keep the cluster usable.
-const SETTINGS: [(&str, u64); 6] = [
+const CHANGEABLE_SETTINGS: [(&str, u64); 6] = [
     ("loss_permille", 200),
     ("duplicate_permille", 200),
     ("reorder_permille", 200),
@@ -29,8 +29,8 @@ const MAX_ATTEMPTS: u32 = 30;
 
 pub(super) struct User {
     rng: Rng,
-    /// Whether this user wipes, corrupts and removes stores. Most do not, because then every
-    /// region must recover.
+    /// Whether this user wipes, corrupts and removes stores. Most users do not, so that the checks
+    /// can require every region to recover.
     destroys_data: bool,
 }
 
@@ -41,9 +41,9 @@ impl User {
         Self { rng, destroys_data }
     }
 
-    /// The settings of the user's cluster. Lease reads are left out: clock drift breaks them by
-    /// design.
-    pub(super) fn settings(&mut self, seed: u64) -> Settings {
+    /// Picks random cluster settings. Lease reads are excluded, because they are unsafe under clock
+    /// drift.
+    pub(super) fn random_settings(&mut self, seed: u64) -> Settings {
         Settings {
             seed,
             stores: self.rng.between(3, 6),
@@ -60,20 +60,21 @@ impl User {
         }
     }
 
-    /// Virtual milliseconds until the next step. Many are short enough for requests to overlap.
-    pub(super) fn pause_ms(&mut self) -> u64 {
+    /// Picks the delay before the next step, in virtual milliseconds. Many delays are short enough
+    /// for requests to overlap.
+    pub(super) fn random_pause_ms(&mut self) -> u64 {
         let max = self.pick(&[30, 250, 1_500]);
         self.rng.below(max)
     }
 
-    pub(super) fn step(&mut self, session: &mut Session) {
+    pub(super) fn take_random_step(&mut self, session: &mut Session) {
         match self.rng.below(20) {
             0 => session.reload(),
             1 | 2 => undo_faults(session),
-            3 => self.partition(session),
+            3 => self.partition_network(session),
             4 => self.change_setting(session),
-            5..=7 => self.use_client(session),
-            8..=13 => drop(self.request(session)),
+            5..=7 => self.submit_client_command(session),
+            8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.destroy_disk(session),
             _ => self.click_random_command(session),
         }
@@ -83,9 +84,9 @@ impl User {
     pub(super) fn request_while_healthy(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
         session.notices.clear();
         if self.rng.chance(600) {
-            return Ok(Vec::from_iter(self.request(session)));
+            return Ok(Vec::from_iter(self.send_random_request(session)));
         }
-        let mut requests = [Self::change_voters, Self::split];
+        let mut requests = [Self::change_voters, Self::split_at_random_key];
         requests.rotate_left(self.pick(&[0, 1]));
         let mut goals = Vec::new();
         for request in requests {
@@ -95,18 +96,19 @@ impl User {
         Ok(goals)
     }
 
-    /// Selects a region and sends a request about it, if the page offers one.
-    fn request(&mut self, session: &mut Session) -> Option<Goal> {
+    /// Sends a random admin request for a random region, if the page allows it. Returns the
+    /// expected effect, if there is one to check.
+    fn send_random_request(&mut self, session: &mut Session) -> Option<Goal> {
         session.show_region(self.rng.index(session.frame().regions.len()));
         let region = session.frame().region.id;
         let stores = session.page.stores();
         let (store, other) = (self.pick(&stores), self.pick(&stores));
         let (command, goal) = match self.rng.below(12) {
             0..=2 => return self.change_voters(session),
-            3 => return self.split(session),
+            3 => return self.split_at_random_key(session),
             4 => {
                 let action = session.page.move_peer(store, other).ok()?;
-                session.input([Msg::Act(action)]);
+                session.send_inputs([Msg::Act(action)]);
                 return Some(Goal::NoPeer(region, store));
             }
             5 | 6 => (&commands::ADD_PEER, Some(Goal::Peer(region, store))),
@@ -131,15 +133,15 @@ impl User {
         change_voters(session, &voters).then_some(Goal::Voters(region, voters))
     }
 
-    fn split(&mut self, session: &mut Session) -> Option<Goal> {
+    fn split_at_random_key(&mut self, session: &mut Session) -> Option<Goal> {
         let key = self.random_key();
-        split(session, &key).then_some(Goal::Boundary(key))
+        split_region(session, &key).then_some(Goal::Boundary(key))
     }
 
-    /// Clicks a random command of the registry that changes the cluster.
+    /// Clicks a random command among those that change the cluster.
     fn click_random_command(&mut self, session: &mut Session) {
         if self.rng.chance(50) {
-            split(session, "");
+            split_region(session, "");
             return;
         }
         let store = self.pick(&session.page.stores());
@@ -151,13 +153,13 @@ impl User {
         }
         for _ in 0..MAX_ATTEMPTS {
             let command = self.pick(&all);
-            if self.may_click(session, command) && session.click(command) {
+            if self.can_click(session, command) && session.click(command) {
                 return;
             }
         }
     }
 
-    fn may_click(&self, session: &Session, command: Command) -> bool {
+    fn can_click(&self, session: &Session, command: Command) -> bool {
         use Action::{CorruptRow, RemoveStore, Wipe};
         match session.page.confirmed(command) {
             Ok(Msg::Act(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })) => {
@@ -167,7 +169,8 @@ impl User {
         }
     }
 
-    /// These commands need a crashed store, so random clicks would rarely reach them.
+    /// Crashes a store, then wipes or corrupts its disk. Random clicks would rarely do this,
+    /// because both commands require a crashed store.
     fn destroy_disk(&mut self, session: &mut Session) {
         let store = self.pick(&session.page.stores());
         session.click(commands::CRASH.on(store));
@@ -177,7 +180,7 @@ impl User {
         );
     }
 
-    fn partition(&mut self, session: &mut Session) {
+    fn partition_network(&mut self, session: &mut Session) {
         let far_side = self.random_stores(session);
         let one_way = self.rng.chance(300);
         let apply = NetworkMsg::Partition { one_way };
@@ -185,12 +188,12 @@ impl User {
     }
 
     fn change_setting(&mut self, session: &mut Session) {
-        let (name, max) = self.pick(&SETTINGS);
+        let (name, max) = self.pick(&CHANGEABLE_SETTINGS);
         let value = self.rng.between(0, max);
-        session.input([ClusterMsg::Set(vec![(name, value)]).into()]);
+        session.send_inputs([ClusterMsg::Set(vec![(name, value)]).into()]);
     }
 
-    fn use_client(&mut self, session: &mut Session) {
+    fn submit_client_command(&mut self, session: &mut Session) {
         use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
         let kind = self.pick(&[Put, Put, Put, Get, Delete, Scan, Append, CompareAndSet]);
         let inputs = [
@@ -198,7 +201,7 @@ impl User {
             ClientMsg::Edit(Field::Value, self.random_key()),
             ClientMsg::Submit(kind),
         ];
-        session.input(inputs.map(Msg::from));
+        session.send_inputs(inputs.map(Msg::from));
     }
 
     fn random_key(&mut self) -> String {
@@ -229,10 +232,10 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
     )
 }
 
-/// Splits the selected region at `key`, or in half if it is empty. Returns whether the page sent
+/// Splits the selected region at `key`, or in half if `key` is empty. Returns whether the page sent
 /// the request.
-pub(super) fn split(session: &mut Session, key: &str) -> bool {
-    session.input([RegionMsg::TypeKey(key.to_owned()), RegionMsg::Split].map(Msg::from))
+pub(super) fn split_region(session: &mut Session, key: &str) -> bool {
+    session.send_inputs([RegionMsg::TypeKey(key.to_owned()), RegionMsg::Split].map(Msg::from))
 }
 
 fn use_tool(session: &mut Session, tool: Tool, clicked: Vec<StoreId>, apply: Msg) -> bool {
@@ -243,7 +246,7 @@ fn use_tool(session: &mut Session, tool: Tool, clicked: Vec<StoreId>, apply: Msg
             .map(|store| Msg::from(StoreMsg::Select(Some(store)))),
     );
     inputs.push(apply);
-    session.input(inputs)
+    session.send_inputs(inputs)
 }
 
 /// Heals the network and restarts all stores, so that faults do not pile up for the whole run.

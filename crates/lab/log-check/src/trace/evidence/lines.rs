@@ -7,7 +7,8 @@ use trace::{Applied, Disk, FieldNames, Fields, Line, Request, StateLine, Step, T
 /// The index of a line in the trace.
 pub(super) type LineIndex = usize;
 
-/// Maximum lines searched for a server's adjacent step. Other servers' lines are interleaved.
+/// Maximum number of lines to search for a server's previous or next action, which may be separated
+/// from the current line by lines from other servers.
 const MAX_SEARCH_LINES: usize = 64;
 /// Maximum age in microseconds of a message that counts as having just arrived.
 const ARRIVAL_WINDOW_US: u64 = 1_000;
@@ -59,12 +60,12 @@ impl<'a> Lines<'a> {
         self.0.len()
     }
 
-    pub(super) fn us(&self, place: LineIndex) -> u64 {
+    pub(super) fn time_us(&self, place: LineIndex) -> u64 {
         self.0[place].us
     }
 
     /// Returns the range of lines with timestamp `us`.
-    pub(super) fn at(&self, us: u64) -> Range<LineIndex> {
+    pub(super) fn range_at_time(&self, us: u64) -> Range<LineIndex> {
         let first = self.0.partition_point(|line| line.us < us);
         first..self.0.partition_point(|line| line.us <= us)
     }
@@ -126,8 +127,8 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// Returns a server's last persisted state before `place`. Skipped for TinyKV, which only
-    /// reports it when a store stops.
+    /// Returns a server's last persisted state before `place`. Returns `None` for TinyKV, which
+    /// only reports persisted state when a store stops.
     pub(super) fn disk_before(&self, place: LineIndex, server: u32) -> Option<Disk> {
         match self
             .lines_with_key((0..place).rev(), place, Key::Saved(server))
@@ -139,7 +140,7 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the commands and snapshots delivered to a server's service in one incarnation.
-    pub(super) fn applied(
+    pub(super) fn applied_messages(
         &self,
         places: impl Iterator<Item = LineIndex>,
         server: u32,
@@ -161,13 +162,13 @@ impl<'a> Lines<'a> {
     pub(super) fn find_request(&self, place: LineIndex, rpc: u64) -> Option<(u64, Request<'a>)> {
         let mut lines = self.lines_with_key((0..place).rev(), place, Key::Rpc(rpc));
         lines.find_map(|(place, line)| match line {
-            Line::Request(request) => Some((self.us(place), request)),
+            Line::Request(request) => Some((self.time_us(place), request)),
             _ => None,
         })
     }
 
     /// Returns the progress events of a request within `places`.
-    fn steps(
+    fn rpc_steps(
         &self,
         places: impl Iterator<Item = LineIndex>,
         near: LineIndex,
@@ -182,19 +183,19 @@ impl<'a> Lines<'a> {
 
     /// Finds the line at which a request arrived, at or before `place`.
     pub(super) fn find_arrival(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.steps((0..=place).rev(), place, rpc);
+        let mut steps = self.rpc_steps((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::Delivered))?.0)
     }
 
     /// Finds the line at which a request was answered, at or before `place`.
     pub(super) fn find_response_sent(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.steps((0..=place).rev(), place, rpc);
+        let mut steps = self.rpc_steps((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::Responded))?.0)
     }
 
     /// Finds the response to a request at or after `place`. Returns `None` if it was lost.
     pub(super) fn find_reply(&self, place: LineIndex, rpc: u64) -> Option<Fields<'a>> {
-        let mut steps = self.steps(place..self.end(), place, rpc);
+        let mut steps = self.rpc_steps(place..self.end(), place, rpc);
         steps.find_map(|(_, step)| match step {
             Step::Returned(reply) => Some(Some(reply)),
             Step::Lost => Some(None),
@@ -202,9 +203,10 @@ impl<'a> Lines<'a> {
         })?
     }
 
-    /// Whether the response to a request is flagged as sent before persisting, at or after `place`.
+    /// Whether a line at or after `place` shows that the receiver responded to `rpc` before
+    /// persisting its state.
     pub(super) fn is_unsaved(&self, place: LineIndex, rpc: u64) -> bool {
-        let steps = self.steps(place..self.end(), place, rpc);
+        let steps = self.rpc_steps(place..self.end(), place, rpc);
         let mut open =
             steps.take_while(|(_, step)| !matches!(step, Step::Returned(_) | Step::Lost));
         open.any(|(_, step)| matches!(step, Step::Unsaved))
@@ -250,7 +252,7 @@ impl<'a> Lines<'a> {
                 ..
             }
         );
-        let is_near = self.us(place).saturating_sub(self.us(before)) < ARRIVAL_WINDOW_US;
+        let is_near = self.time_us(place).saturating_sub(self.time_us(before)) < ARRIVAL_WINDOW_US;
         (is_arrival && is_near).then_some(before)
     }
 }

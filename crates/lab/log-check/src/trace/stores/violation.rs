@@ -62,8 +62,8 @@ pub(crate) enum MembersSource {
 }
 
 impl StoreViolation {
-    /// Returns the course function that is likely incomplete, or an empty string if a specific line
-    /// is blamed instead.
+    /// Returns the name of the TinyKV function that is likely incomplete, or an empty string if a
+    /// specific line is blamed instead.
     pub(crate) const fn suspect_function(self) -> &'static str {
         match self {
             Self::MembersDiffer { source, .. } => match source {
@@ -152,7 +152,8 @@ impl StoreViolation {
         }
     }
 
-    /// Returns the message keys of the run-independent summary and of the advice.
+    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
+    /// it.
     pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
@@ -204,7 +205,8 @@ impl StoreViolation {
         }
     }
 
-    /// Describes the first or second of the two conflicting events, using the title's variables.
+    /// Describes the first or second of the two conflicting events. The message has the same
+    /// arguments as [`Self::title`].
     pub(crate) fn event_title(self, is_first: bool) -> Message {
         let key = self.event_key(is_first).into();
         Message {

@@ -52,7 +52,7 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
     let server = now.name();
     let (set, before) = past.last_change(now, |state| state.commit);
     if before.is_none() {
-        return past.change_reason(
+        return past.explain_change(
             set,
             Field::Commit,
             message!("explain-starts-with", server, index),
@@ -82,7 +82,7 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
         ),
         None => message!("explain-sets-commit", server, index),
     };
-    past.change_reason(set, Field::Commit, sentence)
+    past.explain_change(set, Field::Commit, sentence)
 }
 
 /// Returns the servers that have the entry `(index, term)`, in their log or in a snapshot.
@@ -120,7 +120,7 @@ fn explain_missing_entry(
     };
     let rpc = past.rpcs.iter().rfind(is_match)?;
     let Some((at, _)) = rpc.reply else {
-        return Some(past.unanswered_reason(rpc));
+        return Some(past.explain_missing_response(rpc));
     };
     let text = match rpc.is_granted() {
         Some(false) => "explain-rejects-entries",

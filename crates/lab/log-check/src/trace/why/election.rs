@@ -81,7 +81,7 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
                 term,
                 won = before.state.term
             ),
-            reasons: vec![past.change_reason(won, Field::Term, sentence)],
+            reasons: vec![past.explain_change(won, Field::Term, sentence)],
         };
     }
     let vote_rpcs = one_request_per_voter(vote_rpcs, won.at);
@@ -95,7 +95,7 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
     let unclear: Vec<_> = vote_rpcs.iter().filter(is_unclear).collect();
     reasons.extend(unclear.iter().map(|rpc| explain_vote_response(past, rpc)));
     reasons.extend(explain_late_votes(past, won));
-    reasons.push(past.change_reason(
+    reasons.push(past.explain_change(
         won,
         Field::Leads,
         message!("explain-begins-to-lead", server, term),
@@ -198,7 +198,7 @@ fn explain_newer_term(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> 
         term = newest.state.term,
         other = now.name()
     );
-    Some(past.change_reason(entered, Field::Term, sentence))
+    Some(past.explain_change(entered, Field::Term, sentence))
 }
 
 fn explain_candidate(
@@ -210,7 +210,7 @@ fn explain_candidate(
     let mut reasons = explain_campaign(past, now, &vote_rpcs);
     reasons.extend(vote_rpcs.iter().map(|rpc| match rpc.reply {
         Some(_) => explain_vote_response(past, rpc),
-        None => past.unanswered_reason(rpc),
+        None => past.explain_missing_response(rpc),
     }));
     let votes = vote_rpcs
         .iter()
@@ -235,14 +235,14 @@ fn explain_follower(
     let (entered, before) = past.last_change(now, |state| state.term);
     let mut reasons = vec![match before {
         Some(before) => explain_term_change(past, before, entered),
-        None => past.change_reason(
+        None => past.explain_change(
             entered,
             Field::Term,
             message!("explain-starts-in", server, term),
         ),
     }];
     if let (stopped, Some(_)) = past.last_change(now, |state| state.leads) {
-        reasons.push(past.change_reason(
+        reasons.push(past.explain_change(
             stopped,
             Field::Leads,
             message!("explain-steps-down", server),
@@ -323,7 +323,7 @@ fn explain_vote_response(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (voter, candidate) = (rpc.request.to, rpc.request.from);
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
     let responded = rpc.responded.unwrap_or(arrived);
-    let meanwhile = past.states(voter, responded);
+    let meanwhile = past.states_before(voter, responded);
     let mut meanwhile = meanwhile.take_while(|observed| observed.at > arrived);
     let voted = meanwhile
         .find_map(|observed| Some((observed, observed.state.causes.assignment(Field::Vote)?)));
@@ -355,7 +355,7 @@ fn find_rejection_reason(
     evidence: &mut Vec<Position>,
 ) -> Option<Message> {
     let (voter, candidate, arrived) = (rpc.request.to, rpc.request.from, rpc.arrived?);
-    let own = past.states(voter, arrived).next()?;
+    let own = past.states_before(voter, arrived).next()?;
     if own.state.term > rpc.term? {
         evidence.push(own.at);
         return Some(message!("explain-has-newer-term", term = own.state.term));
@@ -375,7 +375,7 @@ fn find_rejection_reason(
             candidate = Name(other.request.from)
         ));
     }
-    let theirs = past.states(candidate, rpc.sent).next()?;
+    let theirs = past.states_before(candidate, rpc.sent).next()?;
     let (own_end, their_end) = (own.log_end()?, theirs.log_end()?);
     (own_end > their_end).then(|| {
         evidence.extend([own.at, theirs.at]);

@@ -93,7 +93,7 @@ impl<'a> Past<'a> {
     }
 
     /// Returns the states of a store's peers before `end`, newest first.
-    pub(super) fn states(
+    pub(super) fn states_before(
         &self,
         store: u32,
         end: Position,
@@ -108,7 +108,7 @@ impl<'a> Past<'a> {
     }
 
     pub(super) fn latest_state(&self, store: u32) -> Option<StateRef<'_, 'a>> {
-        self.states(store, self.end()).next()
+        self.states_before(store, self.end()).next()
     }
 
     /// Returns each server's latest state before `end`, ordered by ID.
@@ -131,7 +131,7 @@ impl<'a> Past<'a> {
         value: impl Fn(&StateLine<'_>) -> T,
     ) -> (StateRef<'p, 'a>, Option<StateRef<'p, 'a>>) {
         let mut first = now;
-        let earlier = self.states(now.state.server, now.at);
+        let earlier = self.states_before(now.state.server, now.at);
         for observed in
             earlier.take_while(|observed| observed.state.incarnation == now.state.incarnation)
         {
@@ -218,8 +218,9 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// Builds a reason for a field change.
-    pub(super) fn change_reason(
+    /// Builds a [`Reason`] for the change of `field` in the state `observed`, citing the request
+    /// that caused it, if any.
+    pub(super) fn explain_change(
         &self,
         observed: StateRef<'_, '_>,
         field: Field,
@@ -232,7 +233,7 @@ impl<'a> Past<'a> {
     }
 
     /// Explains why a request has not received a response.
-    pub(super) fn unanswered_reason(&self, rpc: &Rpc<'_>) -> Reason {
+    pub(super) fn explain_missing_response(&self, rpc: &Rpc<'_>) -> Reason {
         let Request { from, to, .. } = rpc.request;
         let (link, when) = match rpc.responded {
             Some(responded) => ((to, from), responded),

@@ -49,7 +49,7 @@ type Entry struct{ Term, Command int }
 
 type Message struct {
 	kind, from, to, term int
-	// The candidate's last entry, the entry before `entries`, or the last stored entry.
+	// A vote request's last entry, an append's previous entry, or a reply's last stored entry.
 	index, indexTerm int
 	entries          []Entry
 	commit           int
@@ -80,7 +80,7 @@ type Network struct {
 
 func (net *Network) send(m Message) {
 	if m.from == m.to {
-		net.at(net.now+1+net.Intn(delayMax), m)
+		net.deliverAt(net.now+1+net.Intn(delayMax), m)
 		return
 	}
 	if m.from == net.cutOff || m.to == net.cutOff || net.Intn(10) == 0 {
@@ -88,15 +88,15 @@ func (net *Network) send(m Message) {
 	}
 	for copies := 1 + net.Intn(10)/9; copies > 0; copies-- {
 		// Most messages have a short delay.
-		net.at(net.now+1+net.Intn(1+net.Intn(delayMax)), m)
+		net.deliverAt(net.now+1+net.Intn(1+net.Intn(delayMax)), m)
 	}
 }
 
-func (net *Network) at(tick int, m Message) {
+func (net *Network) deliverAt(tick int, m Message) {
 	net.arrives[tick] = append(net.arrives[tick], m)
 }
 
-func start(me int, net *Network) *Raft {
+func newRaft(me int, net *Network) *Raft {
 	rf := &Raft{me: me, votedFor: -1, log: []Entry{{}}, net: net}
 	rf.resetTimer()
 	return rf
@@ -104,7 +104,7 @@ func start(me int, net *Network) *Raft {
 
 // restart creates a new server from the persisted state of the old one.
 func (rf *Raft) restart() *Raft {
-	again := start(rf.me, rf.net)
+	again := newRaft(rf.me, rf.net)
 	again.currentTerm, again.votedFor = rf.currentTerm, rf.votedFor
 	again.log = append([]Entry{}, rf.log...)
 	return again
@@ -114,17 +114,17 @@ func (rf *Raft) resetTimer() {
 	rf.electionAt = rf.net.now + 60 + rf.net.Intn(60)
 }
 
-func (rf *Raft) last() int { return len(rf.log) - 1 }
+func (rf *Raft) lastIndex() int { return len(rf.log) - 1 }
 
-func (rf *Raft) tell(to int, m Message) {
+func (rf *Raft) sendTo(to int, m Message) {
 	m.from, m.to, m.term = rf.me, to, rf.currentTerm
 	rf.net.send(m)
 }
 
-func (rf *Raft) tellOthers(m Message) {
+func (rf *Raft) broadcast(m Message) {
 	for to := 0; to < servers; to++ {
 		if to != rf.me {
-			rf.tell(to, m)
+			rf.sendTo(to, m)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func (rf *Raft) tick() {
 		if rf.net.now%heartbeat == 0 {
 			for to := 0; to < servers; to++ {
 				if to != rf.me {
-					rf.tell(rf.me, Message{kind: send, index: to})
+					rf.sendTo(rf.me, Message{kind: send, index: to})
 				}
 			}
 		}
@@ -149,8 +149,8 @@ func (rf *Raft) tick() {
 		rf.votedFor = rf.me
 		rf.votes = map[int]bool{rf.me: true}
 		rf.resetTimer()
-		last := rf.last()
-		rf.tellOthers(Message{kind: requestVote, index: last, indexTerm: rf.log[last].Term})
+		last := rf.lastIndex()
+		rf.broadcast(Message{kind: requestVote, index: last, indexTerm: rf.log[last].Term})
 	}
 }
 
@@ -163,12 +163,12 @@ func (rf *Raft) receive(m Message) {
 	isOld := m.term < rf.currentTerm
 	switch m.kind {
 	case requestVote:
-		last, lastTerm := rf.last(), rf.log[rf.last()].Term
+		last, lastTerm := rf.lastIndex(), rf.log[rf.lastIndex()].Term
 		isCurrent := m.indexTerm > lastTerm || m.indexTerm == lastTerm && m.index >= last
 		if !isOld && isCurrent && (rf.votedFor == -1 || rf.votedFor == m.from) {
 			rf.votedFor = m.from
 			rf.resetTimer()
-			rf.tell(m.from, Message{kind: vote})
+			rf.sendTo(m.from, Message{kind: vote})
 		}
 	case vote:
 		if (!isOld && rf.state == Candidate) || (rf.net.bug == oldVotesWin && rf.state != Leader) {
@@ -183,11 +183,11 @@ func (rf *Raft) receive(m Message) {
 		if !isOld {
 			rf.state = Follower
 			rf.resetTimer()
-			rf.store(m)
+			rf.handleAppendEntries(m)
 		}
 	case appended:
 		if !isOld && rf.state == Leader {
-			rf.countEntries(m)
+			rf.handleAppendResponse(m)
 		}
 	}
 }
@@ -200,29 +200,29 @@ func (rf *Raft) countVote(from int) {
 	if len(rf.votes) > servers/2 {
 		rf.state = Leader
 		for to := range rf.next {
-			rf.next[to], rf.match[to] = rf.last()+1, 0
+			rf.next[to], rf.match[to] = rf.lastIndex()+1, 0
 		}
 	}
 }
 
 func (rf *Raft) sendEntries(to int) {
 	prev := rf.next[to] - 1
-	if prev > rf.last() {
-		prev = rf.last()
+	if prev > rf.lastIndex() {
+		prev = rf.lastIndex()
 	}
 	m := Message{kind: appendEntries, index: prev, indexTerm: rf.log[prev].Term}
 	m.entries, m.commit = append([]Entry{}, rf.log[prev+1:]...), rf.commitIndex
-	rf.tell(to, m)
+	rf.sendTo(to, m)
 }
 
-func (rf *Raft) store(m Message) {
-	if m.index > rf.last() || rf.log[m.index].Term != m.indexTerm {
-		rf.tell(m.from, Message{kind: appended, index: m.index})
+func (rf *Raft) handleAppendEntries(m Message) {
+	if m.index > rf.lastIndex() || rf.log[m.index].Term != m.indexTerm {
+		rf.sendTo(m.from, Message{kind: appended, index: m.index})
 		return
 	}
 	for i, entry := range m.entries {
 		at := m.index + 1 + i
-		if at > rf.last() || rf.log[at].Term != entry.Term {
+		if at > rf.lastIndex() || rf.log[at].Term != entry.Term {
 			rf.log = append(append([]Entry{}, rf.log[:at]...), m.entries[i:]...)
 			break
 		}
@@ -231,10 +231,10 @@ func (rf *Raft) store(m Message) {
 	if commit := min(m.commit, stored); commit > rf.commitIndex {
 		rf.commitIndex = commit
 	}
-	rf.tell(m.from, Message{kind: appended, index: stored, yes: true})
+	rf.sendTo(m.from, Message{kind: appended, index: stored, yes: true})
 }
 
-func (rf *Raft) countEntries(m Message) {
+func (rf *Raft) handleAppendResponse(m Message) {
 	if !m.yes {
 		if rf.next[m.from] == m.index+1 && m.index > 0 {
 			rf.next[m.from] = m.index
@@ -244,15 +244,15 @@ func (rf *Raft) countEntries(m Message) {
 	if m.index > rf.match[m.from] {
 		rf.match[m.from], rf.next[m.from] = m.index, m.index+1
 	}
-	for index := rf.last(); index > rf.commitIndex && rf.log[index].Term == rf.currentTerm; index-- {
+	for n := rf.lastIndex(); n > rf.commitIndex && rf.log[n].Term == rf.currentTerm; n-- {
 		holds := 1
 		for _, match := range rf.match {
-			if match >= index {
+			if match >= n {
 				holds++
 			}
 		}
 		if holds > servers/2 {
-			rf.commitIndex = index
+			rf.commitIndex = n
 		}
 	}
 }
@@ -277,7 +277,7 @@ func main() {
 	}
 	rafts := [servers]*Raft{}
 	for me := range rafts {
-		rafts[me] = start(me, net)
+		rafts[me] = newRaft(me, net)
 	}
 	for ; net.now < ticks; net.now++ {
 		if net.now%200 == 0 {

@@ -18,14 +18,16 @@ impl Clients {
     fn invoke(&mut self, client: u32, call: &str, rest: &str) -> u64 {
         self.last_id += 1;
         let id = self.last_id;
-        self.trace.wait(1).emit(&format!(
+        self.trace.wait(1).emit_event(&format!(
             "\"ask\":{id},\"client\":{client},\"call\":\"{call}\",\"key\":\"x\"{rest}"
         ));
         id
     }
 
     fn respond(&mut self, id: u64, rest: &str) {
-        self.trace.wait(1).emit(&format!("\"answer\":{id}{rest}"));
+        self.trace
+            .wait(1)
+            .emit_event(&format!("\"answer\":{id}{rest}"));
     }
 
     /// Records a completed write.
@@ -73,7 +75,7 @@ fn stale_read_cites_missed_write() {
         "Get(x) by client 3 misses an earlier put by client 1",
         "",
         &[
-            "Client 1 has put 14 at x",
+            "Client 1 has set x to 14",
             "Client 3 requests x",
             "Client 3 gets 13 for x",
         ],
@@ -82,8 +84,8 @@ fn stale_read_cites_missed_write() {
         .violation()
         .expect("expected a linearizability violation");
     assert_eq!(violation.rule, Invariant::Linearizable);
-    assert_eq!(en(&violation.kind()), "A client reads stale data");
-    assert!(zh(&violation.title()).contains("Get(x)") && violation.line().is_none());
+    assert_eq!(en(&violation.summary()), "A client reads stale data");
+    assert!(zh(&violation.title()).contains("Get(x)") && violation.location().is_none());
     let proofs: Vec<bool> = violation
         .moments
         .iter()
@@ -119,7 +121,7 @@ fn detects_lost_and_duplicated_appends() {
     let title = twice.trace.explanation().0;
     assert_eq!(
         title,
-        "Get(x) by client 1 returns a duplicate of a value that client 1 appended once"
+        "Get(x) by client 1 returns two copies of a value that client 1 appended once"
     );
 }
 
@@ -222,7 +224,7 @@ fn detects_read_of_rejected_put() {
         "Get(x) by client 3 returns the value of a rejected put by client 1",
         "",
         &[
-            "Client 1 puts b at x, but the put is rejected",
+            "Client 1 tries to set x to b but is rejected",
             "Client 3 requests x",
             "Client 3 gets b for x",
         ],
@@ -260,7 +262,7 @@ fn ignores_keys_with_unknown_values() {
         "\"ask\":7",
         "\"answer\":1,\"after\":[1],\"value\":\"\"",
     ] {
-        clients.trace.emit(wrong);
+        clients.trace.emit_event(wrong);
     }
     clients.assert_no_violation();
 }
@@ -285,7 +287,7 @@ fn new_cluster_resets_client_history() {
     }
     clients.get(1, "");
     clients.assert_no_violation();
-    clients.trace.print("=== RUN   TestOther");
+    clients.trace.print_output("=== RUN   TestOther");
     clients.get(1, "");
     clients.assert_no_violation();
 }
@@ -311,7 +313,7 @@ fn truncated_history_is_not_a_violation() {
 }
 
 #[test]
-fn pending_request_survives_early_restart() {
+fn pending_request_survives_restart_of_empty_cluster() {
     let mut clients = Clients {
         trace: new_cluster(3),
         ..Clients::default()

@@ -6,7 +6,7 @@ use super::support::{Trace, new_cluster};
 
 fn collect_evidence(trace: &Trace) -> Vec<Evidence> {
     let violation = trace.violation().expect("expected a violation");
-    let all = evidence(&trace.text(), &violation.moments).into_iter();
+    let all = evidence(&trace.to_bytes(), &violation.moments).into_iter();
     all.map(|one| one.expect("each moment should have evidence"))
         .collect()
 }
@@ -27,7 +27,7 @@ fn format_changes(evidence: &Evidence) -> Vec<String> {
 }
 
 #[test]
-fn vote_shows_request_change_and_response() {
+fn vote_evidence_has_request_state_change_and_response() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(2);
@@ -45,13 +45,13 @@ fn vote_shows_request_change_and_response() {
 }
 
 #[test]
-fn vote_shows_intermediate_value_under_one_lock() {
+fn vote_evidence_marks_intermediate_value() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(2);
     trace.request_vote(0, 1, true);
     let rpc = trace.send_vote_request(2, 1);
-    trace.emit(concat!(
+    trace.emit_event(concat!(
         r#""id":1,"life":2,"term":1,"vote":2,"leads":false,"commit":0,"last":0,"log":[],"#,
         r#""in":"RequestVote","by":{"vote":"raft.go:187","clear":"raft.go:170"}"#
     ));
@@ -73,7 +73,7 @@ fn lost_entry_is_highlighted_in_old_log() {
         "AppendEntries",
         r#""Term":1,"PrevLogIndex":0,"Entries":[[1,1]]"#,
     );
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log.truncate(1);
     });
     trace.respond(rpc, r#""Term":1,"Success":true"#);
@@ -90,17 +90,17 @@ fn shows_persisted_vote_only_while_it_differs() {
     trace.campaign(0);
     let incarnation = trace.servers[1].incarnation;
     let saved = |vote| format!(r#""saved":1,"life":{incarnation},"term":1,"vote":{vote},"last":0"#);
-    trace.emit(&saved(-1));
-    trace.set(1, ("raft.go:111", "AppendEntries"), |server| {
+    trace.emit_event(&saved(-1));
+    trace.update_server(1, ("raft.go:111", "AppendEntries"), |server| {
         server.term = 1;
     });
     trace.request_vote(0, 1, true);
     let unsaved_us = trace.us;
-    trace.wait(1).emit(&saved(0));
-    let history = FieldHistory::read(&trace.text());
-    let on_disk = history.saved(1, unsaved_us);
+    trace.wait(1).emit_event(&saved(0));
+    let history = FieldHistory::read(&trace.to_bytes());
+    let on_disk = history.saved_differences_at(1, unsaved_us);
     assert_eq!((&*on_disk[0].name, &*on_disk[0].value), ("vote", "-1"));
-    assert_eq!(history.saved(1, trace.us), []);
+    assert_eq!(history.saved_differences_at(1, trace.us), []);
     let all = collect_evidence(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
     // Both moments share a step, and each message is shown only once.
@@ -111,7 +111,7 @@ fn shows_persisted_vote_only_while_it_differs() {
 }
 
 #[test]
-fn applied_entry_shows_neighboring_entries() {
+fn apply_evidence_includes_neighboring_entries() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -131,7 +131,7 @@ fn applied_entry_shows_neighboring_entries() {
 }
 
 #[test]
-fn omits_entry_missing_from_sender_states() {
+fn highlights_sent_entry_absent_from_state_lines() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.send(

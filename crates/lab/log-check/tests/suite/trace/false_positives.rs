@@ -49,10 +49,10 @@ fn allows_losing_unacknowledged_state_in_crash() {
     let mut trace = healthy_trace();
     trace.campaign(2);
     trace.restart(2, |server| (server.term, server.vote) = (1, 0));
-    // A response that was never delivered is not binding either.
+    // The state in a response that was never delivered may also be lost in a crash.
     trace.campaign(0);
     trace.send_vote_request(0, 1);
-    trace.set(1, ("raft.go:187", "RequestVote"), |server| {
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (2, 0);
     });
     trace.restart(1, |server| (server.term, server.vote) = (1, 0));
@@ -63,7 +63,7 @@ fn allows_losing_unacknowledged_state_in_crash() {
 fn allows_vote_cleared_before_crash() {
     let mut trace = healthy_trace();
     let rpc = trace.send_append(0, 1, 0);
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.vote = -1;
     });
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
@@ -76,19 +76,19 @@ fn allows_vote_cleared_while_response_in_flight() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let late = trace.send_vote_request(0, 1);
-    trace.set(1, ("raft.go:187", "RequestVote"), |server| {
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
-    trace.emit(&format!("\"rpc\":{late},\"is\":\"answered\""));
+    trace.emit_event(&format!("\"rpc\":{late},\"is\":\"answered\""));
     trace.request_vote(0, 2, true);
     trace.become_leader(0);
     let heartbeat = trace.send_append(0, 1, 0);
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.vote = -1;
     });
     trace.respond(heartbeat, "\"Term\":1,\"Success\":true");
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
-    trace.emit(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
+    trace.emit_event(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
     trace.restart(1, |_| {});
     trace.assert_no_violation();
 }
@@ -105,7 +105,7 @@ fn allows_heartbeat_to_store_leader_as_vote() {
     trace.become_leader(0);
     trace.append(0, 1);
     let rpc = trace.send_append(0, 3, 0);
-    trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
+    trace.update_server(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = 0;
     });
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
@@ -119,8 +119,8 @@ fn ignores_partial_state_updates() {
     let mut trace = healthy_trace();
     trace.campaign(1);
     trace.request_vote(1, 2, true);
-    trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
-    trace.set(0, ("raft.go:181", "RequestVote"), |server| {
+    trace.update_server(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
+    trace.update_server(0, ("raft.go:181", "RequestVote"), |server| {
         server.leads = false;
     });
     trace.become_leader(1);
@@ -130,15 +130,15 @@ fn ignores_partial_state_updates() {
     trace.wait(10);
     trace.campaign(0);
     let rpc = trace.send_vote_request(0, 2);
-    trace.set(2, ("raft.go:187", "RequestVote"), |server| server.vote = 0);
-    trace.set(2, ("raft.go:188", "RequestVote"), |server| server.term = 3);
+    trace.update_server(2, ("raft.go:187", "RequestVote"), |server| server.vote = 0);
+    trace.update_server(2, ("raft.go:188", "RequestVote"), |server| server.term = 3);
     trace.respond(rpc, "\"Term\":3,\"VoteGranted\":true");
     // The log is truncated and immediately restored.
     trace.wait(10);
-    trace.set(2, ("raft.go:250", "AppendEntries"), |server| {
+    trace.update_server(2, ("raft.go:250", "AppendEntries"), |server| {
         server.log.truncate(0);
     });
-    trace.set(2, ("raft.go:251", "AppendEntries"), |server| {
+    trace.update_server(2, ("raft.go:251", "AppendEntries"), |server| {
         server.log = vec![1, 1];
     });
     trace.assert_no_violation();
@@ -148,17 +148,17 @@ fn ignores_partial_state_updates() {
 fn allows_one_based_vote_encoding() {
     let mut trace = new_cluster(3);
     for id in 0..3 {
-        trace.set(id, ("raft.go:1", "Make"), |server| server.vote = 0);
+        trace.update_server(id, ("raft.go:1", "Make"), |server| server.vote = 0);
     }
     for (candidate, voter, term) in [(0, 1, 1), (1, 2, 2), (2, 0, 3)] {
-        trace.set(candidate, ("raft.go:210", "startElection"), |server| {
+        trace.update_server(candidate, ("raft.go:210", "startElection"), |server| {
             (server.term, server.vote, server.leads) = (term, candidate as i64 + 1, false);
         });
         let rpc = trace.send_vote_request(candidate, voter);
-        trace.set(voter, ("raft.go:180", "RequestVote"), |server| {
+        trace.update_server(voter, ("raft.go:180", "RequestVote"), |server| {
             (server.term, server.vote, server.leads) = (term, 0, false);
         });
-        trace.set(voter, ("raft.go:187", "RequestVote"), |server| {
+        trace.update_server(voter, ("raft.go:187", "RequestVote"), |server| {
             server.vote = candidate as i64 + 1;
         });
         trace.respond(rpc, "\"VoteGranted\":true");
@@ -174,19 +174,19 @@ fn delayed_request_does_not_imply_self_vote() {
     let mut trace = new_cluster(3);
     // Candidates do not record their own vote.
     for id in [2, 1] {
-        trace.set(id, ("raft.go:269", "isAlive"), |server| server.term = 1);
+        trace.update_server(id, ("raft.go:269", "isAlive"), |server| server.term = 1);
     }
     let late = trace.send_vote_request(2, 1);
     trace.request_vote(2, 0, true);
     trace.become_leader(2);
     trace.append(2, 1);
-    trace.set(1, ("requestvote.go:59", "RequestVote"), |server| {
+    trace.update_server(1, ("requestvote.go:59", "RequestVote"), |server| {
         server.vote = 2;
     });
     trace.respond(late, "\"Term\":1,\"VoteGranted\":true");
     // The vote for S2 must not be mistaken for a one-based self-vote of S1.
     trace.request_vote(1, 2, false);
-    trace.set(1, ("raft.go:269", "isAlive"), |server| server.term = 2);
+    trace.update_server(1, ("raft.go:269", "isAlive"), |server| server.term = 2);
     trace.request_vote(1, 0, true);
     trace.become_leader(1);
     trace.append(1, 0);
@@ -200,7 +200,7 @@ fn allows_lost_vote_if_voting_only_in_new_terms() {
     trace.campaign(0);
     trace.request_vote(0, 1, true);
     let incarnation = trace.servers[1].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"saved\":1,\"life\":{incarnation},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
     ));
     trace.restart(1, |server| server.vote = -1);
@@ -216,7 +216,7 @@ fn allows_counting_stale_snapshot_response() {
     trace.elect(0, &[1, 2]);
     trace.respond(late, "\"Term\":1");
     let incarnation = trace.servers[0].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendSnapshot\""
     ));
@@ -227,12 +227,12 @@ fn allows_counting_stale_snapshot_response() {
 #[test]
 fn allows_stale_match_index_within_snapshot() {
     let mut trace = healthy_trace();
-    trace.set(0, ("raft.go:400", "Snapshot"), |server| server.snapshot = 1);
+    trace.update_server(0, ("raft.go:400", "Snapshot"), |server| server.snapshot = 1);
     let ignored = trace.send_append(0, 1, 2);
     trace.elect(0, &[1, 2]);
     trace.respond(ignored, "\"Term\":1,\"Success\":true");
     let incarnation = trace.servers[0].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1"
     ));
     trace.assert_no_violation();
@@ -244,14 +244,14 @@ fn allows_voter_term_change_before_response_arrives() {
     trace.campaign(4);
     trace.request_vote(4, 0, true);
     let late = trace.send_vote_request(4, 3);
-    trace.set(3, ("raft.go:442", "RequestVote"), |server| {
+    trace.update_server(3, ("raft.go:442", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 4);
     });
-    trace.emit(&format!("\"rpc\":{late},\"is\":\"answered\""));
+    trace.emit_event(&format!("\"rpc\":{late},\"is\":\"answered\""));
     // The vote field still holds the old vote.
-    trace.set(3, ("raft.go:453", "RequestVote"), |server| server.term = 2);
+    trace.update_server(3, ("raft.go:453", "RequestVote"), |server| server.term = 2);
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
-    trace.emit(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
+    trace.emit_event(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
     trace.become_leader(4);
     trace.send_append(4, 0, 0);
     trace.wait(10);
@@ -264,12 +264,12 @@ fn allows_rejected_candidate_in_vote_field() {
     trace.campaign(0);
     trace.campaign(1);
     let rpc = trace.send_vote_request(0, 3);
-    trace.set(3, ("raft.go:187", "RequestVote"), |server| {
+    trace.update_server(3, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
     trace.respond(rpc, "\"Term\":1,\"VoteGranted\":true");
     let rpc = trace.send_vote_request(1, 3);
-    trace.set(3, ("raft.go:187", "RequestVote"), |server| server.vote = 1);
+    trace.update_server(3, ("raft.go:187", "RequestVote"), |server| server.vote = 1);
     trace.respond(rpc, "\"Term\":1,\"VoteGranted\":false");
     trace.wait(10);
     trace.assert_no_violation();
@@ -279,17 +279,17 @@ fn allows_rejected_candidate_in_vote_field() {
 fn ignores_unconfirmed_log_indexes() {
     let mut trace = healthy_trace();
     // After a snapshot, raftkit's indexes can be wrong until a leader reports one.
-    trace.set(1, ("raft.go:500", "Snapshot"), |server| server.snapshot = 1);
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:500", "Snapshot"), |server| server.snapshot = 1);
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 1, 2];
     });
     trace.wait(10);
-    trace.set(2, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(2, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 2, 2];
     });
     trace.wait(10);
     trace.assert_no_violation();
-    trace.emit("\"shift\":1,\"snapshots\":1");
+    trace.emit_event("\"shift\":1,\"snapshots\":1");
     trace.wait(10);
     trace.assert_no_violation();
 }
@@ -318,19 +318,19 @@ fn groups_and_tests_are_checked_separately() {
 }
 
 #[test]
-fn delayed_log_states_disable_quorum_check() {
+fn delayed_state_lines_disable_quorum_check() {
     let mut trace = healthy_trace();
     trace.propose(0);
     let rpc = trace.send_append(0, 1, 2);
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
-    trace.set(1, ("raft.go:700", "applier"), |server| server.log.push(1));
+    trace.update_server(1, ("raft.go:700", "applier"), |server| server.log.push(1));
     trace.commit(0, 3);
     trace.wait(10);
     trace.assert_no_violation();
 }
 
 #[test]
-fn allows_apply_under_lock_that_commits() {
+fn allows_apply_before_commit_is_reported() {
     let mut trace = healthy_trace();
     trace.apply(0, 1, 100);
     trace.apply(0, 2, 101);
@@ -349,13 +349,13 @@ fn allows_snapshot_to_skip_entries() {
     trace.apply(0, 2, 101);
     trace.replicate(0, &[1]);
     trace.replicate(0, &[1]);
-    trace.set(0, ("raft.go:500", "Snapshot"), |server| server.snapshot = 3);
+    trace.update_server(0, ("raft.go:500", "Snapshot"), |server| server.snapshot = 3);
     let rpc = trace.send(
         (0, 2),
         "InstallSnapshot",
         "\"Term\":1,\"LastIncludedIndex\":3",
     );
-    trace.set(2, ("raft.go:520", "InstallSnapshot"), |server| {
+    trace.update_server(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
     trace.respond(rpc, "\"Term\":1");
@@ -373,9 +373,9 @@ fn allows_custom_snapshot_apply_message() {
     let mut trace = healthy_trace();
     (0..3).for_each(|_| trace.replicate(0, &[1, 2]));
     trace.apply(2, 1, 100);
-    trace.set(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
+    trace.update_server(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
     let mut without = trace.clone();
-    trace.emit("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
+    trace.emit_event("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
     trace.apply(2, 4, 103);
     trace.assert_no_violation();
     without.apply(2, 4, 103);
@@ -390,7 +390,7 @@ fn allows_snapshot_relative_commit_index() {
         trace.replicate(0, &[1, 2]);
     }
     trace.wait(10);
-    trace.set(1, ("raft.go:232", "Snapshot"), |server| {
+    trace.update_server(1, ("raft.go:232", "Snapshot"), |server| {
         (server.snapshot, server.commit) = (3, 1);
     });
     trace.wait(10).append(0, 2);
@@ -414,7 +414,7 @@ fn allows_delayed_message_from_former_leader() {
     // raftkit cannot always read the role, so S1 is never reported as leader.
     let server = &trace.servers[1];
     let (incarnation, term) = (server.incarnation, server.term);
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"id\":1,\"life\":{incarnation},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
          \"log\":[[1,1]]"
     ));
@@ -429,7 +429,7 @@ fn allows_delayed_message_from_former_leader() {
 #[test]
 fn allows_inferred_commit_index_at_old_term_entry() {
     let mut trace = new_cluster(5);
-    trace.emit(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
+    trace.emit_event(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
     trace.elect(0, &[1, 2]);
     trace.propose(0);
     trace.append(0, 1);
@@ -453,7 +453,7 @@ fn unreadable_log_invalidates_previous_log() {
     trace.propose(0);
     // S1 has received an entry from term 2, and raftkit miscounts its log.
     let incarnation = trace.servers[1].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"id\":1,\"life\":{incarnation},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
          \"log\":[[-1,1],[2,2]]"
     ));
@@ -468,12 +468,12 @@ fn allows_resuming_from_persisted_applied_index() {
     trace.apply(1, 1, 101);
     trace.kill(1);
     trace.servers[1].incarnation = 9;
-    trace.emit(r#""start":1,"life":9,"of":3"#);
-    trace.emit(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
+    trace.emit_event(r#""start":1,"life":9,"of":3"#);
+    trace.emit_event(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
     trace.wait(10).apply(1, 2, 102);
     trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
-    trace.print("apply error: server 1 apply out of order, expected index 1, got 2");
+    trace.print_output("apply error: server 1 apply out of order, expected index 1, got 2");
     assert_eq!(
         trace.explanation().0,
         "S1 applies entry 2 but skips entry 1"
@@ -481,13 +481,13 @@ fn allows_resuming_from_persisted_applied_index() {
 }
 
 #[test]
-fn allows_timer_reset_for_chosen_candidate() {
+fn allows_timer_reset_for_candidate_already_voted_for() {
     let mut trace = new_cluster(3);
     trace.campaign(1);
     trace.request_vote(1, 2, true);
     let again = trace.send_vote_request(1, 2);
     let incarnation = trace.servers[2].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
     ));
     trace.respond(again, "\"Term\":1,\"VoteGranted\":false");
@@ -514,7 +514,7 @@ fn pre_vote_is_not_a_self_vote() {
     trace.campaign(1);
     // The handler delegates to an event loop, so S0 appears to set this vote on its own.
     let request = trace.send_vote_request(1, 0);
-    trace.set(0, ("raft.go:293", "loop"), |server| {
+    trace.update_server(0, ("raft.go:293", "loop"), |server| {
         (server.term, server.vote) = (1, 1);
     });
     trace.respond(request, "\"Term\":1,\"VoteGranted\":true");
@@ -525,11 +525,11 @@ fn pre_vote_is_not_a_self_vote() {
 }
 
 #[test]
-fn request_without_term_uses_term_of_vote() {
+fn vote_request_without_term_uses_voter_term() {
     let mut trace = new_cluster(3);
     trace.campaign(1);
     let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
-    trace.set(0, ("raft.go:187", "RequestVote"), |server| {
+    trace.update_server(0, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 1);
     });
     trace.campaign(0);
@@ -545,12 +545,12 @@ fn ignores_tester_index_from_previous_incarnation() {
     trace.apply(1, 2, 102);
     trace.restart(1, |_| {});
     trace.apply(1, 1, 101);
-    trace.print("apply error: server 1 apply out of order, expected index 3, got 1");
+    trace.print_output("apply error: server 1 apply out of order, expected index 3, got 1");
     trace.assert_no_violation();
 }
 
 #[test]
-fn allows_old_leader_to_overwrite_later_commit() {
+fn allows_overwrite_of_entry_committed_in_later_term() {
     let mut trace = new_cluster(5);
     trace.elect(1, &[0, 2, 3, 4]);
     trace.replicate(1, &[0, 2, 3, 4]);
@@ -572,26 +572,26 @@ fn restarted_leader_in_vote_field_is_not_a_vote() {
     trace.send_vote_request(2, 0);
     trace.elect(0, &[1]);
     let lost = trace.send_vote_request(0, 2);
-    trace.emit(&format!(r#""rpc":{lost},"is":"lost""#));
+    trace.emit_event(&format!(r#""rpc":{lost},"is":"lost""#));
     trace.restart(0, |_| {});
-    trace.set(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
+    trace.update_server(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
     trace.wait(5).assert_no_violation();
 }
 
 #[test]
-fn delayed_vote_request_ignores_newer_log() {
+fn delayed_vote_request_is_not_checked_against_newer_log() {
     let mut trace = healthy_trace();
     trace.propose(0);
     trace.append(0, 1);
     trace.append(0, 2);
     trace.campaign(2);
-    trace.set(2, ("raft.go:240", "AppendEntries"), |it| {
+    trace.update_server(2, ("raft.go:240", "AppendEntries"), |it| {
         it.term = 3;
         it.log.truncate(2);
     });
     let args = r#""Term":2,"CandidateId":2,"LastLogIndex":3,"LastLogTerm":1"#;
     let rpc = trace.send((2, 1), "RequestVote", args);
-    trace.set(1, ("raft.go:187", "RequestVote"), |it| {
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (2, 2);
     });
     trace.respond(rpc, r#""Term":2,"VoteGranted":true"#);
@@ -604,11 +604,11 @@ fn truncation_is_not_an_unpersisted_entry() {
     trace.propose(0);
     trace.append(0, 1);
     let incarnation = trace.servers[1].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         r#""saved":1,"life":{incarnation},"term":1,"vote":0,"last":3,"of":1"#
     ));
     let rpc = trace.send_append(0, 1, 2);
-    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.assert_no_violation();
 }

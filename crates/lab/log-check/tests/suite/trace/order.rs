@@ -1,4 +1,4 @@
-//! Tests of descriptions and blamed lines that depend on event order.
+//! Tests for violations whose description or blamed source line depends on the order of events.
 
 use super::support::{Trace, new_cluster};
 use crate::support::en;
@@ -25,8 +25,8 @@ const OUT_OF_ORDER_MESSAGE: &str = "server 0 apply out of order, expected index 
 fn snapshot_installed_after_newer_entries_is_stale() {
     let mut trace = trace_with_applied(3);
     trace.wait(5).apply_snapshot(0, 2);
-    trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
-    trace.print(OUT_OF_ORDER_MESSAGE);
+    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.print_output(OUT_OF_ORDER_MESSAGE);
     let (title, line, _) = trace.explanation();
     assert_eq!(
         (title.as_str(), line.as_str()),
@@ -37,11 +37,11 @@ fn snapshot_installed_after_newer_entries_is_stale() {
 #[test]
 fn repeated_snapshot_is_stale() {
     let mut trace = trace_with_applied(0);
-    trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.apply_snapshot(0, 2);
     trace.apply(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
-    trace.print(OUT_OF_ORDER_MESSAGE);
+    trace.print_output(OUT_OF_ORDER_MESSAGE);
     assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
 }
 
@@ -51,7 +51,7 @@ fn entry_after_snapshot_blames_snapshot_handler() {
     let sets_applied = |trace: &mut Trace, line: &str| {
         let incarnation = trace.servers[0].incarnation;
         let by = format!(r#"{{"applied":"{line}"}}"#);
-        trace.emit(&format!(
+        trace.emit_event(&format!(
             r#""id":0,"life":{incarnation},"term":1,"vote":0,"applied":3,"by":{by}"#
         ));
     };
@@ -59,7 +59,7 @@ fn entry_after_snapshot_blames_snapshot_handler() {
     trace.apply_snapshot(0, 3);
     sets_applied(&mut trace, "raft.go:700 applier");
     trace.apply(0, 2, 100);
-    trace.print("server 0 apply out of order, expected index 4, got 2");
+    trace.print_output("server 0 apply out of order, expected index 4, got 2");
     assert_eq!(trace.explanation().1, "raft.go:520 InstallSnapshot");
 }
 
@@ -69,7 +69,7 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
     trace.restart(0, |it| it.snapshot = 1);
     trace.apply_snapshot(0, 3);
     trace.apply(0, 2, 100);
-    trace.print("server 0 apply out of order, expected index 4, got 2");
+    trace.print_output("server 0 apply out of order, expected index 4, got 2");
     let title = trace.explanation().0;
     assert!(
         title.contains("snapshot") && !title.contains("again"),
@@ -80,10 +80,10 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
 #[test]
 fn append_lowering_commit_is_not_a_stale_snapshot() {
     let mut trace = trace_with_applied(0);
-    trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
+    trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
     trace.wait(5).apply_snapshot(1, 2);
     let rpc = trace.send_append(0, 1, 3);
-    trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
+    trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     assert_eq!(
         trace.explanation().0,
@@ -94,9 +94,9 @@ fn append_lowering_commit_is_not_a_stale_snapshot() {
 #[test]
 fn delayed_snapshot_delivery_is_not_stale() {
     let mut trace = trace_with_applied(0);
-    trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
-    trace.set(1, ("raft.go:865", "applier"), |it| it.commit = 2);
+    trace.update_server(1, ("raft.go:865", "applier"), |it| it.commit = 2);
     assert_eq!(
         trace.explanation().0,
         "the commit index of S1 decreases from 3 to 2"
@@ -104,13 +104,13 @@ fn delayed_snapshot_delivery_is_not_stale() {
 }
 
 #[test]
-fn rejected_candidate_stored_later_is_not_a_vote() {
+fn storing_rejected_candidate_is_not_a_vote() {
     let mut trace = new_cluster(5);
     trace.campaign(0);
     trace.request_vote(0, 2, true);
     trace.campaign(1);
     trace.request_vote(1, 0, false);
-    trace.set(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
+    trace.update_server(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
     trace.assert_no_violation();
 }
 
@@ -120,12 +120,12 @@ fn reordered_vote_responses_keep_vote_order() {
     trace.campaign(0);
     trace.campaign(2);
     let slow = trace.send_vote_request(0, 1);
-    trace.set(1, ("raft.go:187", "RequestVote"), |it| {
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (1, 0);
     });
-    trace.emit(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.emit_event(&format!(r#""rpc":{slow},"is":"answered""#));
     trace.request_vote(2, 1, true);
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         r#""rpc":{slow},"is":"back","reply":{{"Term":1,"VoteGranted":true}}"#
     ));
     let title = "S1 votes twice in term 1: for S0, then for S2";
@@ -138,12 +138,12 @@ fn reordered_vote_responses_keep_vote_order() {
 fn unrestored_term_takes_precedence_over_vote() {
     let mut trace = trace_with_applied(0);
     let incarnation = trace.servers[1].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         r#""saved":1,"life":{incarnation},"term":1,"vote":0"#
     ));
     trace.restart(1, |it| it.term = 0);
     let (title, line, _) = trace.explanation();
-    let expected = "S1 persisted its state in term 1 but restarts in term 0";
+    let expected = "S1 persisted its state in term 1 but restarted in term 0";
     assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
 }
 
@@ -151,7 +151,7 @@ fn unrestored_term_takes_precedence_over_vote() {
 fn non_leader_is_not_described_as_deposed() {
     let mut trace = trace_with_applied(0);
     trace.wait(5).send_append(1, 2, 3);
-    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
+    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 2);
     let (_, _, moments) = trace.explanation();
     let expected = [
         "A vote request from S0 sets the term to 1",
@@ -171,9 +171,10 @@ fn blames_only_follower_that_lost_entry() {
     trace.append(0, 1);
     trace.append(0, 2);
     let rpc = trace.send_append(0, 1, 1);
-    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":3,"Success":true"#);
-    // The old leader has conflicting entries there, and S2 keeps its copy.
+    // Neither the old leader S4, which has conflicting entries, nor S2, which keeps the entry,
+    // should be blamed.
     (0..2).for_each(|_| trace.propose(4));
     trace.propose(0);
     trace.append(0, 2);
@@ -188,24 +189,24 @@ fn blames_only_follower_that_lost_entry() {
 #[test]
 fn term_decrease_blames_term_assignment() {
     let mut trace = trace_with_applied(0);
-    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);
+    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 5);
     trace.wait(5);
-    trace.set(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
-    trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    trace.update_server(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
+    trace.update_server(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
     assert_eq!(trace.explanation().1, "raft.go:643 AppendEntries");
 }
 
 #[test]
-fn term_starting_twice_blames_later_append() {
+fn blames_later_append_if_term_starts_at_two_indexes() {
     let mut trace = trace_with_applied(0);
-    trace.set(2, ("raft.go:100", "ticker"), |it| it.term = 3);
-    trace.set(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
+    trace.update_server(2, ("raft.go:100", "ticker"), |it| it.term = 3);
+    trace.update_server(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
     trace.wait(5);
-    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 3);
-    trace.set(1, ("raft.go:673", "AppendEntries"), |it| {
+    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 3);
+    trace.update_server(1, ("raft.go:673", "AppendEntries"), |it| {
         it.log.extend([1, 2]);
     });
-    trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    trace.update_server(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
     assert_eq!(trace.explanation().1, "raft.go:673 AppendEntries");
 }
 
@@ -213,7 +214,7 @@ fn term_starting_twice_blames_later_append() {
 fn reports_truncation_even_if_server_leads_later() {
     let mut trace = trace_with_applied(0);
     let rpc = trace.send_append(0, 1, 1);
-    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.wait(5).campaign(1);
     trace.become_leader(1);
@@ -221,14 +222,14 @@ fn reports_truncation_even_if_server_leads_later() {
 }
 
 #[test]
-fn repaired_truncation_is_not_blamed_for_commit() {
+fn truncation_is_not_blamed_once_entry_is_restored() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
     trace.replicate(0, &[1, 2, 3, 4]);
     trace.propose(0);
     trace.append(0, 1);
     let rpc = trace.send_append(0, 1, 1);
-    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.append(0, 1);
     trace.commit(0, 2);
@@ -238,12 +239,12 @@ fn repaired_truncation_is_not_blamed_for_commit() {
 #[test]
 fn reordered_snapshots_blame_snapshot_handler() {
     let mut trace = trace_with_applied(0);
-    trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
     trace.send((0, 1), "InstallSnapshot", r#""Term":1"#);
     trace.apply_snapshot(1, 3);
     trace.apply_snapshot(1, 2);
     trace.apply(1, 4, 100);
-    trace.print("server 1 apply out of order, expected index 3, got 4");
+    trace.print_output("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
     let (title, handler) = (
         STALE_SNAPSHOT_TITLE.replace("S0", "S1"),
@@ -253,14 +254,14 @@ fn reordered_snapshots_blame_snapshot_handler() {
 }
 
 #[test]
-fn accepted_stale_snapshot_does_not_mask_another() {
+fn harmless_stale_snapshot_does_not_mask_harmful_one() {
     let mut trace = trace_with_applied(3);
     (1..=3).for_each(|index| trace.apply(1, index, 100));
     trace.apply_snapshot(1, 2);
     trace.apply(1, 3, 100);
     trace.apply_snapshot(0, 2);
     trace.apply(0, 4, 100);
-    trace.print(OUT_OF_ORDER_MESSAGE);
+    trace.print_output(OUT_OF_ORDER_MESSAGE);
     assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
 }
 
@@ -271,12 +272,12 @@ fn unrecorded_votes_are_listed_in_send_order() {
     trace.campaign(0);
     trace.campaign(2);
     let slow = trace.send_vote_request(0, 1);
-    trace.set(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
-    trace.emit(&format!(r#""rpc":{slow},"is":"answered""#));
-    trace.set(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
+    trace.update_server(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
+    trace.emit_event(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
     let quick = trace.wait(5).send_vote_request(2, 1);
     trace.respond(quick, granted);
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#
     ));
     assert_eq!(
@@ -286,9 +287,9 @@ fn unrecorded_votes_are_listed_in_send_order() {
 }
 
 #[test]
-fn leader_voting_for_another_blames_vote() {
+fn blames_vote_when_leader_votes_for_another_server() {
     let mut trace = new_cluster(5);
-    trace.set(0, ("raft.go:210", "startElection"), |it| it.term = 1);
+    trace.update_server(0, ("raft.go:210", "startElection"), |it| it.term = 1);
     trace.campaign(4);
     (1..=2).for_each(|voter| trace.request_vote(0, voter, true));
     trace.become_leader(0);
@@ -300,11 +301,11 @@ fn leader_voting_for_another_blames_vote() {
 }
 
 #[test]
-fn shared_commit_and_applied_field_blames_commit() {
+fn blames_commit_decrease_if_applied_field_is_shared() {
     let mut trace = trace_with_applied(0);
     let incarnation = trace.servers[0].incarnation;
     for index in [1, 0, 1] {
-        trace.wait(5).emit(&format!(
+        trace.wait(5).emit_event(&format!(
             "\"id\":0,\"life\":{incarnation},\"term\":1,\"commit\":{index},\"applied\":{index},\
              \"by\":{{\"commit\":\"raft.go:59{index} AppendEntries\"}}"
         ));

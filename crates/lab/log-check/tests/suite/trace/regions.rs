@@ -56,7 +56,7 @@ fn compaction_does_not_disable_quorum_check() {
     trace.elect(1, &[2, 3, 4, 5]);
     trace.replicate(1, &[2, 3, 4, 5]);
     trace.replicate(1, &[2, 3, 4, 5]);
-    trace.set(3, ("log.go:9", "Advance"), |server| server.snapshot = 1);
+    trace.update_server(3, ("log.go:9", "Advance"), |server| server.snapshot = 1);
     trace.propose(1);
     trace.append(1, 2);
     trace.commit(1, 3);
@@ -69,12 +69,12 @@ fn check_writes(lines: &[&str]) -> Option<(String, usize)> {
     let mut trace = new_region(3);
     for line in lines {
         trace.wait(1);
-        trace.emit(&format!(
+        trace.emit_event(&format!(
             "{line},\"at\":\"peer_msg_handler.go:7\",\"in\":\"process\""
         ));
     }
     let violation = trace.violation()?;
-    let line = violation.line().map(|code| code.line);
+    let line = violation.location().map(|code| code.line);
     assert_eq!(line, Some(7), "{violation:?}");
     Some((en(&violation.title()), violation.moments.len()))
 }
@@ -87,7 +87,7 @@ fn region_line(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str)
     )
 }
 
-fn write_line(fields: &str) -> String {
+fn store_write_line(fields: &str) -> String {
     format!("\"group\":0,\"wrote\":1,\"life\":1,{fields}")
 }
 
@@ -122,7 +122,10 @@ fn detects_region_mismatch_and_epoch_decrease() {
     );
     let differ =
         check_writes(&[&all, &region_line(0, 2, (2, 5), "", "6b")]).expect("expected a violation");
-    assert_eq!(differ.0, "S1 and S2 disagree about a region in epoch 2, 5");
+    assert_eq!(
+        differ.0,
+        "S1 and S2 disagree about a region in epoch (2, 5)"
+    );
     let on = |store, stores| {
         format!(
             "{},\"stores\":{stores}",
@@ -133,49 +136,56 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert!(check_writes(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let decreased =
         check_writes(&[&all, &region_line(0, 1, (2, 4), "", "")]).expect("expected a violation");
-    assert_eq!(decreased.0, "the epoch on S1 decreases from 2, 5 to 2, 4");
+    assert_eq!(
+        decreased.0,
+        "the epoch on S1 decreases from (2, 5) to (2, 4)"
+    );
 }
 
 #[test]
 fn checks_applied_index_against_data_and_commit() {
-    let together = write_line("\"index\":7,\"commit\":7,\"rows\":1");
-    let data = write_line("\"commit\":8,\"rows\":1");
+    let together = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
+    let data = store_write_line("\"commit\":8,\"rows\":1");
     assert_eq!(
         check_writes(&[&together, &data]),
         None,
         "the data may belong to entry 8"
     );
-    let late = check_writes(&[&together, &write_line("\"commit\":7,\"rows\":1")])
+    let late = check_writes(&[&together, &store_write_line("\"commit\":7,\"rows\":1")])
         .expect("expected a violation");
     assert_eq!(
         late.0,
         "S1 persists applied index 7 before the data of that entry"
     );
-    let early = check_writes(&[&write_line("\"index\":9,\"commit\":8,\"rows\":0")])
+    let early = check_writes(&[&store_write_line("\"index\":9,\"commit\":8,\"rows\":0")])
         .expect("expected a violation");
     assert_eq!(early.0, "S1 applies entry 9 but has committed only up to 8");
     let again = check_writes(&[
         &together,
-        &write_line("\"index\":6,\"commit\":7,\"rows\":1"),
+        &store_write_line("\"index\":6,\"commit\":7,\"rows\":1"),
     ]);
     assert_eq!(again.map(|(_, moments)| moments), Some(2));
 }
 
 #[test]
 fn detects_reapply_after_restart() {
-    let applied = write_line("\"index\":7,\"commit\":7,\"rows\":1");
+    let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let mut trace = new_region(3);
-    for line in [&applied, start, &write_line("\"commit\":7,\"rows\":1")] {
-        trace.wait(1).emit(line);
+    for line in [
+        &applied,
+        start,
+        &store_write_line("\"commit\":7,\"rows\":1"),
+    ] {
+        trace.wait(1).emit_event(line);
     }
-    let title = "S1 has applied up to entry 7, restarts, and applies some of them again";
+    let title = "S1 applies entries up to 7, restarts, and reapplies some of them";
     assert_eq!(trace.explanation().0, title);
     let mut violation = trace.violation().expect("expected a violation");
     let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
     violation.resolve_locations(&[("raft.go".to_owned(), source)]);
     assert_eq!(
-        violation.line().map(|code| &*code.function),
+        violation.location().map(|code| &*code.function),
         Some("newRaft")
     );
 }
@@ -185,7 +195,7 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     (0..2).for_each(|_| trace.replicate(1, &[2, 3]));
-    trace.emit(&write_line("\"index\":2,\"commit\":1,\"rows\":0"));
+    trace.emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
     trace.commit(1, 1);
     assert_eq!(
         trace.explanation().0,
@@ -198,7 +208,7 @@ fn detects_uninitialized_peer_becoming_leader() {
     let wins = |members: usize| {
         let mut trace = new_region(3);
         trace.servers[2].incarnation = 9;
-        trace.emit(&format!("\"start\":2,\"life\":9,\"of\":{members}"));
+        trace.emit_event(&format!("\"start\":2,\"life\":9,\"of\":{members}"));
         trace.members = Some(vec![2]);
         trace.campaign(2);
         trace.become_leader(2);
@@ -215,9 +225,9 @@ fn reports_candidate_blocked_by_removed_peer() {
         let mut trace = new_region(size);
         trace.elect(1, &[2]);
         trace.replicate(1, &[2]);
-        trace.emit(&region_line(0, 1, (1, 2), "", "").replace("false", "true"));
+        trace.emit_event(&region_line(0, 1, (1, 2), "", "").replace("false", "true"));
         (0..9).for_each(|_| trace.wait(500).campaign(2));
-        trace.emit("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
+        trace.emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
         describe_stall(&trace).expect("expected a stall")
     };
     assert!(describe(2).starts_with("No leader is elected. S2 needs a vote from S1,"));
@@ -264,12 +274,12 @@ fn allows_snapshot_data_ahead_of_its_index() {
         (0..3).for_each(|_| trace.replicate(1, &[2, 3]));
         for store in [1, 2] {
             let wrote = format!("\"group\":0,\"wrote\":{store},\"life\":1,\"rows\":0");
-            trace.emit(&region_line(0, store, (1, 1), "", ""));
+            trace.emit_event(&region_line(0, store, (1, 1), "", ""));
             if store == 2 {
-                trace.emit(&format!("{wrote},\"index\":1"));
+                trace.emit_event(&format!("{wrote},\"index\":1"));
             }
             let digest = format!("\"commit\":{index},\"keys\":4,\"sum\":{store}");
-            trace.emit(&format!("{wrote},\"index\":{index},{digest}"));
+            trace.emit_event(&format!("{wrote},\"index\":{index},{digest}"));
         }
         trace.violation().is_some()
     };
@@ -279,7 +289,7 @@ fn allows_snapshot_data_ahead_of_its_index() {
 
 #[test]
 fn detects_write_outside_region() {
-    let found = check_writes(&[&write_line(
+    let found = check_writes(&[&store_write_line(
         "\"index\":7,\"strays\":1,\"commit\":7,\"rows\":0",
     )]);
     let title = "S1 writes a key outside region 0 while applying its entries";
@@ -289,7 +299,7 @@ fn detects_write_outside_region() {
 #[test]
 fn detects_apply_on_removed_peer() {
     let removed = region_line(0, 1, (1, 4), "", "").replace("false", "true");
-    let applied = write_line("\"index\":7,\"commit\":7,\"rows\":0");
+    let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
     assert_eq!(check_writes(&[&applied, &removed]), None);
     let found = check_writes(&[&removed, &applied]).expect("expected a violation");
     assert_eq!(found.0, "S1 applies entries for a peer that was removed");
@@ -298,16 +308,16 @@ fn detects_apply_on_removed_peer() {
 #[test]
 fn recreated_peer_starts_with_fresh_state() {
     let all = region_line(0, 1, (1, 1), "", "");
-    let applied = write_line("\"index\":7,\"commit\":7,\"rows\":0");
+    let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
     let removed = all.replace("false", "true");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
-    let first = write_line("\"index\":0,\"rows\":0");
+    let first = store_write_line("\"index\":0,\"rows\":0");
     assert_eq!(check_writes(&[&applied, &removed, start, &first]), None);
     // The region's second peer on S1 replaces the first and has a smaller key range.
     let next = region_line(0, 17, (2, 3), "", "6b35");
     let split = region_line(4, 1, (2, 3), "6b35", "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
-    let early = write_line("\"index\":5,\"commit\":5,\"rows\":0").replace(":1,", ":17,");
+    let early = store_write_line("\"index\":5,\"commit\":5,\"rows\":0").replace(":1,", ":17,");
     assert_eq!(
         check_writes(&[&all, &applied, &next, &early, start, &split]),
         None
@@ -319,17 +329,17 @@ fn blocked_worker_reports_source_line() {
     let blocked = "\"still\":2,\"since\":3000,\"state\":\"chan send\",\"calls\":\"Done\",\
         \"at\":\"peer_msg_handler.go:143\",\"in\":\"process\"";
     let mut trace = new_region(3);
-    trace.wait(5).emit(blocked);
+    trace.wait(5).emit_event(blocked);
     let found = trace.outcome().standstill;
     let found = found.expect("expected a stall");
     assert_eq!(en(&found.title()), "S2 is blocked and does not respond");
     assert!(en(&found.detail()).contains("twice for the same request"));
-    assert_eq!(found.line().map(|code| code.line), Some(143));
+    assert_eq!(found.location().map(|code| code.line), Some(143));
     assert!(found.is_certain());
     // The stall ends if the worker resumes or the store stops.
     let mut stopped = trace.clone();
     stopped.kill(2);
-    trace.emit("\"moves\":2");
+    trace.emit_event("\"moves\":2");
     for trace in [trace, stopped] {
         assert_eq!(trace.outcome().standstill, None);
     }
@@ -347,7 +357,7 @@ fn outage_reports_unresponsive_store() {
         let mut trace = new_region(3);
         trace.elect(1, &[2, 3]);
         trace.replicate(1, &[2, 3]);
-        trace.wait(4_000).emit(&format!(
+        trace.wait(4_000).emit_event(&format!(
             "\"unserved\":{store},\"since\":3000000,\"times\":4,\"error\":\"{error}\""
         ));
         trace
@@ -363,7 +373,7 @@ fn outage_reports_unresponsive_store() {
     );
     assert!(describe(1, "EpochNotMatch").ends_with("Responses with `EpochNotMatch`: 4."));
     let mut served = with_outage(1, "");
-    served.emit("\"served\":1");
+    served.emit_event("\"served\":1");
     assert_eq!(describe_stall(&served), None);
 }
 
@@ -375,7 +385,9 @@ fn proposals_to_old_leader_are_not_a_stall() {
     trace.elect(2, &[3, 4]);
     trace.replicate(2, &[3, 4]);
     (0..3).for_each(|_| trace.propose(1));
-    trace.wait(5_000).emit("\"net\":\"DropFilter\",\"on\":true");
+    trace
+        .wait(5_000)
+        .emit_event("\"net\":\"DropFilter\",\"on\":true");
     assert_eq!(describe_stall(&trace), None);
     trace.propose(2);
     assert_eq!(
@@ -403,7 +415,7 @@ fn untraced_heartbeats_are_not_missing_responses() {
     trace.append(1, 2);
     trace.wait(2_000).kill(1);
     let text = describe_stall(&trace).expect("expected a stall");
-    assert!(text.ends_with("its commit index stays at 0."), "{text}");
+    assert!(text.ends_with("commit index stays at 0."), "{text}");
 }
 
 #[test]
@@ -422,7 +434,7 @@ fn lone_or_untracked_leader_is_not_a_stall() {
         trace.campaign(2);
         trace.become_leader(2);
     });
-    let fifth = after(|trace| trace.emit(r#""id":67,"life":9,"term":2,"leads":true"#));
+    let fifth = after(|trace| trace.emit_event(r#""id":67,"life":9,"term":2,"leads":true"#));
     assert_eq!((alone, fifth), (None, None));
 }
 
@@ -487,15 +499,15 @@ fn detects_membership_mismatch_with_region() {
         |log: &str, peers: &str| format!("\"id\":1,\"life\":1,\"term\":1,{log}\"peers\":{peers}");
     let blamed = |before: &[String], lag_ms| {
         let mut trace = new_region(3);
-        trace.emit(&(peers_line(3, "[1,2,3]") + ",\"at\":\"peer.go:7\",\"in\":\"change\""));
+        trace.emit_event(&(peers_line(3, "[1,2,3]") + ",\"at\":\"peer.go:7\",\"in\":\"change\""));
         for line in before {
-            trace.emit(line);
+            trace.emit_event(line);
         }
         for _ in 0..2 {
-            trace.emit(&state("\"last\":0,", "[1,2]"));
+            trace.emit_event(&state("\"last\":0,", "[1,2]"));
             trace.wait(lag_ms);
         }
-        Some(trace.violation()?.line()?.function.clone())
+        Some(trace.violation()?.location()?.function.clone())
     };
     let (agrees, installs) = ([state("\"last\":0,", "[1,2,3]")], [state("", "[1,2]")]);
     assert_eq!(blamed(&agrees, 1_000), None);
@@ -507,10 +519,10 @@ fn detects_membership_mismatch_with_region() {
 }
 
 #[test]
-fn allows_members_tracked_outside_progress() {
+fn allows_membership_tracked_outside_progress_map() {
     let is_reported = |first: &[usize], later: &[usize]| {
         let mut trace = new_region(3);
-        trace.emit(&peers_line(1, "[1,2,3]"));
+        trace.emit_event(&peers_line(1, "[1,2,3]"));
         for members in [first, later, later] {
             trace.members = Some(members.to_vec());
             trace.wait(3_000).campaign(1);
@@ -529,14 +541,14 @@ fn allows_members_tracked_outside_progress() {
 }
 
 #[test]
-fn outage_line_advances_idle_region_clock() {
+fn outage_event_advances_clock_of_idle_region() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
     trace.kill(1);
     trace
         .wait(5_000)
-        .emit("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
+        .emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
     assert!(describe_stall(&trace).is_some_and(|text| text.starts_with("No leader is elected")));
 }
 
@@ -563,29 +575,29 @@ fn unpersisted_vote_blames_save_ready_state() {
     let mut trace = new_region(3);
     trace.campaign(1);
     let rpc = trace.send_vote_request(1, 2);
-    trace.emit(&format!("\"rpc\":{rpc},\"is\":\"there\""));
-    trace.set(2, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (1, 1));
-    trace.emit(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
-    trace.emit(&format!("\"rpc\":{rpc},\"is\":\"unsaved\""));
-    trace.emit(&format!(
+    trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"there\""));
+    trace.update_server(2, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (1, 1));
+    trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
+    trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"unsaved\""));
+    trace.emit_event(&format!(
         "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{\"Term\":1,\"VoteGranted\":true}}"
     ));
     let mut violation = trace.violation().expect("expected a violation");
     let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
     violation.resolve_locations(&[("peer_storage.go".to_owned(), source)]);
-    assert_eq!(violation.line().map(|code| code.line), Some(2));
+    assert_eq!(violation.location().map(|code| code.line), Some(2));
     assert!(en(&violation.advice()).contains("`Ready`"));
 }
 
 #[test]
 fn detects_stale_last_index_after_snapshot() {
     let mut trace = new_region(3);
-    trace.emit(&write_line("\"index\":9,\"last\":6,\"rows\":0"));
+    trace.emit_event(&store_write_line("\"index\":9,\"last\":6,\"rows\":0"));
     let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
     assert_eq!(trace.explanation().0, title);
     let violation = trace.violation().expect("expected a violation");
     assert_eq!(
-        violation.line().map(|code| &*code.function),
+        violation.location().map(|code| &*code.function),
         Some("ApplySnapshot")
     );
 }
@@ -597,14 +609,14 @@ fn newly_split_region_is_not_a_stall() {
     trace.replicate(1, &[2, 3]);
     trace
         .wait(9_000)
-        .emit("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
+        .emit_event("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
     assert_eq!(describe_stall(&trace), None);
 }
 
 #[test]
 fn shared_peer_id_stops_region_checks() {
     let (early, shared) = (
-        write_line("\"index\":9,\"commit\":8,\"rows\":0"),
+        store_write_line("\"index\":9,\"commit\":8,\"rows\":0"),
         "\"shared\":4",
     );
     assert!(check_writes(&[&early, shared]).is_some());

@@ -16,7 +16,7 @@ fn trace_report_has_moments_and_source_lines() {
     let clean = report(&trace.lines().join("\n"));
     assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
     let headline = en(&clean.headline);
-    let checked = headline.strip_prefix("No violations found in what was checked: ");
+    let checked = headline.strip_prefix("No violations found. Checked: ");
     assert!(
         checked.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
         "{checked:?}"
@@ -25,13 +25,13 @@ fn trace_report_has_moments_and_source_lines() {
     assert_eq!(report(&failed).verdict, Verdict::Inconclusive);
 
     trace.restart(1, |server| server.vote = -1);
-    trace.print("--- PASS: TestPersist12C (4.2s)");
+    trace.print_output("--- PASS: TestPersist12C (4.2s)");
     let report = report(&trace.lines().join("\n"));
     let proof = report.proof.expect("expected a violation");
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
     assert_eq!(
         en(&proof.what),
-        "S1 voted for S0 in term 1 but loses the vote on restart"
+        "S1 voted for S0 in term 1 but lost the vote on restart"
     );
     assert_eq!(
         en(&proof.cause),

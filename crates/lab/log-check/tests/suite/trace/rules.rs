@@ -1,4 +1,4 @@
-//! Violations in small clusters. Tests the description, the blamed line and the list of events.
+//! Tests the description, blamed source line and event list of violations in small clusters.
 
 use log_check::trace::{Code, TraceChecker};
 use types::verdict::Invariant;
@@ -13,7 +13,7 @@ fn cleared_vote_trace() -> Trace {
     trace.campaign(4);
     trace.servers[4].term = 1;
     let rpc = trace.send_append(0, 3, 0);
-    trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
+    trace.update_server(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = -1;
     });
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
@@ -38,16 +38,16 @@ fn cleared_vote_is_reported_after_second_vote() {
     );
     let violation = trace.violation().expect("expected a violation");
     assert_eq!(violation.rule, Invariant::OneVotePerTerm);
-    assert_eq!(en(&violation.kind()), "A server votes twice in one term");
-    assert_eq!(zh(&violation.kind()), "一个节点在同一任期投了两次票");
-    let blamed = violation.blamed().expect("expected a blamed moment");
+    assert_eq!(en(&violation.summary()), "A server votes twice in one term");
+    assert_eq!(zh(&violation.summary()), "一个节点在同一任期投了两次票");
+    let blamed = violation.blamed_moment().expect("expected a blamed moment");
     assert_eq!(en(&blamed.title()), "A heartbeat from S0 clears its vote");
     let proofs = violation.moments.iter().map(|moment| moment.is_proof);
     assert_eq!(proofs.collect::<Vec<_>>(), [true, false, true]);
 }
 
 #[test]
-fn blames_vote_cleared_under_granting_lock() {
+fn blames_vote_cleared_in_handler_that_granted_it() {
     let vote_after_response = |via: &str| {
         let mut trace = new_cluster(5);
         trace.campaign(0);
@@ -55,7 +55,7 @@ fn blames_vote_cleared_under_granting_lock() {
         let rpc = trace.send_vote_request(0, 3);
         trace.servers[3].term = 1;
         let incarnation = trace.servers[3].incarnation;
-        trace.emit(&format!(
+        trace.emit_event(&format!(
             "\"id\":3,\"life\":{incarnation},\"term\":1,\"vote\":-1,\"leads\":false,\"commit\":0,\
             \"last\":0,\"log\":[],\"at\":\"raft.go:190\",\"in\":\"RequestVote\",\
             \"by\":{{\"term\":\"raft.go:180\",\"vote\":\"raft.go:148\"}},\"via\":{{{via}}}"
@@ -85,7 +85,7 @@ fn missing_step_down_blames_term_change() {
     trace.elect(0, &[1, 2]);
     trace.campaign(1);
     let rpc = trace.send_vote_request(1, 0);
-    trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
+    trace.update_server(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
     trace.respond(rpc, "\"Term\":2,\"VoteGranted\":false");
     trace.assert_no_violation();
     trace.send_append(0, 2, 0);
@@ -107,7 +107,7 @@ fn detects_leader_elected_with_stale_votes() {
     trace.campaign(0);
     trace.request_vote(0, 1, true);
     let late = trace.send_vote_request(0, 2);
-    trace.set(2, ("raft.go:187", "RequestVote"), |server| {
+    trace.update_server(2, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
     trace.campaign(0);
@@ -135,8 +135,8 @@ fn detects_vote_for_outdated_log() {
     trace.request_vote(2, 1, true);
     assert_explanation(
         &trace,
-        "S1 votes for a candidate with an outdated log: it ends at term 0, index 0, but the \
-         voter's ends at term 1, index 1",
+        "S1 votes for a candidate whose log ends at term 0, index 0, although its own \
+         ends at term 1, index 1",
         "raft.go:187 RequestVote",
         &["S2 requests votes. Its log is empty", "S1 votes for S2"],
     );
@@ -149,7 +149,7 @@ fn detects_stale_append_truncating_committed_entries() {
     let late = trace.send_append(0, 2, 0);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
-    trace.set(2, ("raft.go:261", "AppendEntries"), |server| {
+    trace.update_server(2, ("raft.go:261", "AppendEntries"), |server| {
         server.log.clear();
     });
     trace.respond(late, "\"Term\":1,\"Success\":true");
@@ -194,7 +194,7 @@ fn commit_without_quorum_blames_lost_entry() {
     trace.propose(0);
     let late = trace.send_append(0, 1, 1);
     trace.append(0, 1);
-    trace.set(1, ("raft.go:261", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:261", "AppendEntries"), |server| {
         server.log.truncate(1);
     });
     trace.respond(late, "\"Term\":1,\"Success\":true");
@@ -219,7 +219,7 @@ fn detects_commit_based_on_stale_response() {
     trace.propose(0);
     trace.propose(0);
     let late = trace.send_append(0, 1, 1);
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 1];
     });
     trace.elect(2, &[3, 4]);
@@ -247,7 +247,7 @@ fn detects_state_lost_in_restart() {
     trace.restart(1, |server| server.vote = -1);
     assert_explanation(
         &trace,
-        "S1 voted for S0 in term 1 but loses the vote on restart",
+        "S1 voted for S0 in term 1 but lost the vote on restart",
         "raft.go:187 RequestVote",
         &[
             "S1 votes for S0",
@@ -263,7 +263,7 @@ fn detects_state_lost_in_restart() {
     let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
-        "S1 accepted entry 1 from term 1 but loses it on restart"
+        "S1 accepted entry 1 from term 1 but lost it on restart"
     );
     assert_eq!(line, "raft.go:240 AppendEntries");
 
@@ -272,7 +272,7 @@ fn detects_state_lost_in_restart() {
     trace.append(0, 2);
     trace.restart(2, |server| (server.term, server.vote) = (0, -1));
     let (title, ..) = trace.explanation();
-    assert_eq!(title, "S2 loses its term on restart: it goes from 1 to 0");
+    assert_eq!(title, "S2 was in term 1 but restarted in term 0");
 }
 
 #[test]
@@ -280,7 +280,7 @@ fn detects_response_before_persist() {
     let saved = |trace: &mut Trace, id: usize, vote: i64, last: u64| {
         let (incarnation, term) = (trace.servers[id].incarnation, trace.servers[id].term);
         let of = u64::from(last > 0);
-        trace.emit(&format!(
+        trace.emit_event(&format!(
             "\"saved\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"last\":{last},\
              \"of\":{of}"
         ));
@@ -292,7 +292,7 @@ fn detects_response_before_persist() {
     trace.request_vote(0, 1, true);
     // An implementation that only votes in new terms does not need to persist the vote.
     trace.assert_no_violation();
-    trace.set(2, ("raft.go:180", "RequestVote"), |server| server.term = 1);
+    trace.update_server(2, ("raft.go:180", "RequestVote"), |server| server.term = 1);
     trace.request_vote(0, 2, true);
     trace.wait(10);
     assert_explanation(
@@ -301,7 +301,7 @@ fn detects_response_before_persist() {
         "raft.go:187 RequestVote",
         &[
             "S1 votes for S0",
-            "S1 replies to S0 with success before persisting its state",
+            "S1 sends S0 a success reply before persisting its state",
         ],
     );
 
@@ -323,7 +323,7 @@ fn detects_response_before_persist() {
     saved(&mut trace, 1, 0, 0);
     trace.propose(0);
     let rpc = trace.send_append(0, 1, 0);
-    trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log.push(1);
     });
     saved(&mut trace, 1, 0, 1);
@@ -340,7 +340,7 @@ fn detects_stale_snapshot_install() {
     }
     let args = "\"Term\":1,\"LastIncludedIndex\":2";
     let rpc = trace.send((0, 1), "InstallSnapshot", args);
-    trace.set(1, ("raft.go:520", "InstallSnapshot"), |server| {
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.snapshot, server.commit) = (2, 2);
         server.log.truncate(2);
     });
@@ -382,7 +382,7 @@ fn detects_duplicate_skipped_and_divergent_applies() {
 }
 
 #[test]
-fn late_snapshot_delivery_blames_install() {
+fn blames_snapshot_install_for_late_delivery() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
@@ -393,14 +393,14 @@ fn late_snapshot_delivery_blames_install() {
         "InstallSnapshot",
         "\"Term\":1,\"LastIncludedIndex\":2",
     );
-    trace.set(1, ("raft.go:520", "InstallSnapshot"), |server| {
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| {
         server.snapshot = 2;
     });
     trace.respond(rpc, "\"Term\":1");
     trace.apply(1, 3, 102);
     trace.apply_snapshot(1, 2);
     trace.assert_no_violation();
-    trace.print("server 1 apply out of order, expected index 1, got 3");
+    trace.print_output("server 1 apply out of order, expected index 1, got 3");
     let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
@@ -412,7 +412,7 @@ fn late_snapshot_delivery_blames_install() {
 /// Emits a state of leader S0 in which source line `line` sets the applied index.
 fn emit_applied(trace: &mut Trace, applied: u64, line: &str) {
     let incarnation = trace.servers[0].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"id\":0,\"life\":{incarnation},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
         \"applied\":{applied},\"last\":2,\"log\":[[1,1]],\"by\":{{\"applied\":\"{line}\"}}"
     ));
@@ -454,7 +454,7 @@ fn blames_applied_decrease_undone_under_one_lock() {
 }
 
 #[test]
-fn apply_under_lock_is_attributed_by_next_state() {
+fn apply_under_lock_is_located_from_next_state_line() {
     for is_first_locked in [false, true] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
@@ -487,7 +487,7 @@ fn entry_after_snapshot_needs_tester_confirmation() {
     trace.apply(0, 2, 101);
     // In the 2021 labs, a service may reject a snapshot.
     trace.assert_no_violation();
-    trace.print("apply error: server 0 apply out of order, expected index 4, got 2");
+    trace.print_output("apply error: server 0 apply out of order, expected index 4, got 2");
     assert_eq!(
         trace.explanation().0,
         "S0 applies entry 2 after a snapshot that ends at 3"
@@ -495,7 +495,7 @@ fn entry_after_snapshot_needs_tester_confirmation() {
 }
 
 #[test]
-fn entry_before_snapshot_blames_install() {
+fn blames_snapshot_install_if_entry_is_applied_first() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -505,7 +505,7 @@ fn entry_before_snapshot_blames_install() {
     }
     let args = "\"Term\":1,\"LastIncludedIndex\":3";
     let rpc = trace.send((0, 2), "InstallSnapshot", args);
-    trace.set(2, ("raft.go:520", "InstallSnapshot"), |server| {
+    trace.update_server(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
     trace.respond(rpc, "\"Term\":1");
@@ -534,9 +534,9 @@ fn detects_append_from_deposed_leader() {
     let (title, _, moments) = trace.explanation();
     assert_eq!(
         title,
-        "S0 sends a leader's message in term 2 but is not the leader of that term"
+        "S0 acts as leader in term 2 without winning that election"
     );
-    assert_eq!(moments[0], "A vote request from S1 deposes S0");
+    assert_eq!(moments[0], "A vote request from S1 makes S0 step down");
 }
 
 #[test]
@@ -551,7 +551,7 @@ fn detects_entries_modified_before_send() {
         title,
         "S0 sends an entry from term 2 as the leader of term 1"
     );
-    // No state line contains this entry yet.
+    // The entry is not in any state line yet, so the send is the only event listed.
     assert_eq!(moments, ["S0 sends a message as the leader of term 1"]);
 }
 
@@ -562,7 +562,7 @@ fn resolves_function_names_from_sources() {
     let mut violation = trace.violation().expect("expected a violation");
     let source = "func (rf *Raft) reset() {\n".to_owned() + &"\n".repeat(300);
     violation.resolve_locations(&[("raft.go".to_owned(), source)]);
-    let line = violation.line().expect("expected a blamed line");
+    let line = violation.location().expect("expected a blamed line");
     assert_eq!((line.line, line.function.as_str()), (241, "reset"));
     assert_eq!(line.callers, Vec::<String>::new());
     assert_ne!(*line, Code::default());
@@ -587,12 +587,12 @@ fn malformed_lines_do_not_panic() {
         checker.read(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
         checker.read(line.as_bytes());
     }
-    // Any verdict is acceptable.
+    // Any verdict is acceptable as long as the checker does not panic.
     let _ = checker.finish();
 }
 
 #[test]
-fn decreasing_log_terms_need_confirmation() {
+fn unordered_log_is_ignored_until_last_index_is_confirmed() {
     let rest = |candidate: usize| {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
@@ -600,14 +600,14 @@ fn decreasing_log_terms_need_confirmation() {
         trace.elect(1, &[0, 2]);
         trace.propose(1);
         let rpc = trace.send_append(1, 2, 1);
-        trace.set(2, ("raft.go:240", "AppendEntries"), |server| {
+        trace.update_server(2, ("raft.go:240", "AppendEntries"), |server| {
             server.log = vec![1, 2, 1, 1];
         });
         trace.respond(rpc, "\"Term\":2,\"Success\":true");
         trace.campaign(candidate);
         trace.request_vote(candidate, 0, false);
         trace.wait(10);
-        trace.set(2, ("raft.go:350", "AppendEntries"), |server| {
+        trace.update_server(2, ("raft.go:350", "AppendEntries"), |server| {
             server.commit = 2;
         });
         trace.wait(10);
@@ -631,7 +631,7 @@ fn leader_in_vote_field_is_not_a_vote() {
     trace.request_vote(4, 2, true);
     trace.become_leader(4);
     let rpc = trace.send_append(4, 3, 0);
-    trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
+    trace.update_server(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = 4;
     });
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
@@ -655,7 +655,7 @@ fn stale_response_blames_match_index_update() {
     let mut trace = stale_response_trace();
     trace.assert_no_violation();
     let incarnation = trace.servers[0].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendEntries\""
     ));
@@ -681,7 +681,7 @@ fn detects_timer_reset_on_rejection_in_same_term() {
         }
         let rpc = trace.send_vote_request(1, 2);
         let incarnation = trace.servers[2].incarnation;
-        trace.emit(&format!(
+        trace.emit_event(&format!(
             "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
         ));
         trace.respond(rpc, "\"Term\":2,\"VoteGranted\":false");
@@ -697,14 +697,14 @@ fn detects_timer_reset_on_rejection_in_same_term() {
 }
 
 #[test]
-fn clear_and_revote_under_one_lock_blames_clear() {
+fn blames_vote_reset_when_revoting_under_one_lock() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(1);
     trace.request_vote(0, 2, true);
     let rpc = trace.send_vote_request(1, 2);
     let incarnation = trace.servers[2].incarnation;
-    trace.emit(&format!(
+    trace.emit_event(&format!(
         "\"id\":2,\"life\":{incarnation},\"term\":1,\"vote\":1,\"leads\":false,\
          \"in\":\"RequestVote\",\"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
     ));
@@ -723,7 +723,7 @@ fn detects_entry_before_snapshot_after_restart() {
     }
     trace.restart(1, |server| server.snapshot = 2);
     trace.apply(1, 3, 102);
-    trace.print("server 1 apply out of order, expected index 1, got 3");
+    trace.print_output("server 1 apply out of order, expected index 1, got 3");
     let title = "S1 applies entry 3 before the snapshot that ends at 2";
     assert_eq!(trace.explanation().0, title);
 }

@@ -37,8 +37,8 @@ fn ignores_partitioned_candidate() {
     trace.replicate(0, &[1]);
     let cut = |trace: &mut Trace, id: usize| {
         for other in (0..5).filter(|other| *other != id) {
-            trace.emit(&format!("\"link\":[{id},{other}],\"up\":false"));
-            trace.emit(&format!("\"link\":[{other},{id}],\"up\":false"));
+            trace.emit_event(&format!("\"link\":[{id},{other}],\"up\":false"));
+            trace.emit_event(&format!("\"link\":[{other},{id}],\"up\":false"));
         }
     };
     trace.wait(100).kill(0);
@@ -51,7 +51,7 @@ fn ignores_partitioned_candidate() {
             trace.request_vote(2, 1, false);
         }
     }
-    // The tester cleans up.
+    // Simulate the cleanup at the end of a test, which disconnects the remaining servers.
     (1..4).for_each(|id| cut(&mut trace, id));
     trace.wait(20).kill(1);
     let (_, detail) = describe_stall(&trace);
@@ -63,7 +63,7 @@ fn ignores_partitioned_candidate() {
     );
 }
 
-fn rejected_leader_trace() -> Trace {
+fn trace_with_rejected_appends() -> Trace {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -80,25 +80,27 @@ fn rejected_leader_trace() -> Trace {
 }
 
 #[test]
-fn rejected_append_blames_request_builder() {
+fn rejected_append_blames_code_that_built_request() {
     let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
         func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
-    let mut stall = rejected_leader_trace()
+    let mut stall = trace_with_rejected_appends()
         .outcome()
         .standstill
         .expect("expected a stall");
     stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())]);
-    let line = stall.line().map(|code| (code.line, code.function.as_str()));
+    let line = stall
+        .location()
+        .map(|code| (code.line, code.function.as_str()));
     assert_eq!(line, Some((4, "replicate")));
 }
 
 #[test]
-fn rejected_appends_report_unchanged_index() {
-    let (title, detail) = describe_stall(&rejected_leader_trace());
+fn rejected_appends_report_stuck_prev_log_index() {
+    let (title, detail) = describe_stall(&trace_with_rejected_appends());
     assert_eq!(title, "S0 is leader but commits nothing");
     assert_eq!(
         detail,
-        "S1, S2 reject its entries 20 times. The previous log index stays at 2."
+        "S1, S2 reject the leader's entries 20 times. The previous log index stays at 2."
     );
 }
 
@@ -122,7 +124,7 @@ fn partitioned_leader_counts_as_no_leader() {
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     for other in [1, 2] {
-        trace.emit(&format!("\"link\":[0,{other}],\"up\":false"));
+        trace.emit_event(&format!("\"link\":[0,{other}],\"up\":false"));
     }
     trace.propose(0);
     trace.wait(5_000).kill(1);
@@ -175,7 +177,7 @@ fn late_votes_do_not_win_election() {
 fn isolated_candidate_counts_as_no_candidate() {
     let mut trace = new_cluster(3);
     for other in [1, 2] {
-        trace.emit(&format!(r#""link":[0,{other}],"up":false"#));
+        trace.emit_event(&format!(r#""link":[0,{other}],"up":false"#));
     }
     for _ in 0..8 {
         trace.wait(300).campaign(0);
@@ -198,7 +200,7 @@ fn stuck_leader_reports_its_own_commit_index() {
     assert!(
         describe_stall(&trace)
             .1
-            .ends_with("its commit index stays at 0.")
+            .ends_with("the leader's commit index stays at 0.")
     );
 }
 
@@ -217,7 +219,7 @@ fn ignores_old_and_unrelated_rejections() {
         }
         trace.wait(100);
     }
-    let expected = "S1 rejects its entries 30 times. The previous log index stays at 1.";
+    let expected = "S1 rejects the leader's entries 30 times. The previous log index stays at 1.";
     assert_eq!(describe_stall(&trace).1, expected);
 }
 

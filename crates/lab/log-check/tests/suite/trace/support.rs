@@ -43,12 +43,12 @@ pub(crate) fn new_cluster(size: usize) -> Trace {
 }
 
 impl Trace {
-    pub(crate) fn emit(&mut self, text: &str) {
+    pub(crate) fn emit_event(&mut self, text: &str) {
         self.lines.push(format!("{{\"us\":{},{text}}}", self.us));
     }
 
     /// Appends a line of test output.
-    pub(crate) fn print(&mut self, text: &str) {
+    pub(crate) fn print_output(&mut self, text: &str) {
         self.lines.push(text.to_owned());
     }
 
@@ -62,7 +62,7 @@ impl Trace {
         self.incarnations += 1;
         self.servers[id].incarnation = self.incarnations;
         let (incarnation, size) = (self.incarnations, self.servers.len());
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"start\":{id},\"life\":{incarnation},\"of\":{size}"
         ));
         self.emit_state(id, "raft.go:900", "Make", "");
@@ -70,10 +70,10 @@ impl Trace {
 
     pub(crate) fn kill(&mut self, id: usize) {
         let incarnation = self.servers[id].incarnation;
-        self.emit(&format!("\"kill\":{id},\"life\":{incarnation}"));
+        self.emit_event(&format!("\"kill\":{id},\"life\":{incarnation}"));
     }
 
-    /// Restarts a server. `restore` modifies the state that it restores.
+    /// Restarts a server. `restore` can modify the state that the server restarts with.
     pub(crate) fn restart(&mut self, id: usize, restore: impl FnOnce(&mut Server)) {
         self.wait(5).kill(id);
         self.wait(5);
@@ -85,7 +85,7 @@ impl Trace {
     }
 
     /// Modifies a server's state and emits a state line with the given source location.
-    pub(crate) fn set(
+    pub(crate) fn update_server(
         &mut self,
         id: usize,
         (line, function): (&str, &str),
@@ -135,25 +135,25 @@ impl Trace {
             \"commit\":{commit},\"last\":{last},\"log\":[{log}],{members}\"at\":\"{at}\",\
             \"in\":\"{function}\",\"by\":{{{by}}}"
         );
-        self.emit(&state);
+        self.emit_event(&state);
     }
 
     /// Sends and delivers a request with the fields `args`. Returns the RPC ID.
     pub(crate) fn send(&mut self, (from, to): (usize, usize), call: &str, args: &str) -> u64 {
         self.rpc += 1;
         let rpc = self.rpc;
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"rpc\":{rpc},\"from\":{from},\"to\":{to},\"call\":\"{call}\",\"args\":{{{args}}}"
         ));
         self.wait(1);
-        self.emit(&format!("\"rpc\":{rpc},\"is\":\"there\""));
+        self.emit_event(&format!("\"rpc\":{rpc},\"is\":\"there\""));
         rpc
     }
 
     pub(crate) fn respond(&mut self, rpc: u64, reply: &str) {
-        self.emit(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
+        self.emit_event(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
         self.wait(1);
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{{reply}}}"
         ));
     }
@@ -162,7 +162,7 @@ impl Trace {
     pub(crate) fn request_vote(&mut self, candidate: usize, voter: usize, is_granted: bool) {
         let term = self.servers[candidate].term;
         let rpc = self.send_vote_request(candidate, voter);
-        self.set(voter, ("raft.go:187", "RequestVote"), |voter| {
+        self.update_server(voter, ("raft.go:187", "RequestVote"), |voter| {
             if term > voter.term {
                 (voter.term, voter.vote, voter.leads) = (term, -1, false);
             }
@@ -188,9 +188,9 @@ impl Trace {
         self.send((candidate, voter), "RequestVote", &args)
     }
 
-    /// Starts an election.
+    /// Makes a server a candidate in the next term, without sending vote requests.
     pub(crate) fn campaign(&mut self, id: usize) {
-        self.set(id, ("raft.go:210", "startElection"), |server| {
+        self.update_server(id, ("raft.go:210", "startElection"), |server| {
             server.term += 1;
             server.vote = i64::try_from(id).expect("server ID should fit in i64");
             server.leads = false;
@@ -210,7 +210,7 @@ impl Trace {
     }
 
     pub(crate) fn become_leader(&mut self, leader: usize) {
-        self.set(leader, ("raft.go:219", "startElection"), |server| {
+        self.update_server(leader, ("raft.go:219", "startElection"), |server| {
             server.leads = true;
         });
     }
@@ -218,16 +218,16 @@ impl Trace {
     /// Proposes a command to the leader.
     pub(crate) fn propose(&mut self, leader: usize) {
         let term = self.servers[leader].term;
-        self.set(leader, ("raft.go:300", "Start"), |server| {
+        self.update_server(leader, ("raft.go:300", "Start"), |server| {
             server.log.push(term);
         });
         let index = self.servers[leader].log.len();
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"command\":{index},\"to\":{leader},\"in\":{term},\"is\":{index}"
         ));
     }
 
-    /// Sends a follower its missing entries and the commit index.
+    /// Sends the follower an `AppendEntries` request with its missing entries, which it accepts.
     pub(crate) fn append(&mut self, leader: usize, follower: usize) {
         let log = &self.servers[follower].log;
         let own = &self.servers[leader].log;
@@ -241,7 +241,7 @@ impl Trace {
         let Server {
             term, log, commit, ..
         } = self.servers[leader].clone();
-        self.set(follower, ("raft.go:240", "AppendEntries"), |server| {
+        self.update_server(follower, ("raft.go:240", "AppendEntries"), |server| {
             if term > server.term {
                 (server.term, server.vote) = (term, -1);
             }
@@ -269,7 +269,7 @@ impl Trace {
     }
 
     pub(crate) fn commit(&mut self, leader: usize, index: usize) {
-        self.set(leader, ("raft.go:350", "advanceCommit"), |server| {
+        self.update_server(leader, ("raft.go:350", "advanceCommit"), |server| {
             server.commit = index;
         });
     }
@@ -289,7 +289,7 @@ impl Trace {
 
     pub(crate) fn apply(&mut self, id: usize, index: usize, command: u64) {
         let incarnation = self.servers[id].incarnation;
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":true,\
             \"Command\":{command},\"CommandIndex\":{index}}}"
         ));
@@ -297,7 +297,7 @@ impl Trace {
 
     pub(crate) fn apply_snapshot(&mut self, id: usize, index: usize) {
         let incarnation = self.servers[id].incarnation;
-        self.emit(&format!(
+        self.emit_event(&format!(
             "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":false,\
             \"SnapshotValid\":true,\"SnapshotIndex\":{index}}}"
         ));
@@ -323,7 +323,7 @@ impl Trace {
         let violation = self.violation();
         let violation = violation
             .unwrap_or_else(|| panic!("no violation in trace:\n{}", self.lines.join("\n")));
-        let line = violation.line().map(|code| match code.line {
+        let line = violation.location().map(|code| match code.line {
             0 => code.function.clone(),
             line => format!("{}:{line} {}", code.file, code.function),
         });
@@ -333,7 +333,7 @@ impl Trace {
     }
 
     /// Returns the trace as newline-separated bytes.
-    pub(crate) fn text(&self) -> Vec<u8> {
+    pub(crate) fn to_bytes(&self) -> Vec<u8> {
         self.lines.join("\n").into_bytes()
     }
 

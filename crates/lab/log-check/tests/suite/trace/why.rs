@@ -7,14 +7,14 @@ use super::support::{Trace, new_cluster};
 use crate::support::en;
 
 /// Returns the summary, followed by each reason with its source location.
-fn explain_lines(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
+fn explanation_lines(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
     let question = Question {
         topic,
         region: 1,
         store,
         us: trace.us,
     };
-    let answer = explain(&trace.text(), question);
+    let answer = explain(&trace.to_bytes(), question);
     let mut text = vec![en(&answer.summary)];
     for reason in answer.reasons {
         let is_in_trace = |line: &String| trace.lines().contains(line);
@@ -32,13 +32,13 @@ fn assert_contains(text: &[String], sentence: &str) {
 }
 
 #[test]
-fn leader_lists_voters_and_flags_newer_log() {
+fn explains_leader_votes_and_flags_newer_voter_log() {
     let mut trace = new_cluster(5);
     trace.elect(4, &[0, 1]);
     trace.propose(4);
     trace.wait(300).campaign(2);
     trace.wait(300).elect(2, &[0, 4]);
-    let text = explain_lines(&trace, 2, Topic::Role);
+    let text = explanation_lines(&trace, 2, Topic::Role);
     assert_eq!(text[0], "S2 is leader because S0 and S4 voted for it.");
     assert_contains(&text, "S0 votes for S2. raft.go:187");
     let suspicious = "S4 votes for S2, although its log is more up to date. It ends with entry 1 \
@@ -48,7 +48,7 @@ fn leader_lists_voters_and_flags_newer_log() {
 }
 
 #[test]
-fn leader_without_quorum_shows_stale_vote() {
+fn explains_stale_vote_of_leader_without_quorum() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let old = trace.send_vote_request(0, 1);
@@ -56,7 +56,7 @@ fn leader_without_quorum_shows_stale_vote() {
     trace.request_vote(0, 2, false);
     trace.respond(old, "\"Term\":1,\"VoteGranted\":true");
     trace.become_leader(0);
-    let text = explain_lines(&trace, 0, Topic::Role);
+    let text = explanation_lines(&trace, 0, Topic::Role);
     assert_eq!(
         text[0],
         "S0 is leader in term 2 with at most 1 of 3 votes, which is not a majority."
@@ -73,7 +73,7 @@ fn unrecognized_vote_response_is_unknown() {
     let rpc = trace.send_vote_request(0, 1);
     trace.respond(rpc, "\"Term\":1,\"Status\":7");
     trace.become_leader(0);
-    let text = explain_lines(&trace, 0, Topic::Role);
+    let text = explanation_lines(&trace, 0, Topic::Role);
     assert_eq!(
         text[0],
         "S0 is leader in term 1. The trace does not show which votes it counted."
@@ -81,16 +81,16 @@ fn unrecognized_vote_response_is_unknown() {
 }
 
 #[test]
-fn candidate_lists_outcome_of_each_request() {
+fn explains_outcome_of_each_vote_request() {
     let mut trace = new_cluster(5);
     trace.campaign(1);
     trace.request_vote(1, 2, true);
-    trace.emit(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
+    trace.emit_event(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
     trace.campaign(0);
     trace.request_vote(0, 2, false);
     trace.request_vote(0, 3, false);
-    trace.emit(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
-    let text = explain_lines(&trace, 0, Topic::Role);
+    trace.emit_event(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
+    let text = explanation_lines(&trace, 0, Topic::Role);
     assert_eq!(
         text[0],
         "S0 is requesting votes in term 1. It has 1 vote, including its own."
@@ -130,24 +130,24 @@ fn second_vote_cites_first_vote() {
     trace.campaign(1);
     trace.request_vote(0, 2, true);
     trace.request_vote(1, 2, true);
-    let text = explain_lines(&trace, 2, Topic::Vote);
+    let text = explanation_lines(&trace, 2, Topic::Vote);
     assert_eq!(text[0], "In term 1, S2 voted for S0 and S1.");
     let second = "S2 votes for S1, although it has voted for S0 in this term. raft.go:187";
     assert_contains(&text, second);
 }
 
 #[test]
-fn explains_follower_stale_leader_and_crash() {
+fn explains_follower_stale_leader_and_crashed_server() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(300).elect(1, &[2]);
-    let text = explain_lines(&trace, 2, Topic::Role);
+    let text = explanation_lines(&trace, 2, Topic::Role);
     assert!(text[0].starts_with("S2 follows S1"), "{text:#?}");
     assert_contains(
         &text,
         "S2 adopts term 2 from a request sent by S1. raft.go:187",
     );
-    let old = explain_lines(&trace, 0, Topic::Role)
+    let old = explanation_lines(&trace, 0, Topic::Role)
         .pop()
         .unwrap_or_default();
     assert!(
@@ -155,24 +155,24 @@ fn explains_follower_stale_leader_and_crash() {
         "{old}"
     );
     trace.kill(2);
-    assert_contains(&explain_lines(&trace, 2, Topic::Role), "S2 crashes.");
+    assert_contains(&explanation_lines(&trace, 2, Topic::Role), "S2 crashes.");
 }
 
 #[test]
-fn commit_lists_replicas_and_next_entry() {
+fn explains_committed_and_uncommitted_entries() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
     trace.propose(0);
     trace.kill(1);
-    trace.emit(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
-    let text = explain_lines(&trace, 0, Topic::Commit);
-    assert_eq!(text[0], "S0 cannot commit entry 2: it is only on S0.");
+    trace.emit_event(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
+    let text = explanation_lines(&trace, 0, Topic::Commit);
+    assert_eq!(text[0], "S0 cannot commit entry 2, which is only on S0.");
     let commits = "S0, the leader in term 1, commits entry 1 from term 1, which is on S0 and S1.";
     assert_contains(&text, &format!("{commits} raft.go:350"));
     assert_contains(&text, "S0 receives no reply: S1 is down.");
     let takes = "S1 sets its commit index to 1 while handling a request from S0. raft.go:240";
-    assert_contains(&explain_lines(&trace, 1, Topic::Commit), takes);
+    assert_contains(&explanation_lines(&trace, 1, Topic::Commit), takes);
 }
 
 #[test]
@@ -181,11 +181,11 @@ fn ignores_later_lines_and_unknown_servers() {
     let before = trace.us;
     trace.wait(300).elect(0, &[1]);
     trace.us = before;
-    let text = explain_lines(&trace, 0, Topic::Role);
+    let text = explanation_lines(&trace, 0, Topic::Role);
     assert_eq!(
         text[0],
         "S0 is in term 0 and has not received a message from a leader in that term."
     );
-    let text = explain_lines(&trace, 7, Topic::Vote);
+    let text = explanation_lines(&trace, 7, Topic::Vote);
     assert_eq!(text, ["The trace has no state for S7 before this point."]);
 }

@@ -27,8 +27,8 @@ fn generated_url_opens_saved_cluster() {
         "embed=1&disks=real&show=stage+log&allow=crash",
     ] {
         let page = parse(text);
-        let next = format!("{}-2", page.stem().as_str());
-        let next = cluster_named(&next).expect("a name");
+        let next = format!("{}-2", page.cluster_name_prefix().as_str());
+        let next = parse_cluster_name(&next).expect("a name");
         let settings = Settings {
             stores: 4,
             ..page.settings
@@ -110,7 +110,7 @@ fn ignored_settings_lists_differences() {
         names,
         [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]
     );
-    // This also applies if the URL specifies a default value.
+    // A setting is also reported as ignored if the URL specifies its default value.
     let five = parse("stores=5").ignored_settings(Settings {
         stores: 7,
         ..default_settings()
@@ -142,7 +142,7 @@ fn changes_keep_intermediate_settings_valid() {
     };
     for (from, to) in [(default_settings(), target), (target, default_settings())] {
         let mut at = from;
-        for (name, value) in changes(from, to) {
+        for (name, value) in ordered_changes(from, to) {
             set_setting(&mut at, name, &value.to_string()).expect("valid setting");
             assert_eq!(at.validate(), Ok(at));
         }
@@ -189,7 +189,7 @@ fn embed_uses_own_cluster_with_fallbacks() {
     }
     let mut setup = parse("embed=1");
     let mut names = vec![setup.cluster.clone()];
-    while setup.next_slot() {
+    while setup.advance_embed_slot() {
         names.push(setup.cluster.clone());
     }
     assert_eq!(names.len(), 16);
@@ -197,7 +197,7 @@ fn embed_uses_own_cluster_with_fallbacks() {
     names.sort();
     names.dedup();
     assert_eq!(names.len(), 16);
-    assert!(!parse("cluster=lesson").next_slot());
+    assert!(!parse("cluster=lesson").advance_embed_slot());
 }
 
 #[test]
@@ -208,14 +208,14 @@ fn lessons_and_embeds_default_to_simulated() {
     assert!(is_simulated("disks=simulated") && !is_simulated("embed=1&disks=real"));
     assert!(is_simulated("lesson=partition&disks=real"));
     assert_eq!(parse("disks=fast").errors.len(), 1);
-    assert_eq!(parse("disks=real").role(), "conductor");
-    assert_eq!(parse("embed=1").role(), "simulated");
-    assert_eq!(parse("embed=1&recording=x").role(), "continued");
+    assert_eq!(parse("disks=real").worker_role(), "conductor");
+    assert_eq!(parse("embed=1").worker_role(), "simulated");
+    assert_eq!(parse("embed=1&recording=x").worker_role(), "continued");
     assert_eq!(
-        parse("embed=1&recording=x&lesson=partition").role(),
+        parse("embed=1&recording=x&lesson=partition").worker_role(),
         "simulated"
     );
-    assert_eq!(parse("recording=x").role(), "conductor");
+    assert_eq!(parse("recording=x").worker_role(), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
         let setup = parse(text).with_real_disks();
         let url = setup.url(&setup.named, setup.settings);

@@ -14,7 +14,7 @@ use crate::{
 
 const URL: &str = "https://uni.example/a b.toml";
 
-fn page_at(query: &str) -> State {
+fn page_with_query(query: &str) -> State {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
     let mut state = open_page(frame(1_000));
     state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
@@ -51,13 +51,16 @@ fn receive(state: &mut State, message: FromLesson) -> Vec<Effect> {
 }
 
 fn embed_page(more: &str) -> State {
-    let mut state = page_at(&format!("embed=1&scenario={URL}&{more}"));
-    assert_eq!(state.open(false), [Effect::FetchFile(URL.to_owned())]);
+    let mut state = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
+    assert_eq!(
+        state.open_cluster(false),
+        [Effect::FetchFile(URL.to_owned())]
+    );
     state
 }
 
 #[test]
-fn attributes_override_the_file() {
+fn embed_options_override_scenario_file() {
     for (more, goal, allow) in [
         ("", "leads(S2)", "crash"),
         ("goal=whole&allow=none", "whole", "none"),
@@ -66,7 +69,7 @@ fn attributes_override_the_file() {
         receive(&mut state, FromLesson::File(Box::new(exercise_file())));
         let options = &state.setup.options;
         assert_eq!(options.goal.as_deref(), Some(goal));
-        assert_eq!(options.allow().as_deref(), Some(allow));
+        assert_eq!(options.allow_parameter().as_deref(), Some(allow));
     }
 }
 
@@ -130,13 +133,16 @@ fn goal_is_dropped_if_file_fails() {
 
 #[test]
 fn exercise_opens_in_its_own_cluster() {
-    let mut state = page_at(&format!("scenario={URL}"));
+    let mut state = page_with_query(&format!("scenario={URL}"));
     assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
     let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
-    let mut state = page_at(query);
-    assert!(matches!(state.open(false)[..], [Effect::FetchFile(_)]));
+    let mut state = page_with_query(query);
+    assert!(matches!(
+        state.open_cluster(false)[..],
+        [Effect::FetchFile(_)]
+    ));
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(state.setup.lesson_url(None), "?cluster=default");
 }
@@ -144,7 +150,7 @@ fn exercise_opens_in_its_own_cluster() {
 #[test]
 fn playlist_starts_only_if_all_files_are_valid() {
     for is_invalid in [false, true] {
-        let mut state = page_at("playlist=week5.toml&step=2");
+        let mut state = page_with_query("playlist=week5.toml&step=2");
         state.fetch_named_file();
         let names = vec!["election".to_owned(), URL.to_owned()];
         let fetches = receive(&mut state, FromLesson::Playlist(names));

@@ -131,7 +131,7 @@ fn past_is_read_only() {
 }
 
 #[test]
-fn shortcuts_work_in_past() {
+fn read_only_shortcuts_work_while_viewing_past() {
     let mut state = page_at_time(9_000);
     let seeks = seek_goals(&dispatch(
         &mut state,
@@ -165,7 +165,7 @@ fn failed_seek_notifies_and_stays_live() {
     assert_eq!(state.notices.len(), 1);
 }
 
-/// A page that shows a run from 1,000 to 901,000.
+/// A page that shows a scene lasting from 1,000 to 901,000 µs.
 fn page_with_scene() -> State {
     page_with_scene_at(901_000)
 }
@@ -200,13 +200,13 @@ fn recording_plays_to_end_and_stays_open() {
             .update(started, 0.0)
             .contains(&Effect::AdvancePlayback)
     );
-    assert!(state.running());
+    assert!(state.is_running());
     // Scenes play at 0.1×, so 100 ms of real time advance the run by 10 ms.
     let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
     assert_eq!(seeks[0].1, time_goal(11_000));
     let end = Event::Conductor(Box::new(seek_result(seeks[0].0, 901_000)));
     assert!(!state.update(end, 200.0).contains(&Effect::AdvancePlayback));
-    assert!(!state.running());
+    assert!(!state.is_running());
     assert_eq!(shown_time(&state), 901_000);
     assert!(state.past.is_some());
 }
@@ -227,16 +227,16 @@ fn log_scene_expands_dock_in_short_window() {
     state.window.low = true;
     for (scene, is_folded) in [("election", true), ("figure-8", false)] {
         state.scene = Some(scene);
-        assert_eq!(state.is_folded(), is_folded, "{scene}");
+        assert_eq!(state.is_dock_collapsed(), is_folded, "{scene}");
     }
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
-    assert!(state.is_folded());
+    assert!(state.is_dock_collapsed());
     let mut state = in_lesson(StepState::Reading);
     state.window.low = true;
-    assert!(state.is_folded());
+    assert!(state.is_dock_collapsed());
     let lesson = state.lessons.open.as_mut().expect("a lesson");
     lesson.lesson.logs = true;
-    assert!(!state.is_folded());
+    assert!(!state.is_dock_collapsed());
 }
 
 #[test]
@@ -331,7 +331,7 @@ fn replay_result(id: RequestId) -> FromConductor {
 }
 
 #[test]
-fn late_run_is_ignored_after_navigation() {
+fn run_loaded_after_navigating_away_is_ignored() {
     let scenario = || Msg::Past(PastMsg::Open(OtherRun::Scenario(String::new())));
     let crash = Action::Crash {
         store: StoreId::new(1),

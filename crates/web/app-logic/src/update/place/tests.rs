@@ -62,7 +62,7 @@ fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
 /// Opens the cluster, and returns what the page sends up to its first frame.
 fn open_cluster(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
     let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
-    let mut messages = sent_messages(state.open(false));
+    let mut messages = sent_messages(state.open_cluster(false));
     messages.extend(receive(
         state,
         FromConductor::Opened {
@@ -101,7 +101,7 @@ fn find_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
 }
 
 #[test]
-fn paused_cluster_shows_its_last_moment_and_takes_commands() {
+fn reload_restores_paused_moment_and_accepts_commands() {
     let mut before = paused_frame(5_000);
     (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
     let mut old = open_page(before.clone());
@@ -148,7 +148,7 @@ fn paused_cluster_shows_its_last_moment_and_takes_commands() {
 }
 
 #[test]
-fn place_of_another_run_is_not_applied() {
+fn saved_state_of_another_run_is_not_restored() {
     let place = open_page(paused_frame(5_000)).place();
     let messages = open_cluster(
         &mut load_page(&[], place.clone()),
@@ -165,7 +165,7 @@ fn place_of_another_run_is_not_applied() {
 }
 
 #[test]
-fn hostile_place_is_harmless() {
+fn invalid_saved_state_is_rejected_or_clamped() {
     let mut place = open_page(paused_frame(5_000)).place().expect("a place");
     let text = place.encode();
     for end in 0..text.len() {
@@ -216,7 +216,7 @@ fn solved_exercise() -> Option<Place> {
 #[test]
 fn exercise_continues_after_a_reload_until_it_is_reset() {
     let (mut state, messages) = open_exercise(solved_exercise());
-    assert_eq!(state.role(), "continued");
+    assert_eq!(state.worker_role(), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(
         !messages
@@ -228,7 +228,10 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
 
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
-    assert_eq!((state.role(), state.reload.exercise), ("simulated", None));
+    assert_eq!(
+        (state.worker_role(), state.reload.exercise),
+        ("simulated", None)
+    );
 }
 
 #[test]
@@ -240,6 +243,6 @@ fn exercise_restarts_if_its_saved_run_is_damaged() {
     ] {
         let (mut state, _) = open_exercise(solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
-        assert_eq!((state.role(), state.notices.len()), ("simulated", 1));
+        assert_eq!((state.worker_role(), state.notices.len()), ("simulated", 1));
     }
 }

@@ -17,8 +17,8 @@ use crate::{
 };
 
 /// Renders the client form.
-pub fn client(cx: ViewContext<'_>) -> Html {
-    // A recording takes no commands, and a phone needs the space for the operations.
+pub fn render_client_form(cx: ViewContext<'_>) -> Html {
+    // Hide the form on small screens during a recording, which accepts no commands anyway.
     if cx.state.window.small && cx.state.shows_recording() {
         return Html::default();
     }

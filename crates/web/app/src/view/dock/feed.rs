@@ -1,4 +1,4 @@
-//! The list of events, with one line for each event or for all of its repeats.
+//! The event feed. Repeated events are collapsed into one line.
 
 use protocol::Goal;
 use types::{frame::WhyTopic, id::StoreId, time::VirtualTime, view::FactBody};
@@ -24,8 +24,8 @@ use crate::{
 const INITIAL_LINES: usize = 60;
 const LINES_PER_PAGE: usize = 200;
 
-/// The filters for a store and for a kind of event.
-pub fn controls(cx: ViewContext<'_>) -> Html {
+/// Renders the controls that filter the feed by store and by event kind.
+pub fn render_filters(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
     let by_store = cx.on_change(move |text| {
         let number: Option<u64> = text.parse().ok();
@@ -66,8 +66,8 @@ pub fn controls(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The list, newest first.
-pub fn feed(cx: ViewContext<'_>) -> Html {
+/// Renders the event feed, newest first.
+pub fn render_feed(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
     let lines = cx.state.feed.lines.iter();
     let mut lines = lines
@@ -188,7 +188,7 @@ fn repeat_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
     )
 }
 
-/// When it happened. A click anywhere in the line shows the moment on the timeline.
+/// Renders an event's time. Clicking anywhere in the line shows that moment on the timeline.
 fn render_time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     html! {
         <button type="button" class="fd-time" data-testid="feed-moment"
@@ -203,7 +203,7 @@ fn render_user_action(cx: ViewContext<'_>, line: &Line, text: &Message) -> Html 
         <li key={line.number} class="is-your-action" data-testid="your-action"
             onclick={cx.on(PastMsg::GoTo(Goal::Time(line.at)))}>
             { render_time(cx, line.at) }<i class="fd-dot you" aria-hidden="true"></i>
-            <b>{ cx.actor() }</b>
+            <b>{ cx.actor_name() }</b>
             <span>{ cx.format(text) }</span>
         </li>
     }

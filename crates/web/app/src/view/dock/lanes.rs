@@ -30,12 +30,12 @@ use crate::{
     },
 };
 
-/// How far before the origin things are drawn, in pixels.
-const DRAW_BEFORE: f64 = 1_800.0;
-/// The newest moment moves this far from the origin before the origin changes, in pixels.
+/// How far the drawn area extends to the left of the origin, in pixels.
+const DRAW_BEFORE_PX: f64 = 1_800.0;
+/// The origin advances in steps of this many pixels as virtual time passes.
 const ORIGIN_STEP: f64 = 800.0;
-/// How far after the origin present states are drawn, in pixels. The right edge cuts them off.
-const DRAW_AFTER: f64 = ORIGIN_STEP + 160.0;
+/// How far ongoing states extend to the right of the origin, in pixels. The right edge clips them.
+const DRAW_AFTER_PX: f64 = ORIGIN_STEP + 160.0;
 /// The height of the axis and the row of leaders, in pixels.
 const HEADER_HEIGHT: f64 = 36.0;
 /// The width of the playhead's time label including its margin, in pixels.
@@ -81,10 +81,13 @@ impl<'a> View<'a> {
         (at.get() as f64 - self.origin.get() as f64) / 1e6 * self.scale
     }
 
-    /// The visible part of a span, from left to right. Without an `end` it lasts until now.
+    /// The left and right x coordinates of a time span, clipped to the drawn area. If `end` is
+    /// `None`, the span is still ongoing.
     fn visible_span(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
-        let left = self.x(begin).max(-DRAW_BEFORE);
-        let right = end.map_or(DRAW_AFTER, |end| self.x(end)).min(DRAW_AFTER);
+        let left = self.x(begin).max(-DRAW_BEFORE_PX);
+        let right = end
+            .map_or(DRAW_AFTER_PX, |end| self.x(end))
+            .min(DRAW_AFTER_PX);
         (right > left).then_some((left, right))
     }
 
@@ -96,19 +99,19 @@ impl<'a> View<'a> {
     }
 
     /// Whether the playhead's time label would overlap the one at the right edge.
-    fn covers_edge(&self, cx: ViewContext<'_>) -> bool {
+    fn is_playhead_near_edge(&self, cx: ViewContext<'_>) -> bool {
         let distance = self.x(self.edge) - self.x(self.frame.now);
         cx.state.past.is_some() && (0.0..TIME_LABEL_WIDTH).contains(&distance)
     }
 
-    /// Whether an instant is visible.
-    pub(super) fn shows(&self, at: VirtualTime) -> bool {
-        (-DRAW_BEFORE..=DRAW_AFTER).contains(&self.x(at))
+    /// Whether `at` lies within the drawn area.
+    pub(super) fn is_drawn(&self, at: VirtualTime) -> bool {
+        (-DRAW_BEFORE_PX..=DRAW_AFTER_PX).contains(&self.x(at))
     }
 }
 
-/// The buttons in the header of the panel, and a note about the messages.
-pub fn controls(cx: ViewContext<'_>) -> Html {
+/// Renders the scroll and zoom buttons, and a note if some messages are missing from the timeline.
+pub fn render_controls(cx: ViewContext<'_>) -> Html {
     let button = |id: &'static str, icon_name: &'static str, key: &str, change: ViewportChange| {
         let text = cx.t(key);
         html! {
@@ -146,29 +149,29 @@ fn render_live_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders the timeline's lanes.
-pub fn lanes(cx: ViewContext<'_>) -> Html {
+pub fn render_lanes(cx: ViewContext<'_>) -> Html {
     let Some(view) = View::new(cx) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
     let bottom = HEADER_HEIGHT + view.frame.stores.len() as f64 * view.lane;
-    let height = bottom + load::height(cx);
+    let height = bottom + load::graphs_height(cx);
     let is_live = view.is_live;
     let origin = is_live.then(|| view.origin.get().to_string());
     let content = html! {
-        // The painter moves this group.
+        // The painter translates this group between frames.
         <g id="lanes-ground" data-origin={origin} data-scale={decimals(view.scale, 4)}>
             { render_content(cx, &view, height) }
-            { load::graphs(cx, &view, bottom) }
+            { load::render_graphs(cx, &view, bottom) }
             { render_playhead(cx, &view, height) }
-            { marks::moments(cx, &view) }
+            { marks::render_key_moments(cx, &view) }
         </g>
     };
     html! {
         <div class="lanes"
-            style={format!("--lane:{}px;--load:{}px", px(view.lane), px(load::height(cx)))}>
+            style={format!("--lane:{}px;--load:{}px", px(view.lane), px(load::graphs_height(cx)))}>
             <div class="lm-labels">
-                { for view.frame.stores.iter().map(|store| log::label(cx, store)) }
-                { load::labels(cx) }
+                { for view.frame.stores.iter().map(|store| log::render_row_label(cx, store)) }
+                { load::render_current_values(cx) }
             </div>
             <div id="lanes" class={classes!("ln-body", (!is_live).then_some("is-past"))}
                 data-testid="timeline" role="group" aria-label={cx.t("timeline-title")}
@@ -177,13 +180,13 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                 onpointermove={on_drag(cx, &view)} onclick={seek_on_click(cx, &view)}>
                 <div class="ln-clip">
                     { render_svg(cx, height, content) }
-                    { load::graph_titles(cx, bottom) }
+                    { load::render_graph_titles(cx, bottom) }
                     { render_current_leader(cx, &view) }
                 </div>
                 if is_live {
-                    // The painter writes the time here.
+                    // The painter updates this element with the current time between frames.
                     <b id="lanes-now" class="ln-now"></b>
-                } else if !view.covers_edge(cx) {
+                } else if !view.is_playhead_near_edge(cx) {
                     <span class="ln-now">{ seconds(view.edge.get()) }</span>
                 }
                 if !is_live && cx.state.window.small { { render_live_button(cx) } }
@@ -211,14 +214,14 @@ fn render_content(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
             { below }
             { for view.frame.stores.iter().map(|store| render_lane(cx, view, store)) }
             { above }
-            { marks::marks(cx, view) }
+            { marks::render_marks(cx, view) }
         </>
     }
 }
 
 /// The lanes of a run that is compared with another one, with lines at the first difference and at
 /// the shown moment.
-pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
+pub fn render_compared_lanes(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     let Some(view) = View::new(cx) else {
         return Html::default();
     };
@@ -234,7 +237,7 @@ pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     html! {
         <div class="lanes" style={format!("--lane:{}px;height:{}px", px(view.lane), px(height))}>
             <div class="lm-labels">
-                { for view.frame.stores.iter().map(|store| log::label(cx, store)) }
+                { for view.frame.stores.iter().map(|store| log::render_row_label(cx, store)) }
             </div>
             <div class="ln-body is-past">
                 <div class="ln-clip">{ render_svg(cx, height, content) }</div>
@@ -243,14 +246,14 @@ pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     }
 }
 
-/// Pixels from the pointer to the right edge.
+/// The distance from the pointer to the timeline's right edge, in pixels.
 fn distance_to_edge(event: &MouseEvent) -> f64 {
-    let lanes = measure::area("lanes");
+    let lanes = measure::area_by_id("lanes");
     let right = lanes.map_or(0.0, |lanes| lanes.corner.x + lanes.size.x);
-    (right - measure::pointer(event).x).max(0.0)
+    (right - measure::pointer_position(event).x).max(0.0)
 }
 
-/// The wheel zooms around the pointer, or moves through time.
+/// A wheel listener that zooms around the pointer or scrolls the timeline.
 fn on_wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
     cx.send.reform(|event: WheelEvent| {
         let (across, down) = (event.delta_x(), event.delta_y());
@@ -266,7 +269,7 @@ fn on_wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
     })
 }
 
-/// The arrow keys move through time; plus and minus change the scale.
+/// A key listener: the arrow keys scroll the timeline, and plus and minus zoom.
 fn on_keydown(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: KeyboardEvent| {
@@ -283,7 +286,7 @@ fn on_keydown(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// The instant under the pointer.
+/// Returns a function that maps a mouse event to the virtual time under the pointer.
 fn time_at_pointer(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use<> {
     let (edge, scale) = (view.edge, view.scale);
     move |event| {
@@ -302,33 +305,35 @@ fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
         if event.buttons() & 1 == 0 || event.movement_x() == 0 {
             return;
         }
-        let lanes = measure::area("lanes");
+        let lanes = measure::area_by_id("lanes");
         let top = lanes.map_or(0.0, |lanes| lanes.corner.y);
-        send.emit(if measure::pointer(&event).y - top < HEADER_HEIGHT {
-            Msg::Past(PastMsg::GoTo(Goal::Time(instant(&event))))
-        } else {
-            Msg::Dock(DockMsg::Viewport(ViewportChange::Back(f64::from(
-                event.movement_x(),
-            ))))
-        });
+        send.emit(
+            if measure::pointer_position(&event).y - top < HEADER_HEIGHT {
+                Msg::Past(PastMsg::GoTo(Goal::Time(instant(&event))))
+            } else {
+                Msg::Dock(DockMsg::Viewport(ViewportChange::Back(f64::from(
+                    event.movement_x(),
+                ))))
+            },
+        );
     })
 }
 
-/// A click shows that moment. The end of a drag does not count as a click.
+/// A click listener that seeks to the time under the pointer. The end of a drag is not a click.
 fn seek_on_click(cx: ViewContext<'_>, view: &View<'_>) -> Callback<MouseEvent> {
     let instant = time_at_pointer(view);
     cx.send
         .reform(move |event: MouseEvent| Msg::Past(PastMsg::Click(instant(&event))))
 }
 
-/// The marker of the shown moment, and a shade over what happened later.
+/// Renders the playhead at the shown moment, and shades everything after it.
 fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     if cx.state.past.is_none() {
         return Html::default();
     }
     let x = view.x(view.frame.now);
-    // The right edge would cut the time off.
-    let tag = if view.covers_edge(cx) {
+    // Shift the time label left so that the right edge does not clip it.
+    let tag = if view.is_playhead_near_edge(cx) {
         x.min(view.x(view.edge) - 28.0)
     } else {
         x
@@ -336,7 +341,7 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     html! {
         <g class="ln-playhead" data-testid="playhead">
             <rect class="ln-future" x={px(x)} y="16"
-                width={px((DRAW_AFTER - x).max(0.0))}
+                width={px((DRAW_AFTER_PX - x).max(0.0))}
                 height={px(height - 16.0)} />
             <path d={format!("M{} 0V{}", px(x), px(height))} />
             <rect class="ln-tag" x={px(tag - 27.0)} width="54" height="16" rx="3" />
@@ -349,10 +354,11 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
 fn render_axis(view: &View<'_>, height: f64) -> Html {
     let step = tick_interval(view.scale, 76.0);
     let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
-    let first = (view.origin.get() as f64 - DRAW_BEFORE / view.scale * 1e6).max(0.0) as u64 / step;
-    let count = ((DRAW_BEFORE + DRAW_AFTER) / view.scale * 1e6) as u64 / step + 2;
+    let first =
+        (view.origin.get() as f64 - DRAW_BEFORE_PX / view.scale * 1e6).max(0.0) as u64 / step;
+    let count = ((DRAW_BEFORE_PX + DRAW_AFTER_PX) / view.scale * 1e6) as u64 / step + 2;
     let ticks = (first..=first + count).map(|nth| VirtualTime::new(nth * step));
-    let ticks: Vec<VirtualTime> = ticks.filter(|at| view.x(*at) < DRAW_AFTER).collect();
+    let ticks: Vec<VirtualTime> = ticks.filter(|at| view.x(*at) < DRAW_AFTER_PX).collect();
     let line = |at: &VirtualTime| format!("M{} 16V{}", px(view.x(*at)), px(height));
     let lines: String = ticks.iter().map(line).collect();
     let label = |at: &VirtualTime| {
@@ -362,7 +368,7 @@ fn render_axis(view: &View<'_>, height: f64) -> Html {
             .to_owned();
         html! { <text class="ln-tick" x={px(view.x(*at))} y="12">{ text }</text> }
     };
-    // The labels of the playhead and of the right edge replace those that they would overlap.
+    // Omit tick labels that would overlap the time label of the playhead or of the right edge.
     let is_free = |at: &&VirtualTime| {
         let is_near = |other| (view.x(**at) - view.x(other)).abs() < TICK_GAP;
         view.is_live || !(is_near(view.frame.now) || is_near(view.edge))
@@ -380,8 +386,8 @@ fn render_leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let bands = leader_bands(cx, view);
     let band = |(nth, leader): (usize, &LeaderBand)| {
         let (left, right) = leader.span;
-        // A band that reaches the right edge has its name there, where it does not move with the
-        // background.
+        // A band that reaches the right edge is labeled by `render_current_leader` instead, so that
+        // the label does not scroll.
         let room = leader.visible_width(&bands[nth + 1..]);
         let text = (!leader.reaches_edge).then(|| leader.band_label(cx, room));
         let text = text.flatten();
@@ -415,12 +421,12 @@ struct LeaderBand {
     term: Term,
     store: StoreId,
     span: (f64, f64),
-    /// Whether it reaches the right edge.
+    /// Whether the band reaches the timeline's right edge.
     reaches_edge: bool,
 }
 
 impl LeaderBand {
-    /// How much of the right end can be seen below the bands of `later` terms, in pixels.
+    /// The width of the band's right end that the bands of `later` terms do not cover, in pixels.
     fn visible_width(&self, later: &[Self]) -> f64 {
         let (left, right) = self.span;
         let over = later.iter().map(|one| one.span);
@@ -447,14 +453,14 @@ impl LeaderBand {
     }
 }
 
-/// All visible leaders, by term.
+/// The visible leader bands, ordered by term.
 fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
     let mut bands = Vec::new();
     for store in view.frame.stores.iter().map(|store| store.id) {
         let timeline = &cx.state.timeline;
         let track = timeline.role(view.frame.region.id, store);
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
-            // If a process ended, its last role ended with it.
+            // A role also ends when the store's process goes down.
             let died = timeline.first_down_after(store, begin);
             let end = end.into_iter().chain(died).min();
             if let RegionRole::Peer { role, term, .. } = *role
@@ -475,7 +481,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
     bands
 }
 
-/// The history of one store.
+/// Renders the lane that shows one store's history.
 fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
     let timeline = &cx.state.timeline;
     let Some(y) = view.y(store.id) else {
@@ -489,7 +495,7 @@ fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html
         let (class, thickness) = role_style(role, view.lane);
         Some(render_bar(class, thickness, y, span))
     };
-    let states = timeline.process(store.id);
+    let states = timeline.process_history(store.id);
     let states = states.into_iter().flat_map(Track::spans);
     let process = |(begin, end, state): (VirtualTime, Option<VirtualTime>, &ProcessState)| {
         let class = match state {
@@ -514,7 +520,7 @@ fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html
     }
 }
 
-/// The style and the thickness of a role.
+/// The CSS classes and the thickness of the bar that represents `role`.
 fn role_style(role: &RegionRole, lane: f64) -> (Classes, f64) {
     match role {
         RegionRole::Unknown => (classes!("ln-gap"), lane / 2.0),
@@ -566,9 +572,9 @@ struct Paths {
     lost: String,
 }
 
-/// All messages as a few paths: one for each line style, one for arrivals, one for losses. Messages
-/// from incomplete frames are faint. Those that a workload causes would hide the roles, so they
-/// come first, for a place below the lanes.
+/// Renders all messages as a few SVG paths: one per line style, one for arrivals and one for
+/// losses. Messages from incomplete frames are faded. Workload messages would hide the roles, so
+/// they are returned as a separate first layer, which is drawn behind the lanes.
 fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
     for trace in cx.state.timeline.traces() {
@@ -579,7 +585,7 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
         };
         let is_routine = matches!(line, 0 | 3) && !trace.is_lost;
         let paths = match trace.is_complete {
-            _ if is_routine && cx.state.timeline.had_load(trace.message.sent) => &mut busy,
+            _ if is_routine && cx.state.timeline.has_workload_at(trace.message.sent) => &mut busy,
             true => &mut all,
             false => &mut some,
         };
@@ -597,18 +603,18 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     }
     let above = html! {
         <>
-            <g class="ln-msgs is-some">{ some.draw() }</g>
-            <g class="ln-msgs" data-testid="timeline-messages">{ all.draw() }</g>
+            <g class="ln-msgs is-some">{ some.render() }</g>
+            <g class="ln-msgs" data-testid="timeline-messages">{ all.render() }</g>
         </>
     };
     [
-        html! { <g class="ln-msgs is-load">{ busy.draw() }</g> },
+        html! { <g class="ln-msgs is-load">{ busy.render() }</g> },
         above,
     ]
 }
 
 impl Paths {
-    fn draw(self) -> Html {
+    fn render(self) -> Html {
         let line = |(class, way): (&'static str, String)| html! { <path {class} d={way} /> };
         html! {
             <>
@@ -631,7 +637,7 @@ fn line_endpoints(view: &View<'_>, trace: &Trace) -> Option<((f64, f64), (f64, f
     } else {
         1.0
     };
-    let is_seen = view.shows(message.sent) || view.shows(end);
+    let is_seen = view.is_drawn(message.sent) || view.is_drawn(end);
     let (a, b) = (view.x(message.sent), view.x(end));
     is_seen.then_some(((a, from), (b, from + (to - from) * share)))
 }

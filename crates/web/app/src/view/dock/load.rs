@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use types::{
     time::VirtualTime,
-    workload::{LoadSample, SAMPLE_US},
+    workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 use yew::prelude::*;
 
@@ -15,33 +15,33 @@ use crate::{
 
 /// The height of both graphs together, in pixels.
 const TOTAL_HEIGHT: f64 = 64.0;
-/// The height of one of them, without the distance to the other.
+/// The height of one graph in pixels, excluding the gap between the graphs.
 const GRAPH_HEIGHT: f64 = 28.0;
 /// The range of the logarithmic latency graph, in doublings of 1 ms (about 4 s).
 const MAX_LOG2_MS: f64 = 12.0;
 
 /// The height of the graphs in pixels, or 0 before the first workload.
 #[must_use]
-pub fn height(cx: ViewContext<'_>) -> f64 {
-    match cx.state.timeline.load().is_empty() {
+pub fn graphs_height(cx: ViewContext<'_>) -> f64 {
+    match cx.state.timeline.load_samples().is_empty() {
         true => 0.0,
         false => TOTAL_HEIGHT,
     }
 }
 
 const fn ops_per_second(sample: &LoadSample) -> u64 {
-    sample.done as u64 * 1_000_000 / SAMPLE_US
+    sample.done as u64 * 1_000_000 / SAMPLE_INTERVAL_US
 }
 
-/// The values at the shown moment, left of the graphs.
-pub(super) fn labels(cx: ViewContext<'_>) -> Html {
-    let (load, Some(frame)) = (cx.state.timeline.load(), &cx.state.frame) else {
+/// Renders the throughput and latency at the shown moment, to the left of the graphs.
+pub(super) fn render_current_values(cx: ViewContext<'_>) -> Html {
+    let (load, Some(frame)) = (cx.state.timeline.load_samples(), &cx.state.frame) else {
         return Html::default();
     };
     if load.is_empty() {
         return Html::default();
     }
-    let current = frame.now.get() / SAMPLE_US;
+    let current = frame.now.get() / SAMPLE_INTERVAL_US;
     let sample = load.iter().rfind(|sample| sample.number + 1 == current);
     let latency = sample.filter(|sample| sample.done > 0);
     let number = |number: Option<u64>| number.map_or("–".to_owned(), |one| one.to_string());
@@ -58,25 +58,25 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
 }
 
 /// The graph titles, drawn over the oldest bars. `top` is the bottom edge of the lanes.
-pub(super) fn graph_titles(cx: ViewContext<'_>, top: f64) -> Html {
+pub(super) fn render_graph_titles(cx: ViewContext<'_>, top: f64) -> Html {
     let name = |key: &str, y: f64| {
         html! { <span class="ld-name" style={format!("top:{}px", px(y))}>{ cx.t(key) }</span> }
     };
     html! {
-        if !cx.state.timeline.load().is_empty() {
+        if !cx.state.timeline.load_samples().is_empty() {
             { name("workload-rate-name", top) }
             { name("workload-latency-name", top + TOTAL_HEIGHT / 2.0) }
         }
     }
 }
 
-/// A bar for each sample, in each graph. `top` is where the lanes end.
-pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
-    let begin = |number: u64| VirtualTime::new(number * SAMPLE_US);
+/// Renders both graphs, with one bar per sample. `top` is the bottom edge of the lanes.
+pub(super) fn render_graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
+    let begin = |number: u64| VirtualTime::new(number * SAMPLE_INTERVAL_US);
     let is_visible = |sample: &&LoadSample| {
-        view.shows(begin(sample.number)) || view.shows(begin(sample.number + 1))
+        view.is_drawn(begin(sample.number)) || view.is_drawn(begin(sample.number + 1))
     };
-    let samples = || cx.state.timeline.load().iter().filter(is_visible);
+    let samples = || cx.state.timeline.load_samples().iter().filter(is_visible);
     let Some(max) = samples().map(|sample| sample.done.max(1)).max() else {
         return Html::default();
     };

@@ -47,7 +47,7 @@ struct Window {
     /// The distance of a cell from the top of its row, and its height, in pixels.
     cell: (f64, f64),
     terms: SortedMap<u64, Term>,
-    /// The store that violated the invariant, if one did, and the entry in question.
+    /// The store that violated an invariant and the index of the offending entry, if any.
     broken: Option<(Option<StoreId>, u64)>,
 }
 
@@ -109,7 +109,7 @@ impl Window {
     }
 
     /// The width of a cell without its margin.
-    fn width(&self) -> String {
+    fn cell_width(&self) -> String {
         px(self.column - 3.0)
     }
 
@@ -118,7 +118,7 @@ impl Window {
         px(self.cell.0 + self.cell.1 - 4.5)
     }
 
-    fn shows(&self, index: u64) -> bool {
+    fn is_visible(&self, index: u64) -> bool {
         (self.first..=self.last).contains(&index)
     }
 }
@@ -171,7 +171,8 @@ fn violation_cell(
     if violation.invariant != Invariant::LogMatching {
         return Some((Some(violation.store), index.get()));
     }
-    // The violation is detected at an entry that both logs share. They differ before it.
+    // Log Matching violations are detected at an entry that both logs share. Highlight the last
+    // entry up to that index at which the logs differ.
     let differs = |entry: &&EntryBrief| {
         let other = terms.get(&entry.index.get());
         entry.index <= index && other.is_some_and(|term| *term != entry.term)
@@ -185,7 +186,7 @@ fn violation_cell(
 /// The height of a row, in pixels.
 #[must_use]
 pub fn row_height(cx: ViewContext<'_>) -> f64 {
-    let has_graphs = !cx.state.timeline.load().is_empty();
+    let has_graphs = !cx.state.timeline.load_samples().is_empty();
     match cx.state.stores().len() {
         _ if has_graphs && cx.state.window.small => 20.0,
         0..=5 if !cx.state.presenter.on => 32.0,
@@ -194,11 +195,11 @@ pub fn row_height(cx: ViewContext<'_>) -> f64 {
 }
 
 /// The panel's header with the legend, for a matrix of `columns` columns.
-pub fn header(cx: ViewContext<'_>, columns: u64) -> Html {
+pub fn render_header(cx: ViewContext<'_>, columns: u64) -> Html {
     let mark = |class: &'static str, key: &'static str| {
         html! {
             <span class="lg">
-                <i class={classes!("sw", class)}></i>{ explanation::term(cx, key) }
+                <i class={classes!("sw", class)}></i>{ explanation::explained_term(cx, key) }
             </span>
         }
     };
@@ -225,8 +226,8 @@ pub fn header(cx: ViewContext<'_>, columns: u64) -> Html {
     }
 }
 
-/// The rows, `columns` entries wide.
-pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
+/// Renders the logs as a matrix with one row per store and `columns` entries per row.
+pub fn render_matrix(cx: ViewContext<'_>, columns: u64) -> Html {
     let (Some(frame), Some(window)) = (&cx.state.frame, Window::new(cx, columns)) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
@@ -237,7 +238,7 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
         <div class="lm-scroll" role="group" aria-label={cx.t("log-title")} tabindex="0"
             style={format!("--lane:{}px", px(window.lane))}>
             <div class="lm-labels">
-                { for frame.stores.iter().map(|store| label(cx, store)) }
+                { for frame.stores.iter().map(|store| render_row_label(cx, store)) }
             </div>
             <svg class="lm" width={px(width)} height={px(height)} role="img"
                 onclick={on_entry_click(cx)}
@@ -245,7 +246,8 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
                     ("first", window.first.to_string().into()),
                     ("last", window.last.to_string().into()),
                 ])}>
-                if let Some((_, index)) = window.broken.filter(|(_, index)| window.shows(*index)) {
+                if let Some((_, index)) = window.broken
+                    .filter(|(_, index)| window.is_visible(*index)) {
                     <rect class="lm-broken" x={px(window.x(index))} y="1" rx="3"
                         width={px(window.column)} height={px(height - 2.0)} />
                 }
@@ -274,8 +276,8 @@ fn on_entry_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     })
 }
 
-/// The name of a row.
-pub fn label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+/// Renders a row's label: the store's name and an icon for its role or status.
+pub fn render_row_label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let alive = is_alive(&store.life);
     let selected = (cx.state.selected == Some(store.id)).then_some("is-sel");
     let symbol = if alive && store.peer.is_none() {
@@ -298,7 +300,7 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
         .flat_map(|store| &store.entries)
         .map(|entry| (entry.index.get(), entry.kind))
         .collect();
-    // Four digits are wider than a column.
+    // Label only every other column once indexes have four digits, which do not fit a column.
     let every = if window.last > 999 { 2 } else { 1 };
     let tick = |index: u64| {
         let x = window.x(index) + window.column / 2.0;
@@ -340,7 +342,8 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
     }
 }
 
-/// The majorities that the entry at `index` lacks, or `None` if it lacks neither.
+/// Whether the entry at `index` lacks a majority of the old and of the new voters, or `None` if it
+/// has both majorities.
 fn missing_majorities(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
     let lacks = cx.state.missing_majorities(LogIndex::new(index));
     lacks.filter(|(old, new)| *old || *new)
@@ -378,7 +381,7 @@ fn render_row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html 
         Slot::Compacted => Html::default(),
         Slot::Missing => html! {
             <rect class="lm-slot" x={px(window.x(index) + 1.5)}
-                y={px(window.cell.0)} width={window.width()}
+                y={px(window.cell.0)} width={window.cell_width()}
                 height={px(window.cell.1)} rx="3" />
         },
     };
@@ -449,9 +452,10 @@ fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html 
             data-store={store.id.get().to_string()} data-index={index.to_string()}
             data-term={entry.term.get().to_string()} data-committed={bool_attr(committed)}>
             <rect x={px(window.x(index) + 1.5)} y={px(window.cell.0)}
-                width={window.width()} height={px(window.cell.1)} rx="3" />
+                width={window.cell_width()} height={px(window.cell.1)} rx="3" />
             <text x={px(window.x(index) + 13.0)} y={window.baseline()}>
-                // Beside a value, the number could be an index. Three digits leave no space.
+                // Prefix the term with "T" next to a value, so that it is not mistaken for an
+                // index. A three-digit term leaves no room for the prefix.
                 if window.column > CELL_WIDTH && entry.term.get() < 100 {
                     <tspan class="lm-t">{ "T" }</tspan>
                 }
@@ -477,13 +481,13 @@ fn render_commit_line(window: &Window, store: &StoreFrame) -> Html {
     html! { <path class="lm-commit" d={format!("M{} {}V{}", px(x), px(from), px(to))} /> }
 }
 
-/// What the leader knows of this store's log: `match` as a dot, `next` as a chevron.
+/// Renders the leader's progress for this store: `match` as a dot and `next` as a chevron.
 fn render_progress(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let known = cx
         .state
         .leader()
         .filter(|leader| leader.id != store.id && leader.role == Role::Leader)
-        // The leader no longer tracks removed members, and reports no fact about it.
+        // The leader stops tracking a removed member, but emits no event when it does.
         .filter(|_| cx.state.is_member(store.id))
         .and_then(|leader| leader.progress.iter().find(|(id, ..)| *id == store.id));
     // A new leader does not know `match` yet.
@@ -497,7 +501,7 @@ fn render_progress(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> 
         (LEFT_MARGIN + (column + 0.5) * window.column).max(LEFT_MARGIN - 6.0)
     };
     let (from, to) = (middle(*matched), middle(*next));
-    let dot = window.shows(matched.get()).then(|| {
+    let dot = window.is_visible(matched.get()).then(|| {
         html! { <circle class="lm-match" cx={px(from)} cy={px(y)} r="2.8" /> }
     });
     html! {

@@ -23,7 +23,7 @@ use crate::{
 
 /// The y coordinate of cluster-wide marks, above the lanes.
 const CLUSTER_MARK_Y: f64 = 25.0;
-/// The width of the disc of a moment, in pixels.
+/// The diameter of the disc that marks a key moment, in pixels.
 const DISC_WIDTH: f64 = 18.0;
 
 /// The position and icon of an event's mark.
@@ -33,17 +33,18 @@ struct Mark {
     icon_name: &'static str,
 }
 
-/// The visible marks. Dark ones are actions of the user.
-pub(super) fn marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
+/// Renders the marks in the visible time range. User actions are drawn dark.
+pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let marks = cx.state.timeline.marks().iter();
-    let visible = marks.filter(|line| view.shows(line.at) && !cx.state.reveals_bug(&line.what));
+    let visible = marks.filter(|line| view.is_drawn(line.at) && !cx.state.reveals_bug(&line.what));
     visible
         .filter_map(|line| render_mark(cx, view, line))
         .collect()
 }
 
-/// The numbered key moments of a run of the user's servers. Red ones contradict each other.
-pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
+/// Renders the numbered key moments in a run of the user's servers. Moments that contradict each
+/// other are red.
+pub(super) fn render_key_moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
@@ -67,7 +68,7 @@ pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
             </g>
         })
     };
-    let visible = moments.rev().filter(|moment| view.shows(moment.at));
+    let visible = moments.rev().filter(|moment| view.is_drawn(moment.at));
     visible.filter_map(moment).collect()
 }
 

@@ -25,8 +25,8 @@ use crate::{
 const LOG_COLUMNS: u64 = 16;
 
 /// Renders the dock.
-pub fn dock(cx: ViewContext<'_>) -> Html {
-    let folded = cx.state.is_folded();
+pub fn render_dock(cx: ViewContext<'_>) -> Html {
+    let folded = cx.state.is_dock_collapsed();
     let lanes = cx.state.stores().len();
     let (panel, controls) = match cx.state.dock.panel {
         Panel::Client => {
@@ -36,9 +36,9 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
                 html! { <>{ render_note(cx.t("client-sub")) }{ workload }</> },
             )
         }
-        Panel::Events => (feed::feed(cx), feed::controls(cx)),
+        Panel::Events => (feed::render_feed(cx), feed::render_filters(cx)),
         Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => {
-            (lanes::lanes(cx), lanes::controls(cx))
+            (lanes::render_lanes(cx), lanes::render_controls(cx))
         }
     };
     let fold = cx.t(if folded { "dock-open" } else { "dock-fold" });
@@ -46,7 +46,7 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
         <section id="dock" class={classes!("dock", folded.then_some("is-folded"))}
             data-testid="dock" data-folded={bool_attr(folded)} aria-label={cx.t("dock-label")}
             style={format!("--lanes:{lanes};--lane:{}px;--load:{}px", px(log::row_height(cx)),
-                px(load::height(cx)))}>
+                px(load::graphs_height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
                     { render_tabs(cx) }
@@ -56,12 +56,12 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
             </div>
             <div class="dk-log">
                 <div class="dk-head">
-                    { log::header(cx, LOG_COLUMNS) }
+                    { log::render_header(cx, LOG_COLUMNS) }
                     <button type="button" class="ib sm dk-fold" data-testid="dock-fold"
                         aria-expanded={bool_attr(!folded)} aria-label={fold.clone()} title={fold}
                         onclick={cx.on(DockMsg::Fold(!folded))}>{ icon("chevron") }</button>
                 </div>
-                if !folded { { log::matrix(cx, LOG_COLUMNS) } }
+                if !folded { { log::render_matrix(cx, LOG_COLUMNS) } }
             </div>
         </section>
     }
@@ -94,5 +94,9 @@ fn render_note(text: String) -> Html {
 }
 
 fn client_panel(cx: ViewContext<'_>) -> Html {
-    html! { <div class="dk-body">{ client::client(cx) }{ operations::operations(cx) }</div> }
+    html! {
+        <div class="dk-body">
+            { client::render_client_form(cx) }{ operations::render_operations(cx) }
+        </div>
+    }
 }

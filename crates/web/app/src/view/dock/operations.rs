@@ -22,8 +22,8 @@ use crate::{
 /// Maximum number of characters shown of a scan result.
 const MAX_SCAN_CHARS: usize = 4_000;
 
-/// The list, newest first.
-pub fn operations(cx: ViewContext<'_>) -> Html {
+/// Renders the client's operations, newest first.
+pub fn render_operations(cx: ViewContext<'_>) -> Html {
     let operations = cx
         .state
         .frame
@@ -65,7 +65,7 @@ fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
     }
 }
 
-/// When the operation started, which store got it, and how often it was sent.
+/// Describes when the operation started, which store received it, and how many times it was sent.
 fn operation_details(cx: ViewContext<'_>, op: &OperationFrame) -> String {
     let when = format!("{} s", seconds(op.submitted.get()));
     let asked = cx.state.operation_detail(op);

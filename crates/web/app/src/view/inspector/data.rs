@@ -8,28 +8,28 @@ use crate::{
     view::{
         context::ViewContext,
         inspector::{
-            fields::heading,
-            list::{column, list},
+            fields::render_heading,
+            list::{column_header, render_virtual_list},
             render_no_peer, shown_peer,
         },
     },
 };
 
 /// Renders the *Data* tab.
-pub fn data(cx: ViewContext<'_>, view: &StoreView) -> Html {
+pub fn render_data_tab(cx: ViewContext<'_>, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
         return render_no_peer(cx);
     };
     let head = html! {
         <div class="vl-head kv-row" role="row">
-            { column(cx, "column-key", "") }{ column(cx, "column-value", "") }
+            { column_header(cx, "column-key", "") }{ column_header(cx, "column-value", "") }
         </div>
     };
     let note = cx.tr("data-note", [("index", peer.applied.to_string().into())]);
     if peer.data.is_empty() {
         return html! {
             <>
-                { heading(cx.t("heading-data"), note) }
+                { render_heading(cx.t("heading-data"), note) }
                 <p class="empty">{ cx.t("data-empty") }</p>
             </>
         };
@@ -50,8 +50,8 @@ pub fn data(cx: ViewContext<'_>, view: &StoreView) -> Html {
     };
     html! {
         <>
-            { heading(cx.t("heading-data"), note) }
-            { list(cx, "pair-list", peer.data.len(), head, pair) }
+            { render_heading(cx.t("heading-data"), note) }
+            { render_virtual_list(cx, "pair-list", peer.data.len(), head, pair) }
             if peer.data_len > peer.data.len() as u64 {
                 <p class="vl-foot">
                     { cx.tr("data-more", [

@@ -10,11 +10,11 @@ use crate::{
 
 /// A name-value pair.
 pub struct Field {
-    /// Its id in attributes.
+    /// The field's id, used in HTML attributes.
     pub id: &'static str,
     /// The locale key of the name.
     pub key: &'static str,
-    /// The value in attributes.
+    /// The plain-text value, used in HTML attributes.
     pub value: String,
     /// The value as HTML.
     pub shown: Html,
@@ -80,11 +80,11 @@ impl Field {
 }
 
 /// Fields in two columns, or in one column if `single_column` is set.
-pub fn fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
+pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
     let line = |field: Field| {
         html! {
             <div data-testid="field" data-field={field.id} data-value={field.value}>
-                <dt>{ explanation::term(cx, field.key) }</dt>
+                <dt>{ explanation::explained_term(cx, field.key) }</dt>
                 <dd>
                     if let Some(topic) = field.topic {
                         <button type="button" class="why-ask" title={cx.t("why-ask")}
@@ -105,6 +105,6 @@ pub fn fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Htm
 }
 
 /// A heading with a note at its right end.
-pub fn heading(text: String, note: String) -> Html {
+pub fn render_heading(text: String, note: String) -> Html {
     html! { <h3>{ text }<span class="note">{ note }</span></h3> }
 }

@@ -28,7 +28,7 @@ pub fn visible_range(count: usize, scroll: f64) -> Range<usize> {
 }
 
 /// A list of `count` rows with equal heights. `row` renders the row at a position.
-pub fn list(
+pub fn render_virtual_list(
     cx: ViewContext<'_>,
     id: &'static str,
     count: usize,
@@ -42,8 +42,8 @@ pub fn list(
             list.map_or(0.0, |list| f64::from(list.scroll_top())),
         ))
     });
-    // Browsers keep the scroll position of an element. The new key makes another list start at its
-    // top.
+    // Browsers preserve an element's scroll position. A key per list replaces the element, so that
+    // a different list starts at the top.
     let region = cx.state.region().map(|region| region.id);
     let key = format!("{id} {:?} {region:?}", cx.state.selected);
     let above = range.start as f64 * ROW_HEIGHT;
@@ -61,8 +61,8 @@ pub fn list(
 }
 
 /// The header of a column.
-pub fn column(cx: ViewContext<'_>, key: &'static str, class: &'static str) -> Html {
-    html! { <span role="columnheader" {class}>{ explanation::term(cx, key) }</span> }
+pub fn column_header(cx: ViewContext<'_>, key: &'static str, class: &'static str) -> Html {
+    html! { <span role="columnheader" {class}>{ explanation::explained_term(cx, key) }</span> }
 }
 
 #[cfg(test)]
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn window_covers_only_rows_near_viewport() {
+    fn visible_range_covers_only_rows_near_viewport() {
         assert_eq!(visible_range(10, 0.0), 0..10);
         assert_eq!(visible_range(1_000, 0.0), 0..48);
         let far = visible_range(1_000, 500.0 * ROW_HEIGHT);

@@ -19,27 +19,27 @@ use crate::{
         context::{ViewContext, bool_attr, term_pill},
         icons::icon,
         inspector::{
-            list::{column, list},
+            list::{column_header, render_virtual_list},
             render_no_peer, shown_peer,
         },
     },
 };
 
 /// Renders the *Log* tab.
-pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
+pub fn render_log_tab(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
         return render_no_peer(cx);
     };
     let head = html! {
         <div class="vl-head lg-row" role="row">
-            { column(cx, "column-index", "") }{ column(cx, "column-term", "") }
-            { column(cx, "column-entry", "") }{ column(cx, "column-held", "n") }
+            { column_header(cx, "column-index", "") }{ column_header(cx, "column-term", "") }
+            { column_header(cx, "column-entry", "") }{ column_header(cx, "column-held", "n") }
         </div>
     };
     let count = peer.log.len();
     html! {
         <>
-            { list(cx, "log-list", count, head, |at| {
+            { render_virtual_list(cx, "log-list", count, head, |at| {
                 render_entry(cx, (store, peer), &peer.log[count - 1 - at])
             }) }
             <p class="vl-foot" data-testid="log-truncated"
@@ -129,7 +129,7 @@ fn render_replication_status(
             .peer(id)
             .is_some_and(|one| voters.contains(&one.store))
     };
-    // The leader's own disk counts, but the leader does not track itself.
+    // The leader counts its own persisted log, but has no progress entry for itself.
     let is_other = |known: &&ProgressView| known.peer != peer.peer && votes(known.peer);
     let others = peer.progress.iter().filter(is_other);
     let voters = others.clone().count() + 1;

@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// Renders the inspector.
-pub fn inspector(cx: ViewContext<'_>) -> Html {
+pub fn render_inspector(cx: ViewContext<'_>) -> Html {
     let Some(id) = cx.state.selected else {
         return html! {
             <aside class="insp" aria-label={cx.t("inspector-label")}>
@@ -139,13 +139,13 @@ fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         .as_deref()
         .filter(|view| view.store == store.id);
     let content = match (inspector.tab, view) {
-        (Tab::Store, view) => store::store(cx, store, view),
-        (Tab::Storage, view) => storage::storage(cx, store, view),
+        (Tab::Store, view) => store::render_store_tab(cx, store, view),
+        (Tab::Storage, view) => storage::render_storage_tab(cx, store, view),
         // A store that is down does not respond.
         (Tab::Raft | Tab::Log | Tab::Data, None) if inspector.error.is_some() => Html::default(),
-        (Tab::Raft, view) => raft::raft(cx, store, view),
-        (Tab::Log, Some(view)) => log::log(cx, store, view),
-        (Tab::Data, Some(view)) => data::data(cx, view),
+        (Tab::Raft, view) => raft::render_raft_tab(cx, store, view),
+        (Tab::Log, Some(view)) => log::render_log_tab(cx, store, view),
+        (Tab::Data, Some(view)) => data::render_data_tab(cx, view),
         (Tab::Log | Tab::Data, None) => render_placeholder(),
     };
     html! {
@@ -160,8 +160,8 @@ fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 /// The store or region commands below the tabs.
 fn render_footer(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     match cx.state.inspector.tab {
-        Tab::Store => command_buttons::store_commands(cx, store),
-        Tab::Raft => command_buttons::region_commands(cx, store),
+        Tab::Store => command_buttons::render_store_commands(cx, store),
+        Tab::Raft => command_buttons::render_region_commands(cx, store),
         Tab::Log | Tab::Storage | Tab::Data => Html::default(),
     }
 }

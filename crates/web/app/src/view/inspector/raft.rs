@@ -16,7 +16,7 @@ use crate::{
         context::{ViewContext, bool_attr, term_pill},
         explanation,
         inspector::{
-            fields::{Field, fields, heading},
+            fields::{Field, render_fields, render_heading},
             render_no_peer, render_placeholder, shown_peer,
         },
         ruler::format_key_range,
@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// Renders the *Raft* tab.
-pub fn raft(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
+pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let Some(view) = view else {
         return render_placeholder();
     };
@@ -33,27 +33,27 @@ pub fn raft(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -
     };
     html! {
         <>
-            { heading(cx.t("heading-peer"), String::new()) }
-            { fields(cx, false, state_fields(cx, store, peer)) }
-            // Both are only in memory.
+            { render_heading(cx.t("heading-peer"), String::new()) }
+            { render_fields(cx, false, state_fields(cx, store, peer)) }
+            // Progress and votes are volatile, so a store that is down has neither.
             if is_alive(&store.life) {
                 { render_progress(cx, store, peer) }
                 { render_votes(cx, store, peer) }
             }
-            { heading(cx.t("heading-region"), peer.region.id.to_string()) }
-            { fields(cx, true, region_fields(cx, peer)) }
-            { heading(cx.t("heading-apply"), String::new()) }
-            { fields(cx, false, apply_fields(cx, peer)) }
+            { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
+            { render_fields(cx, true, region_fields(cx, peer)) }
+            { render_heading(cx.t("heading-apply"), String::new()) }
+            { render_fields(cx, false, apply_fields(cx, peer)) }
         </>
     }
 }
 
-fn store_of(region: &Region, peer: Option<PeerId>) -> Option<StoreId> {
+fn store_of_peer(region: &Region, peer: Option<PeerId>) -> Option<StoreId> {
     region.peer(peer?).map(|peer| peer.store)
 }
 
 fn render_store_name(region: &Region, peer: Option<PeerId>, none: String) -> Html {
-    match store_of(region, peer) {
+    match store_of_peer(region, peer) {
         Some(store) => html! { { store.to_string() } },
         None => html! { <small>{ none }</small> },
     }
@@ -90,7 +90,7 @@ fn state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec
         Field::with_html(
             "vote",
             "field-vote",
-            &store_id_attr(store_of(region, hard.vote)),
+            &store_id_attr(store_of_peer(region, hard.vote)),
             render_store_name(region, hard.vote, cx.t("nobody")),
         )
         .with_why_topic(WhyTopic::Vote(store)),
@@ -104,7 +104,7 @@ fn state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec
         Field::with_html(
             "leader",
             "field-leader",
-            &store_id_attr(store_of(region, peer.leader)),
+            &store_id_attr(store_of_peer(region, peer.leader)),
             render_store_name(region, peer.leader, cx.t("nobody")),
         ),
         Field::plain("commit", "field-commit", &hard.commit)
@@ -194,7 +194,7 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
     let mut all: Vec<&ProgressView> = others.chain([&own]).collect();
     small_sort::sort_by_key(&mut all, |known| known.peer);
     let row = |known: &ProgressView| {
-        let store = store_of(&peer.region, Some(known.peer));
+        let store = store_of_peer(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;
         let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
         let (class, text) = match own {
@@ -214,16 +214,16 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
     };
     html! {
         <>
-            { heading(
+            { render_heading(
                 cx.t("heading-progress"),
                 describe_quorum(cx, leader, "progress-quorum"),
             ) }
             <table class="tbl">
                 <thead><tr>
-                    <th>{ explanation::term(cx, "column-store") }</th>
-                    <th>{ explanation::term(cx, "column-state") }</th>
-                    <th class="n">{ explanation::term(cx, "log-match") }</th>
-                    <th class="n">{ explanation::term(cx, "log-next") }</th>
+                    <th>{ explanation::explained_term(cx, "column-store") }</th>
+                    <th>{ explanation::explained_term(cx, "column-state") }</th>
+                    <th class="n">{ explanation::explained_term(cx, "log-match") }</th>
+                    <th class="n">{ explanation::explained_term(cx, "log-next") }</th>
                 </tr></thead>
                 <tbody>{ for all.into_iter().map(row) }</tbody>
             </table>
@@ -271,7 +271,7 @@ fn render_votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Htm
         let vote = peer
             .votes
             .iter()
-            .find(|(from, _)| store_of(&peer.region, Some(*from)) == Some(voter))
+            .find(|(from, _)| store_of_peer(&peer.region, Some(*from)) == Some(voter))
             .map(|(_, granted)| *granted);
         let own = voter == store.id;
         let (class, key) = match vote {
@@ -291,7 +291,7 @@ fn render_votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Htm
     };
     html! {
         <>
-            { heading(
+            { render_heading(
                 cx.tr(heading_key, [("term", term.get().to_string().into())]),
                 describe_quorum(cx, store, "votes-needed"),
             ) }

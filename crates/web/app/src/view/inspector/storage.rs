@@ -1,4 +1,4 @@
-//! The actual rows on the store's disk.
+//! The *Storage* tab: the raw rows on a store's disk.
 
 use protocol::DiskKind;
 use types::{
@@ -14,15 +14,19 @@ use crate::{
     view::{
         context::ViewContext,
         inspector::{
-            fields::{Field, fields, heading},
-            list::{column, list},
+            fields::{Field, render_fields, render_heading},
+            list::{column_header, render_virtual_list},
             render_placeholder, shown_peer,
         },
     },
 };
 
 /// Renders the *Storage* tab.
-pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
+pub fn render_storage_tab(
+    cx: ViewContext<'_>,
+    store: &StoreFrame,
+    view: Option<&StoreView>,
+) -> Html {
     let rows = cx
         .state
         .inspector
@@ -54,17 +58,18 @@ pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>
     });
     let head = html! {
         <div class="vl-head st-row" role="row">
-            { column(cx, "column-key", "") }{ column(cx, "column-meaning", "") }
-            { column(cx, "column-bytes", "n") }
+            { column_header(cx, "column-key", "") }{ column_header(cx, "column-meaning", "") }
+            { column_header(cx, "column-bytes", "n") }
         </div>
     };
     html! {
         <>
-            { heading(cx.t("heading-disk"), place) }
-            { fields(cx, false, top) }
+            { render_heading(cx.t("heading-disk"), place) }
+            { render_fields(cx, false, top) }
             { render_states(cx, rows) }
-            { heading(cx.t("heading-rows"), cx.t("rows-note")) }
-            { list(cx, "row-list", rows.rows.len(), head, |at| render_row(&rows.rows[at])) }
+            { render_heading(cx.t("heading-rows"), cx.t("rows-note")) }
+            { render_virtual_list(cx, "row-list", rows.rows.len(), head,
+                |at| render_row(&rows.rows[at])) }
         </>
     }
 }
@@ -106,7 +111,7 @@ fn render_states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     };
     html! {
         <>
-            { heading(cx.t("heading-states"), shown.to_string()) }
+            { render_heading(cx.t("heading-states"), shown.to_string()) }
             <div class="st-states" tabindex="0">{ for found.map(state) }</div>
         </>
     }
@@ -162,7 +167,7 @@ fn is_tombstone(fields: &[RowField]) -> bool {
     state.is_some_and(|field| field.value == tombstone)
 }
 
-/// The index of the last entry in a run of entries.
+/// The last index of a row that represents consecutive log entries.
 fn last_index(fields: &[RowField]) -> Option<u64> {
     fields
         .iter()
@@ -175,7 +180,7 @@ fn last_index(fields: &[RowField]) -> Option<u64> {
 
 fn format_fields(fields: &[RowField]) -> String {
     let value = |field: &RowField| format!("{} {}", field.name, format_value(field));
-    // Leaves out the fields that the meaning contains already.
+    // For a range of entries, omit the indexes, which the row's description already shows.
     let is_extra = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
     let run = fields.iter().any(|field| field.name == "first_index");
     fields

@@ -17,13 +17,13 @@ use crate::{
         context::{ViewContext, term_pill},
         icons::{icon, role_icon},
         injected_bugs,
-        inspector::fields::{Field, fields, heading},
+        inspector::fields::{Field, render_fields, render_heading},
         ruler::format_key_range,
     },
 };
 
 /// Renders the *Store* tab.
-pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
+pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let life = cx.state.process_state(store.id);
     let life = life.unwrap_or_else(|| store.life.clone());
     let life = Field::with_html(
@@ -55,9 +55,9 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
     ));
     html! {
         <>
-            { heading(cx.t("heading-store"), String::new()) }
-            { fields(cx, false, list) }
-            { heading(cx.t("heading-regions"), region_counts(cx, store)) }
+            { render_heading(cx.t("heading-store"), String::new()) }
+            { render_fields(cx, false, list) }
+            { render_heading(cx.t("heading-regions"), format_region_counts(cx, store)) }
             if let Some(view) = view { { render_regions(cx, store, view) } }
             { injected_bugs::bug_select(cx, store, "inspector-rules") }
             { render_hashes(cx, store) }
@@ -65,8 +65,9 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
     }
 }
 
-/// Empty for a store that is down and has reported no peer: its disk may still hold some.
-fn region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
+/// Formats how many regions the store hosts and leads. Returns an empty string if the store is down
+/// and has reported no peers, because its disk may still hold some.
+fn format_region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
     let regions = cx.state.regions_on(store);
     if regions.is_empty() && !is_alive(&store.life) {
         return String::new();
@@ -81,7 +82,7 @@ fn region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
     )
 }
 
-/// Every peer of the store. A click shows the peer's region.
+/// Renders the list of the store's peers. Clicking a peer shows its region.
 fn render_regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let row = |peer: &PeerView| {
         let id = peer.region.id;
@@ -145,8 +146,8 @@ fn render_hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     ));
     html! {
         <>
-            { heading(cx.t("heading-hashes"), format!("{} s", seconds(hashes.now.get()))) }
-            { fields(cx, true, list) }
+            { render_heading(cx.t("heading-hashes"), format!("{} s", seconds(hashes.now.get()))) }
+            { render_fields(cx, true, list) }
         </>
     }
 }

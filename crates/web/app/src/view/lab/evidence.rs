@@ -1,27 +1,29 @@
-//! The facts of the steps: in the card, above the timeline, and at the servers on the stage.
+//! Renders the evidence for each step of a failing run: in the run's card, above the timeline, and
+//! next to the servers on the stage.
 
 use lab_protocol::view::{Fact, Run, Span, Step};
 use types::{id::StoreId, raft::Term};
 use yew::prelude::*;
 
 use super::{
-    render_each,
+    localized_context, render_each,
     run::{seek_button, step_class},
-    text_element, translate, translated, with_texts,
+    text_element, translate, translated_element,
 };
 use crate::{
     i18n::Arg,
     view::context::{ViewContext, term_class},
 };
 
-pub(super) fn facts(cx: ViewContext<'_>, step: &Step) -> Html {
+pub(super) fn render_facts(cx: ViewContext<'_>, step: &Step) -> Html {
     let Some(evidence) = &step.evidence else {
         return Html::default();
     };
     let row = |fact: &Fact| {
         html! {
             <div class={fact.is_subject.then_some("is-subject")}>
-                { translated(cx, "dt", &fact.name) }<dd>{ render_spans(cx, &fact.spans) }</dd>
+                { translated_element(cx, "dt", &fact.name) }
+                <dd>{ render_spans(cx, &fact.spans) }</dd>
             </div>
         }
     };
@@ -43,10 +45,12 @@ fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
         }
     };
     render_each(spans, &|span| match span {
-        Span::Plain(text) => translated(cx, "span", text),
-        Span::Strong(text) => translated(cx, "strong", text),
+        Span::Plain(text) => translated_element(cx, "span", text),
+        Span::Strong(text) => translated_element(cx, "strong", text),
         Span::Role(old, new) => {
-            html! { <span>{ translate(cx, old) + " → " }{ translated(cx, "b", new) }</span> }
+            html! {
+                <span>{ translate(cx, old) + " → " }{ translated_element(cx, "b", new) }</span>
+            }
         }
         Span::Field {
             name,
@@ -62,7 +66,7 @@ fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
         },
         Span::Entries(before, ranges) => html! {
             <span class="own-runs">
-                { before.as_ref().map(|before| translated(cx, "span", before)) }
+                { before.as_ref().map(|before| translated_element(cx, "span", before)) }
                 { render_each(ranges, &entries) }
             </span>
         },
@@ -70,16 +74,16 @@ fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
 }
 
 /// The run on the stage, and its steps that have evidence, each with its number.
-fn staged_run(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
+fn shown_run_and_steps(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
     let run = cx.state.lab.run().filter(|run| run.now_us.is_some())?;
     let steps = (1..).zip(&run.card.steps);
     let steps = steps.filter(|(_, step)| step.evidence.is_some());
     Some((run, steps.collect()))
 }
 
-/// The steps from left to right, above the timeline.
-pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
-    let (run, steps) = staged_run(cx).filter(|(_, steps)| !steps.is_empty())?;
+/// Renders the evidence for each step side by side, above the timeline.
+pub(super) fn render_step_details(cx: ViewContext<'_>) -> Option<Html> {
+    let (run, steps) = shown_run_and_steps(cx).filter(|(_, steps)| !steps.is_empty())?;
     let close_up = |&(number, step): &(usize, &Step)| {
         let (server, evidence) = (step.server?, step.evidence.as_ref()?);
         let is_now = step.us == run.now_us;
@@ -97,7 +101,7 @@ pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
         Some(html! {
             <li class={step_class(step, is_now.then_some("is-now"))}>
                 { seek_button(cx, (None, Some("own-close-up")), step, is_now, head) }
-                { facts(cx, step) }
+                { render_facts(cx, step) }
             </li>
         })
     };
@@ -110,12 +114,12 @@ pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
     })
 }
 
-/// The notes in the card of a server: its persisted values that differ from those in memory, and
-/// its steps while the stage shows one of the steps.
+/// Renders the notes on a server's card: persisted values that differ from those in memory and,
+/// while the stage is at one of the run's steps, the steps that involve this server.
 #[must_use]
-pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
-    let cx = with_texts(cx)?;
-    let (run, mut steps) = staged_run(cx)?;
+pub fn render_store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
+    let cx = localized_context(cx)?;
+    let (run, mut steps) = shown_run_and_steps(cx)?;
     let is_here = |server: u32| u64::from(server) == store.get();
     let is_at_step = steps.iter().any(|(_, step)| step.us == run.now_us);
     steps.retain(|(_, step)| is_at_step && step.server.is_some_and(is_here));
@@ -127,7 +131,7 @@ pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
         html! {
             <span {class}>
                 { text_element("i", number.to_string()) }
-                { label.map(|label| translated(cx, "span", label)) }
+                { label.map(|label| translated_element(cx, "span", label)) }
             </span>
         }
     };

@@ -1,9 +1,9 @@
-//! The layout of the route. While a run is open, the stage and the timeline are next to the page.
+//! The layout of *Run your own Raft*. An open run adds the stage and the timeline beside the page.
 
 use protocol::Goal;
 use yew::prelude::*;
 
-use super::{evidence::close_ups, page, with_texts};
+use super::{evidence::render_step_details, localized_context, render_page};
 use crate::{
     commands,
     i18n::verdicts,
@@ -19,11 +19,12 @@ use crate::{
     },
 };
 
-/// The speeds that have a button. Most of what explains a run happens within milliseconds.
+/// The speeds that have a button, in thousandths of real time. They include a very slow one,
+/// because the relevant events are often milliseconds apart.
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// How many entries of each log are shown.
 const LOG_COLUMNS: u64 = 9;
-/// The buttons for the selected server. A lab has only the first three.
+/// The commands for the selected server. Runs without regions offer only the first three.
 static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
     &commands::ISOLATE,
     &commands::CRASH,
@@ -33,7 +34,7 @@ static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
     &commands::REMOVE_PEER,
 ];
 
-/// The row that opens *Run your own Raft*.
+/// Renders the button that opens *Run your own Raft*.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
     html! {
         <button type="button" class="wl-row" data-testid="own-raft-open"
@@ -45,11 +46,11 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Renders the route.
-pub fn route(cx: ViewContext<'_>) -> Html {
+/// Renders the *Run your own Raft* route.
+pub fn render_route(cx: ViewContext<'_>) -> Html {
     let back = cx.t("past-close");
-    let lab = with_texts(cx);
-    let watches = lab.is_some() && cx.state.shows_watched();
+    let lab = localized_context(cx);
+    let watches = lab.is_some() && cx.state.shows_watched_run();
     let role = if watches { "complementary" } else { "main" };
     let offline = || html! { { cx.t("own-raft-offline") } };
     html! {
@@ -67,14 +68,14 @@ pub fn route(cx: ViewContext<'_>) -> Html {
                 { topbar::settings_button(cx) }
             </header>
             <div id="own-raft" {role}>
-                { lab.map(page).or_else(|| cx.lab.has_failed.then(offline)) }
+                { lab.map(render_page).or_else(|| cx.lab.has_failed.then(offline)) }
             </div>
             if watches {
                 // Only TinyKV has a key space.
-                if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
-                { stage::stage(cx) }
+                if cx.state.scheduler_status().is_some() { { ruler::render_key_space(cx) } }
+                { stage::render_stage(cx) }
                 { render_server_controls(cx) }
-                <div id="own-evidence">{ lab.and_then(close_ups) }</div>
+                <div id="own-evidence">{ lab.and_then(render_step_details) }</div>
                 { render_timeline(cx) }
             }
         </div>
@@ -87,11 +88,11 @@ fn render_server_controls(cx: ViewContext<'_>) -> Html {
         .state
         .watched
         .as_ref()
-        .filter(|_| cx.state.acts_on_own_servers())
+        .filter(|_| cx.state.can_act_on_own_servers())
     else {
         return Html::default();
     };
-    let has_regions = cx.state.scheduler().is_some();
+    let has_regions = cx.state.scheduler_status().is_some();
     let on_server = |store| {
         let commands = &SERVER_COMMANDS[..if has_regions {
             SERVER_COMMANDS.len()
@@ -147,12 +148,12 @@ fn render_playback_controls(cx: ViewContext<'_>) -> Html {
                 { topbar::play_button(cx) }
                 { step("past-forward", "step", "past-forward", Goal::Forward) }
                 if cx.state.window.small {
-                    { topbar::speed_button(cx) }
+                    { topbar::speed_cycle_button(cx) }
                 } else {
                     { topbar::speed_buttons(cx, &SPEEDS) }
                 }
             </div>
-            { topbar::clock(cx) }
+            { topbar::render_clock(cx) }
         </>
     }
 }
@@ -165,14 +166,14 @@ fn render_timeline(cx: ViewContext<'_>) -> Html {
             style={format!("--lanes:{stores};--lane:{}px", px(log::row_height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
-                    <b>{ cx.t("timeline-title") }</b>{ lanes::controls(cx) }
+                    <b>{ cx.t("timeline-title") }</b>{ lanes::render_controls(cx) }
                 </div>
-                { lanes::lanes(cx) }
+                { lanes::render_lanes(cx) }
             </div>
             if !cx.state.window.small {
                 <div class="dk-log">
-                    <div class="dk-head">{ log::header(cx, LOG_COLUMNS) }</div>
-                    { log::matrix(cx, LOG_COLUMNS) }
+                    <div class="dk-head">{ log::render_header(cx, LOG_COLUMNS) }</div>
+                    { log::render_matrix(cx, LOG_COLUMNS) }
                 </div>
             }
         </section>

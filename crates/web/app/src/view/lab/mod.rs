@@ -15,27 +15,27 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 pub use self::{
-    evidence::store_notes,
-    layout::{open_button, route},
+    evidence::render_store_notes,
+    layout::{open_button, render_route},
 };
 use crate::{
     platform::browser,
     update::{LabMsg, Msg},
-    view::{button::labeled_button, context::ViewContext, finder::with_code_spans, icons::icon},
+    view::{button::labeled_button, context::ViewContext, finder::render_code_spans, icons::icon},
 };
 
-/// The context with the texts of this route, or `None` until they have loaded.
-fn with_texts(cx: ViewContext<'_>) -> Option<ViewContext<'_>> {
+/// Returns `cx` with the lab page's translations, or `None` until they have loaded.
+fn localized_context(cx: ViewContext<'_>) -> Option<ViewContext<'_>> {
     let locale = cx.lab.locale.as_ref()?;
     Some(ViewContext { locale, ..cx })
 }
 
-fn page(cx: ViewContext<'_>) -> Html {
+fn render_page(cx: ViewContext<'_>) -> Html {
     let name = cx.state.lab.page_name();
     let content = match &cx.state.lab.view.page {
-        Page::Start => start::start(cx),
-        Page::Tests(tests) => tests::tests(cx, tests),
-        Page::Run(run) => run::run(cx, run),
+        Page::Start => start::render_start_page(cx),
+        Page::Tests(tests) => tests::render_tests_page(cx, tests),
+        Page::Run(run) => run::render_run_page(cx, run),
     };
     html! {
         // Inside a section, a header is not the banner landmark of the page.
@@ -54,14 +54,14 @@ fn text_element(tag: &'static str, text: String) -> Html {
     html! { <@{tag}>{ text }</@> }
 }
 
-fn translated(cx: ViewContext<'_>, tag: &'static str, text: &Text) -> Html {
+fn translated_element(cx: ViewContext<'_>, tag: &'static str, text: &Text) -> Html {
     text_element(tag, translate(cx, text))
 }
 
-/// A paragraph with `code` spans, or nothing without a text.
-fn paragraph(cx: ViewContext<'_>, class: &'static str, text: Option<&Text>) -> Html {
+/// Renders a paragraph with `code` spans, or nothing if `text` is missing or empty.
+fn render_paragraph(cx: ViewContext<'_>, class: &'static str, text: Option<&Text>) -> Html {
     let text = text.map(|text| translate(cx, text)).unwrap_or_default();
-    html! { if !text.is_empty() { <p {class}>{ with_code_spans(&text) }</p> } }
+    html! { if !text.is_empty() { <p {class}>{ render_code_spans(&text) }</p> } }
 }
 
 /// Draws each item. Unlike an iterator chain, this is compiled only once per item type.
@@ -86,7 +86,8 @@ fn file_button(cx: ViewContext<'_>, key: &str) -> Html {
         if let Some(files) = browser::chosen_files(&event) {
             send.emit(Msg::Lab(LabMsg::Open(Some(Array::from(&files)))));
         }
-        // Otherwise the next build with the same name would fire no change event.
+        // Clear the field, or choosing a rebuilt file with the same name would fire no change
+        // event.
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
             field.set_value("");
         }
@@ -99,7 +100,7 @@ fn file_button(cx: ViewContext<'_>, key: &str) -> Html {
     }
 }
 
-fn file_status(cx: ViewContext<'_>) -> Html {
+fn render_file_status(cx: ViewContext<'_>) -> Html {
     match &cx.state.lab.view.file {
         None => Html::default(),
         Some(FileStatus::Opening(name)) => {
@@ -110,7 +111,8 @@ fn file_status(cx: ViewContext<'_>) -> Html {
             <p class="own-refused" role="alert" data-testid="own-refused">
                 { icon("warn") }
                 <span>
-                    { translated(cx, "b", title) }{ with_code_spans(&translate(cx, advice)) }
+                    { translated_element(cx, "b", title) }
+                    { render_code_spans(&translate(cx, advice)) }
                 </span>
             </p>
         },
@@ -121,7 +123,11 @@ fn busy_indicator(class: Option<&'static str>, text: String) -> Html {
     html! { <p {class} role="status">{ text }<progress aria-hidden="true"></progress></p> }
 }
 
-fn remark(cx: ViewContext<'_>, class: Option<&'static str>, remark: Option<&Remark>) -> Html {
+fn render_remark(
+    cx: ViewContext<'_>,
+    class: Option<&'static str>,
+    remark: Option<&Remark>,
+) -> Html {
     let Some(Remark { text, output }) = remark else {
         return Html::default();
     };
@@ -129,9 +135,9 @@ fn remark(cx: ViewContext<'_>, class: Option<&'static str>, remark: Option<&Rema
     html! { <p {class}>{ text }{ output.clone().map(|output| text_element("code", output)) }</p> }
 }
 
-fn quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
+fn render_quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
     let line = |line: &SourceLine| {
-        html! { <span class={line.is_marked.then_some("on")}>{ source_line(line) }</span> }
+        html! { <span class={line.is_marked.then_some("on")}>{ render_source_line(line) }</span> }
     };
     html! {
         <>
@@ -146,6 +152,6 @@ fn quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
     }
 }
 
-fn source_line(line: &SourceLine) -> Html {
+fn render_source_line(line: &SourceLine) -> Html {
     html! { <>{ text_element("i", line.number.to_string()) }{ line.text.clone() }</> }
 }

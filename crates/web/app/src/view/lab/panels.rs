@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    busy_indicator, command_button, file_button, paragraph, quote, render_each, run::seek_button,
-    source_line, stores, text_element, translated,
+    busy_indicator, command_button, file_button, render_each, render_paragraph, render_quote,
+    render_source_line, run::seek_button, stores, text_element, translated_element,
 };
 use crate::{
     i18n::format::{clip, seconds},
@@ -16,26 +16,27 @@ use crate::{
     view::{
         button::{button, icon_button},
         context::ViewContext,
-        finder::with_code_spans,
+        finder::render_code_spans,
         icons::icon,
     },
 };
 
 /// Characters shown of the command of a log entry.
 const MAX_COMMAND_CHARS: usize = 7;
-/// Each question with its name in tests and its locale key.
+/// The *Why?* topics, each with its `data-topic` value and its locale key.
 const TOPICS: [(Topic, &str, &str); 3] = [
     (Topic::Role, "role", "ask-role"),
     (Topic::Vote, "vote", "ask-vote"),
     (Topic::Commit, "commit", "ask-commit"),
 ];
 
-/// The key keeps the focus and the scroll position of a panel when others appear.
-pub(super) fn panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> Html {
+/// Renders a panel. It is keyed, so that it keeps its focus and scroll position when other panels
+/// appear.
+pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> Html {
     let (key, content) = match panel {
         Panel::Answer(one) => ("answer", render_answer(cx, one)),
-        Panel::Client(client) => ("client", stores::client(cx, client)),
-        Panel::Disk(disk) => ("disk", stores::disk(cx, disk)),
+        Panel::Client(client) => ("client", stores::render_client_panel(cx, client)),
+        Panel::Disk(disk) => ("disk", stores::render_disk_panel(cx, disk)),
         Panel::Fields(one) => ("fields", render_fields(cx, one, now_us)),
         Panel::Listing(one) => ("listing", render_listing(cx, one)),
         Panel::Faults(steps) => ("faults", render_faults(cx, steps)),
@@ -47,7 +48,7 @@ pub(super) fn panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> 
 }
 
 /// The *Why?* buttons. They stay visible while the panels scroll.
-pub(super) fn questions(cx: ViewContext<'_>, server: u32) -> Html {
+pub(super) fn render_why_buttons(cx: ViewContext<'_>, server: u32) -> Html {
     let question = |&(topic, name, key): &(Topic, &'static str, &str)| {
         html! {
             <button type="button" class="btn sm" data-testid="own-why" data-topic={name}
@@ -68,7 +69,7 @@ fn render_answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
         <section class="own-answer" data-testid="own-answer-why" tabindex="-1">
             <header>
                 { text_element("p", cx.tr("ask-at", [("time", seconds(answer.us).into())])) }
-                { translated(cx, "h2", &answer.summary) }
+                { translated_element(cx, "h2", &answer.summary) }
                 { icon_button(cx, "ib sm", "own-why-close", "x", close, Command::Why(None)) }
             </header>
             { render_events(cx, Some("own-reason"), &answer.reasons) }
@@ -88,8 +89,9 @@ fn render_events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) 
     let event = |step: &Step| {
         html! {
             <li class={step.is_selected.then_some("is-now")}>
-                { seek_button(cx, (None, id), step, false, translated(cx, "span", &step.title)) }
-                { step.quote.as_ref().map(|one| quote(cx, one)) }
+                { seek_button(cx, (None, id), step, false,
+                    translated_element(cx, "span", &step.title)) }
+                { step.quote.as_ref().map(|one| render_quote(cx, one)) }
                 if !step.lines.is_empty() {
                     <details>
                         <summary data-testid="own-evidence">
@@ -152,7 +154,9 @@ fn render_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
             <>
                 <button type="button" class={chosen.map(|_| "on")} data-testid="own-line"
                     data-line={line.number.to_string()}
-                    onclick={cx.on(Command::Guess(line.number))}>{ source_line(line) }</button>
+                    onclick={cx.on(Command::Guess(line.number))}>
+                    { render_source_line(line) }
+                </button>
                 { chosen.map(|one| render_guess(cx, one)) }
             </>
         }
@@ -179,8 +183,8 @@ fn render_guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
     html! {
         <div class={format!("own-guess is-{}", status.state)} role="status" data-testid="own-guess"
             data-guess={status.state.to_string()}>
-            <p>{ icon(&status.icon) }{ translated(cx, "b", &status.name) }</p>
-            { paragraph(cx, "", Some(&status.summary)) }
+            <p>{ icon(&status.icon) }{ translated_element(cx, "b", &status.name) }</p>
+            { render_paragraph(cx, "", Some(&status.summary)) }
             { guess.correction.clone().map(|code| text_element("pre", code)) }
             { guess.button.as_ref().map(|one| command_button(cx, size, one)) }
         </div>
@@ -218,7 +222,7 @@ fn render_output(cx: ViewContext<'_>, output: &Output) -> Html {
 fn render_reload_prompt(cx: ViewContext<'_>) -> Html {
     html! {
         <p class="own-fixed">
-            { text_element("b", cx.t("fixed")) }{ " " }{ with_code_spans(&cx.t("fixed-more")) }
+            { text_element("b", cx.t("fixed")) }{ " " }{ render_code_spans(&cx.t("fixed-more")) }
             { file_button(cx, "load") }
         </p>
     }

@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    command_button, evidence, file_status, panels, paragraph, quote, remark, render_each,
-    text_element, translate, translated,
+    command_button, evidence, panels, render_each, render_file_status, render_paragraph,
+    render_quote, render_remark, text_element, translate, translated_element,
 };
 use crate::{
     i18n::format::seconds,
@@ -16,7 +16,7 @@ use crate::{
     view::{button::button, context::ViewContext, icons::icon},
 };
 
-pub(super) fn run(cx: ViewContext<'_>, run: &Run) -> Html {
+pub(super) fn render_run_page(cx: ViewContext<'_>, run: &Run) -> Html {
     let (id, back) = match run.kind {
         RunKind::Test => ("own-run", "run-back"),
         RunKind::Servers => ("own-live", "run-back"),
@@ -28,17 +28,18 @@ pub(super) fn run(cx: ViewContext<'_>, run: &Run) -> Html {
         <>
             <nav class="own-back">
                 { button(cx, "btn", "own-back", "chevron", back, Command::Back) }
-                { render_each(&run.search, &|text| translated(cx, "span", text)) }
+                { render_each(&run.search, &|text| translated_element(cx, "span", text)) }
             </nav>
-            { file_status(cx) }
+            { render_file_status(cx) }
             <div class="own-run">
                 <section class="own-card" aria-label={label} data-testid={id}>
                     { render_card(cx, &run.card) }
                 </section>
                 <div>
-                    { render_each(&run.panels, &|panel| panels::panel(cx, panel, run.now_us)) }
+                    { render_each(&run.panels, &|panel|
+                        panels::render_panel(cx, panel, run.now_us)) }
                 </div>
-                { run.why_server.map(|server| panels::questions(cx, server)) }
+                { run.why_server.map(|server| panels::render_why_buttons(cx, server)) }
             </div>
         </>
     }
@@ -49,9 +50,9 @@ fn render_card(cx: ViewContext<'_>, card: &Card) -> Html {
     html! {
         <>
             <header class={card.tone.as_ref().map(ToString::to_string)}>
-                { card.label.as_ref().map(|label| translated(cx, "p", label)) }
+                { card.label.as_ref().map(|label| translated_element(cx, "p", label)) }
                 <h1 tabindex="-1">{ translate(cx, &card.title) }</h1>
-                { remark(cx, None, card.ending.as_ref()) }
+                { render_remark(cx, None, card.ending.as_ref()) }
             </header>
             if card.can_play || !card.buttons.is_empty() {
                 <p class="own-next">
@@ -66,7 +67,7 @@ fn render_card(cx: ViewContext<'_>, card: &Card) -> Html {
                     { icon("info") }{ cx.t("hand-since") }
                 </p>
             }
-            { paragraph(cx, "own-advice", card.advice.as_ref()) }
+            { render_paragraph(cx, "own-advice", card.advice.as_ref()) }
             { render_steps(cx, &card.steps) }
             { render_each(&card.notes, &note) }
         </>
@@ -76,15 +77,20 @@ fn render_card(cx: ViewContext<'_>, card: &Card) -> Html {
 fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
     let step = |(number, step): (usize, &Step)| {
         let head = html! {
-            <>{ text_element("i", number.to_string()) }{ translated(cx, "b", &step.title) }</>
+            <>
+                { text_element("i", number.to_string()) }
+                { translated_element(cx, "b", &step.title) }
+            </>
         };
         let names = (Some("own-moment"), Some("own-moment"));
-        let line = |line: &String| html! { <p class="own-said">{ text_element("code", line.clone()) }</p> };
+        let line = |line: &String| {
+            html! { <p class="own-said">{ text_element("code", line.clone()) }</p> }
+        };
         html! {
             <li class={step_class(step, step.is_selected.then_some("is-selected"))}>
                 { seek_button(cx, names, step, step.is_selected, head) }
-                { evidence::facts(cx, step) }
-                { step.quote.as_ref().map(|one| quote(cx, one)) }
+                { evidence::render_facts(cx, step) }
+                { step.quote.as_ref().map(|one| render_quote(cx, one)) }
                 { render_each(&step.lines, &line) }
             </li>
         }

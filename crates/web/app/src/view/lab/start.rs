@@ -1,4 +1,4 @@
-//! How to build the program, and an example of what the page finds.
+//! The lab's start page: build instructions and an example of a detected bug.
 
 use lab_protocol::{
     Command,
@@ -6,15 +6,16 @@ use lab_protocol::{
 };
 use yew::prelude::*;
 
-use super::{file_button, file_status, quote, render_each, text_element};
+use super::{file_button, render_each, render_file_status, render_quote, text_element};
 use crate::{
     platform::browser,
     state::lab::BUILD_COMMAND,
     update::LabMsg,
-    view::{button::button, context::ViewContext, finder::with_code_spans, icons::icon},
+    view::{button::button, context::ViewContext, finder::render_code_spans, icons::icon},
 };
 
-/// What the command may print, on Windows and elsewhere, and the locale key of the answer.
+/// Common build errors: the message on Windows, the message elsewhere, and the locale key of the
+/// help text.
 const BUILD_ERRORS: [(&str, &str, &str); 4] = [
     (
         "'go' is not recognized",
@@ -32,7 +33,7 @@ const BUILD_ERRORS: [(&str, &str, &str); 4] = [
 const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
 const GO_DOWNLOAD_URL: &str = "go.dev/dl";
 
-pub(super) fn start(cx: ViewContext<'_>) -> Html {
+pub(super) fn render_start_page(cx: ViewContext<'_>) -> Html {
     html! {
         <>
             <header>
@@ -58,7 +59,7 @@ fn render_steps(cx: ViewContext<'_>) -> Html {
         html! {
             <li>
                 <i aria-hidden="true">{ number }</i>
-                <div><h2>{ with_code_spans(&cx.t(title)) }</h2>{ content }</div>
+                <div><h2>{ render_code_spans(&cx.t(title)) }</h2>{ content }</div>
             </li>
         }
     };
@@ -73,14 +74,14 @@ fn render_steps(cx: ViewContext<'_>) -> Html {
                 { text_element("code", BUILD_COMMAND.to_owned()) }
                 { button(cx, "btn sm", "own-copy", "double", copy, LabMsg::CopyCommand) }
             </div>
-            <p>{ with_code_spans(&cx.t("start-run-more")) }</p>
-            <p>{ with_code_spans(&cx.t("start-run-tinykv")) }</p>
+            <p>{ render_code_spans(&cx.t("start-run-more")) }</p>
+            <p>{ render_code_spans(&cx.t("start-run-tinykv")) }</p>
         </>
     };
     let bring = html! {
         <>
             <div class={classes!("own-drop", is_bad)}>
-                { file_status(cx) }
+                { render_file_status(cx) }
                 { file_button(cx, "start-choose") }
                 { text_element("span", cx.t("start-drop")) }
             </div>
@@ -106,7 +107,7 @@ fn render_errors(cx: ViewContext<'_>) -> Html {
                 <dt><code>{ text }</code></dt>
                 <dd>
                     { text_element("b", cx.t(key)) }{ " " }
-                    { with_code_spans(&cx.t(&format!("{key}-more"))) }
+                    { render_code_spans(&cx.t(&format!("{key}-more"))) }
                     if key == "help-no-go" {
                         { " " }
                         <a href={format!("https://{GO_DOWNLOAD_URL}/")} target="_blank"
@@ -128,7 +129,7 @@ fn render_errors(cx: ViewContext<'_>) -> Html {
 
 fn render_example(cx: ViewContext<'_>) -> Html {
     let moment = |(nth, moment): (usize, ExampleStep)| {
-        // The vote must not be cleared here.
+        // Highlight the faulty line, which wrongly clears the vote.
         let is_marked = moment.line != EXAMPLE[0].line;
         let line = SourceLine {
             number: moment.line,
@@ -146,7 +147,7 @@ fn render_example(cx: ViewContext<'_>) -> Html {
                     <i>{ nth + 1 }</i>{ text_element("b", cx.t(moment.title)) }
                     <time>{ moment.at }</time>
                 </p>
-                { quote(cx, &code) }
+                { render_quote(cx, &code) }
             </li>
         }
     };

@@ -1,4 +1,4 @@
-//! The panels of a TinyKV: its client, and the databases of the selected store.
+//! The panels for the user's TinyKV: the client, and the databases of the selected store.
 
 use lab_protocol::{
     Command,
@@ -8,7 +8,7 @@ use types::{action::Action, scheduler::OperatorRequest};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{render_each, text_element, translate, translated};
+use super::{render_each, text_element, translate, translated_element};
 use crate::{
     i18n::{
         Arg,
@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-pub(super) fn client(cx: ViewContext<'_>, client: &Client) -> Html {
+pub(super) fn render_client_panel(cx: ViewContext<'_>, client: &Client) -> Html {
     html! {
         <section class="own-client" data-testid="own-client">
             if let Some(line) = &client.panic {
@@ -95,7 +95,7 @@ fn render_operation(cx: ViewContext<'_>, operation: &Operation) -> Html {
                     data-testid="own-answer"
                     title={translate(cx, result)}>{ translate(cx, result) }</span>
             }
-            { translated(cx, "small", &operation.details) }
+            { translated_element(cx, "small", &operation.details) }
         </li>
     }
 }
@@ -121,7 +121,7 @@ fn action_text(action: &Action) -> String {
     }
 }
 
-pub(super) fn disk(cx: ViewContext<'_>, disk: &Disk) -> Html {
+pub(super) fn render_disk_panel(cx: ViewContext<'_>, disk: &Disk) -> Html {
     let field = |(name, value): &(String, String)| {
         html! {
             <div class={(name == "peers").then_some("is-wide")} data-testid="own-state-field"
@@ -144,7 +144,7 @@ pub(super) fn disk(cx: ViewContext<'_>, disk: &Disk) -> Html {
     );
     html! {
         <section class="own-disk" data-testid="own-disk" data-store={disk.store.to_string()}>
-            { translated(cx, "h2", &disk.title) }
+            { translated_element(cx, "h2", &disk.title) }
             <div class="st-states" tabindex="0">{ render_each(&disk.states, &state) }</div>
             <h3>{ cx.t("stores-rows") }<span class="note">{ count }</span></h3>
             { render_rows(cx, disk) }

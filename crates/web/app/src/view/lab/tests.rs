@@ -1,4 +1,4 @@
-//! The progress of the search, its bugs, and all tests.
+//! The test results page: the progress of the bug search, the bugs found, and all tests.
 
 use lab_protocol::{
     Command,
@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    command_button, file_button, file_status, paragraph, quote, remark, render_each, text_element,
-    translate, translated,
+    command_button, file_button, render_each, render_file_status, render_paragraph, render_quote,
+    render_remark, text_element, translate, translated_element,
 };
 use crate::{
     i18n::{Arg, format::group_digits},
@@ -16,16 +16,16 @@ use crate::{
     view::{button::button, context::ViewContext, icons::icon},
 };
 
-/// In narrower windows, parts without failures start collapsed. In pixels.
+/// In windows narrower than this many pixels, test groups without failures start collapsed.
 const NARROW_WIDTH: f64 = 720.0;
 
-pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
+pub(super) fn render_tests_page(cx: ViewContext<'_>, tests: &Tests) -> Html {
     let bugs = tests.bugs.iter().enumerate();
     let is_wide = browser::window_width() >= NARROW_WIDTH;
     html! {
         <>
             { render_header(cx, tests) }
-            { file_status(cx) }
+            { render_file_status(cx) }
             if tests.is_memory_full {
                 <p class="own-note" role="status">
                     { icon("memory") }
@@ -38,7 +38,7 @@ pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
             if !tests.earlier.is_empty() {
                 <section class="own-earlier">
                     { text_element("h2", cx.t("earlier-title")) }
-                    <ul>{ render_each(&tests.earlier, &|bug| earlier_bug(cx, bug)) }</ul>
+                    <ul>{ render_each(&tests.earlier, &|bug| render_earlier_bug(cx, bug)) }</ul>
                 </section>
             }
             <ol class="own-bugs">{ for bugs.map(|(nth, one)| render_bug(cx, one, nth == 0)) }</ol>
@@ -47,7 +47,7 @@ pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
                     { translate(cx, &tests.heading) + " " }
                     { text_element("span", cx.t("all-tests-more")) }
                 </h2>
-                { render_each(&tests.notes, &|note| paragraph(cx, "own-why", Some(note))) }
+                { render_each(&tests.notes, &|note| render_paragraph(cx, "own-why", Some(note))) }
                 <div class="own-parts">
                     { render_each(&tests.parts, &|one| render_part(cx, one, is_wide)) }
                 </div>
@@ -57,7 +57,7 @@ pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
                     { button(cx, "btn", "own-servers", "play", "hand-open", Command::StartServers) }
                 }
                 { file_button(cx, "load") }
-                { translated(cx, "span", &tests.file) }
+                { translated_element(cx, "span", &tests.file) }
             </footer>
         </>
     }
@@ -73,7 +73,7 @@ fn render_header(cx: ViewContext<'_>, tests: &Tests) -> Html {
                 <h1 tabindex="-1" aria-live="polite" data-testid="own-title">
                     { translate(cx, &tests.title) }
                 </h1>
-                { paragraph(cx, "", tests.subtitle.as_ref()) }
+                { render_paragraph(cx, "", tests.subtitle.as_ref()) }
             </div>
             <div class="own-progress">
                 <progress max={all.to_string()} value={done.to_string()}
@@ -92,11 +92,11 @@ fn state_class(status: &Status) -> String {
     format!("is-{}", status.state)
 }
 
-fn earlier_bug(cx: ViewContext<'_>, bug: &Status) -> Html {
+fn render_earlier_bug(cx: ViewContext<'_>, bug: &Status) -> Html {
     html! {
         <li class={state_class(bug)} data-testid="own-earlier" data-fate={bug.state.to_string()}>
-            { icon(&bug.icon) }{ translated(cx, "b", &bug.name) }
-            { translated(cx, "span", &bug.summary) }
+            { icon(&bug.icon) }{ translated_element(cx, "b", &bug.name) }
+            { translated_element(cx, "span", &bug.summary) }
         </li>
     }
 }
@@ -106,13 +106,13 @@ fn render_bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
     html! {
         <li class="own-bug" key={bug.key.as_str()} data-testid="own-bug">
             <header>
-                { translated(cx, "h2", &bug.title) }
+                { translated_element(cx, "h2", &bug.title) }
                 { button(cx, class, "own-watch", "play", "bug-watch", bug.watch) }
             </header>
-            { render_each(&bug.quotes, &|one| quote(cx, one)) }
-            { paragraph(cx, "own-why", bug.detail.as_ref()) }
-            { remark(cx, Some("own-said"), bug.reason.as_ref()) }
-            <ul>{ render_each(&bug.tests, &|test| bug_test(cx, test)) }</ul>
+            { render_each(&bug.quotes, &|one| render_quote(cx, one)) }
+            { render_paragraph(cx, "own-why", bug.detail.as_ref()) }
+            { render_remark(cx, Some("own-said"), bug.reason.as_ref()) }
+            <ul>{ render_each(&bug.tests, &|test| render_failing_test(cx, test)) }</ul>
             { render_more_button(cx, bug.more.as_ref()) }
         </li>
     }
@@ -122,7 +122,7 @@ fn render_more_button(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
     more.map_or_else(Html::default, |more| command_button(cx, "own-unfold", more))
 }
 
-fn bug_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
+fn render_failing_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
     let schedule = |number: &u32| {
         let names = [
             ("number", Arg::Number((*number).into())),
@@ -138,7 +138,8 @@ fn bug_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
     };
     html! {
         <li>
-            { text_element("b", test.name.clone()) }{ translated(cx, "span", &test.summary) }
+            { text_element("b", test.name.clone()) }
+            { translated_element(cx, "span", &test.summary) }
             <span class="own-schedules">
                 { render_each(&test.schedules, &schedule) }
                 { render_more_button(cx, test.more.as_ref()) }
@@ -153,7 +154,7 @@ fn render_part(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
         <details open={part.needs_attention || is_wide} key={name.as_str()}>
             <summary>
                 { icon("chevron") }{ text_element("b", name.clone()) }
-                { part.title.as_ref().map(|title| translated(cx, "span", title)) }
+                { part.title.as_ref().map(|title| translated_element(cx, "span", title)) }
                 <em class={state_class(&part.status)}>{ translate(cx, &part.status.summary) }</em>
             </summary>
             <ul>{ render_each(&part.tests, &|one| render_test(cx, one)) }</ul>

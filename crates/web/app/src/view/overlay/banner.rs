@@ -31,7 +31,7 @@ use crate::{
 const MAX_OTHER_CLUSTERS: usize = 5;
 
 /// The banner below the top bar.
-pub fn banner(cx: ViewContext<'_>) -> Html {
+pub fn render_banner(cx: ViewContext<'_>) -> Html {
     let is_details_open = cx.state.verdict == Some(Verdict::Invariant);
     if let Some(violation) = cx.state.pausing_violation().filter(|_| !is_details_open) {
         return violation_banner(cx, violation);
@@ -105,8 +105,8 @@ fn render_delete_buttons(
     }
 }
 
-/// The banner for a violation that paused virtual time. With the details closed, only this explains
-/// why no store responds.
+/// Renders the banner for a violation that paused virtual time. When the details panel is closed,
+/// this banner is the only explanation of why the stores do not respond.
 fn violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
     let name = cx.t(verdicts::invariant_key(violation.invariant));
     html! {
@@ -176,7 +176,7 @@ fn settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
 }
 
 /// Notices, which stay until the user closes them.
-pub fn notices(cx: ViewContext<'_>) -> Html {
+pub fn render_notices(cx: ViewContext<'_>) -> Html {
     let notice = |shown: &ShownNotice| {
         let (name, sentences) = variants::describe_page_notice(&shown.what);
         let text: Vec<String> = sentences.iter().map(|one| cx.format(one)).collect();
@@ -193,7 +193,7 @@ pub fn notices(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="toasts">
             { for cx.state.notices.iter().map(notice) }
-            { for cx.state.job().map(|ask| render_job_progress(cx, ask)) }
+            { for cx.state.pending_job().map(|ask| render_job_progress(cx, ask)) }
         </div>
     }
 }
@@ -202,8 +202,8 @@ pub fn notices(cx: ViewContext<'_>) -> Html {
 fn render_job_progress(cx: ViewContext<'_>, ask: RequestId) -> Html {
     let at = cx.state.job_at.map(|at| seconds(at.get()));
     html! {
-        // Key by job so that each gets a new element. It appears after a delay, so most jobs never
-        // show it.
+        // Key by job, so that each job gets a new element. The element appears after a delay, so
+        // short jobs never show it.
         <div class="toast is-job" key={format!("job-{ask}")} data-testid="job" role="status">
             { icon("hourglass") }
             <span>

@@ -1,4 +1,4 @@
-//! The blocking screen, shown if there is no cluster to show.
+//! The screen that covers the page when no cluster is available.
 
 use protocol::OpenError;
 use yew::prelude::*;
@@ -17,7 +17,7 @@ use crate::{
 type Button = (&'static str, String, Msg);
 
 /// The blocking screen; empty if a cluster is open.
-pub fn blocking_screen(cx: ViewContext<'_>) -> Html {
+pub fn render_screen(cx: ViewContext<'_>) -> Html {
     let button = |id, key: &str, msg: ClusterMsg| (id, cx.t(key), msg.into());
     let restart = || button("restart", "blocked-restart", ClusterMsg::Restart);
     let reload = || button("reload", "blocked-reload", ClusterMsg::Reload);

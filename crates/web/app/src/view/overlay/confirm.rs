@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The dialog for `command`.
-pub fn confirm(cx: ViewContext<'_>, command: Command) -> Html {
+pub fn render_confirmation(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     let store = command.store().map(|store| store.to_string());
     let question = match command == commands::RESET.command() {
@@ -37,5 +37,5 @@ pub fn confirm(cx: ViewContext<'_>, command: Command) -> Html {
             </div>
         </div>
     };
-    dialog::frame(cx, "sure", label, content)
+    dialog::render_frame(cx, "sure", label, content)
 }

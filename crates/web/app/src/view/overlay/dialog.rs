@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// A dialog with its title and a button that closes it.
-pub fn frame(cx: ViewContext<'_>, name: &'static str, title: String, content: Html) -> Html {
+pub fn render_frame(cx: ViewContext<'_>, name: &'static str, title: String, content: Html) -> Html {
     html! {
         <section class="dialog" role="dialog" aria-modal="true" aria-label={title.clone()}
             data-testid="dialog" data-dialog={name}>

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// The properties, by the locale key and the icon of their row, with the values to choose from.
+/// The rows of link properties: each row's locale key, icon and selectable values.
 const PROPERTY_ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
     (
         "link-latency",
@@ -59,8 +59,8 @@ const PROPERTY_ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
     ),
 ];
 
-/// The menu, at a point of the page.
-pub fn menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
+/// Renders the link menu at page position `at`.
+pub fn render_menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     let choice = |other: Links| {
         html! {
             <button type="button" data-testid="links-choice"
@@ -75,7 +75,7 @@ pub fn menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     let content = html! {
         <>
             <div class="mn-head">
-                <b>{ explanation::term(cx, "links-title") }</b>
+                <b>{ explanation::explained_term(cx, "links-title") }</b>
                 <span>{ links_label(cx, links) }</span>
             </div>
             <div class="seg mn-links">{ for related_links(cx, links).into_iter().map(choice) }</div>

@@ -1,5 +1,5 @@
 //! The menus of stores, of the cluster and of the scheduler. Their ARIA role is `dialog`, because
-//! the role `menu` allows no select elements and no groups that open.
+//! the role `menu` does not allow select elements or collapsible groups.
 
 use types::{frame::StoreFrame, id::StoreId, permission::Permission};
 use yew::prelude::*;
@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// A menu that opens at a point of the page. It moves away from the point if it would not fit.
+/// Renders a menu at page position `(x, y)`, shifted if necessary to fit the window.
 pub fn positioned_menu((x, y): (f64, f64), name: String, content: Html) -> Html {
     html! {
         <div class="menu-at" style={format!("--x:{}px;--y:{}px", px(x.round()), px(y.round()))}>
@@ -31,7 +31,7 @@ pub fn positioned_menu((x, y): (f64, f64), name: String, content: Html) -> Html 
 }
 
 /// A collapsed group of rarely used entries. Only one group per menu is open at a time.
-pub fn group(icon_name: &'static str, text: String, content: Html) -> Html {
+pub fn collapsible_group(icon_name: &'static str, text: String, content: Html) -> Html {
     html! {
         <details class="mn-group" name="menu-group">
             <summary class="mi">
@@ -42,8 +42,8 @@ pub fn group(icon_name: &'static str, text: String, content: Html) -> Html {
     }
 }
 
-/// The menu of a store, at a point of the page.
-pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
+/// Renders a store's menu at page position `(x, y)`.
+pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
     let Some(store) = cx.state.store(id) else {
         return Html::default();
     };
@@ -71,10 +71,10 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
             { region::store_entries(cx, store) }
             <hr />
             { for commands::STORE_GROUPS.iter().map(|one| {
-                group(one.icon, cx.t(one.label), entries(one.commands))
+                collapsible_group(one.icon, cx.t(one.label), entries(one.commands))
             }) }
             if cx.state.setup.options.allows(Permission::Bugs) {
-                { group("shield", cx.t("bugs-label"),
+                { collapsible_group("shield", cx.t("bugs-label"),
                     injected_bugs::bug_select(cx, store, "menu-rules")) }
             }
         </>
@@ -99,8 +99,8 @@ fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// A menu entry. Without a message to send, it is disabled and shows the reason.
-pub fn item(
+/// Renders a menu entry. If it has no message to send, it is disabled and shows the reason.
+pub fn menu_item(
     cx: ViewContext<'_>,
     id: impl Into<AttrValue>,
     icon_name: &'static str,
@@ -127,13 +127,13 @@ pub fn item(
     }
 }
 
-/// A menu entry with a choice beside its label.
+/// Renders a menu entry with a control, such as a dropdown, beside its label.
 pub fn item_with_control(icon_name: &'static str, text: String, choice: Html) -> Html {
     html! { <div class="mi is-wide">{ icon(icon_name) }<span>{ text }</span>{ choice }</div> }
 }
 
 /// The menu of the cluster.
-pub fn cluster(cx: ViewContext<'_>) -> Html {
+pub fn render_cluster_menu(cx: ViewContext<'_>) -> Html {
     let group = |commands: &&[&'static Definition]| {
         html! { <>{ command_buttons::global_entries(cx, commands) }<hr /></> }
     };
@@ -141,13 +141,13 @@ pub fn cluster(cx: ViewContext<'_>) -> Html {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("brand-name")}>
             { for commands::CLUSTER_MENU.iter().map(group) }
             { own_log::open_button(cx) }
-            { welcome::scenes(cx) }
+            { welcome::render_scene_list(cx) }
         </div>
     }
 }
 
 /// The menu of the scheduler.
-pub fn scheduler(cx: ViewContext<'_>) -> Html {
+pub fn render_scheduler_menu(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="menu hang is-right" role="dialog" data-testid="menu"
             aria-label={cx.t("scheduler-title")}>

@@ -25,8 +25,8 @@ use crate::{
 /// The distance between the message and its menu, in pixels.
 const MENU_OFFSET: f64 = 16.0;
 
-/// The menu, next to the message.
-pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
+/// Renders the menu for the `picked` message, next to that message.
+pub fn render_menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let Some(message) = cx.state.message(picked) else {
         return Html::default();
     };
@@ -41,7 +41,7 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let content = html! {
         <>
             <div class="mn-head">
-                <b>{ explanation::term(cx, variants::message_key(message.kind)) }</b>
+                <b>{ explanation::explained_term(cx, variants::message_key(message.kind)) }</b>
                 <span>{ format!("{} → {}", message.from, message.to) }</span>
                 <span class="spacer"></span>
                 { term_pill(message.term) }
@@ -63,7 +63,7 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     menu::positioned_menu(menu_position(cx, message), name, content)
 }
 
-/// The point on the page next to the message.
+/// The page position at which the menu for `message` opens.
 fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
     let now = cx.state.frame.as_ref().map(|frame| frame.now);
     let at = progress(message, now.unwrap_or_default());
@@ -72,7 +72,7 @@ fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
         .geometry()
         .link_ends(message.from, message.to, LANE);
     let point = way.map(|(from, to)| from.lerp(to, at)).unwrap_or_default();
-    let stage = measure::area("stage");
+    let stage = measure::area_by_id("stage");
     let edge = stage.map(|stage| stage.corner).unwrap_or_default();
     (
         edge.x + point.x + MENU_OFFSET,
@@ -102,7 +102,7 @@ fn render_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
     html! { <b>{ text }</b> }
 }
 
-/// The choice of a delay.
+/// Renders the buttons that delay the message.
 fn render_delay_buttons(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let choice = |ms: u64| {
         let click = cx.on(Msg::Message(MessageMsg::Handle(

@@ -24,12 +24,12 @@ use crate::{
     view::{context::ViewContext, finder, lesson, own_log, search},
 };
 
-/// The dialog or menu that is open. The cluster's menu is not rendered here, but at its button.
-pub fn overlay(cx: ViewContext<'_>) -> Html {
+/// Renders the open dialog or menu. The cluster menu is rendered next to its button instead.
+pub fn render_overlay(cx: ViewContext<'_>) -> Html {
     let content = match &cx.state.overlay {
-        // An embed has no key space to which these menus could be attached.
-        Some(Overlay::RegionMenu) if cx.state.setup.embed => region::menu(cx),
-        Some(Overlay::SchedulerMenu) if cx.state.setup.embed => menu::scheduler(cx),
+        // These menus are normally anchored to the key space header, which embeds do not have.
+        Some(Overlay::RegionMenu) if cx.state.setup.embed => region::render_menu(cx),
+        Some(Overlay::SchedulerMenu) if cx.state.setup.embed => menu::render_scheduler_menu(cx),
         None
         | Some(
             Overlay::ClusterMenu
@@ -39,25 +39,25 @@ pub fn overlay(cx: ViewContext<'_>) -> Html {
         ) => {
             return render_backdrop(cx);
         }
-        Some(Overlay::Confirm(command)) => confirm::confirm(cx, *command),
-        Some(Overlay::StoreMenu(store, x, y)) => menu::store(cx, *store, *x, *y),
-        Some(Overlay::LinkMenu(links, x, y)) => link::menu(cx, *links, (*x, *y)),
-        Some(Overlay::MessageMenu(picked)) => message::menu(cx, *picked),
-        Some(Overlay::Split) => region::split(cx),
-        Some(Overlay::Workload) => workload::workload(cx),
-        Some(Overlay::NewCluster) => new_cluster::new_cluster(cx),
-        Some(Overlay::Settings) => settings::settings(cx),
-        Some(Overlay::Share) => share::share(cx),
-        Some(Overlay::Shortcuts) => shortcuts::shortcuts(cx),
-        Some(Overlay::Finder) => finder::finder(cx),
-        Some(Overlay::OwnLog) => own_log::own_log(cx),
-        Some(Overlay::Lessons) => lesson::list(cx),
-        Some(Overlay::Search) => search::search(cx),
+        Some(Overlay::Confirm(command)) => confirm::render_confirmation(cx, *command),
+        Some(Overlay::StoreMenu(store, x, y)) => menu::render_store_menu(cx, *store, *x, *y),
+        Some(Overlay::LinkMenu(links, x, y)) => link::render_menu(cx, *links, (*x, *y)),
+        Some(Overlay::MessageMenu(picked)) => message::render_menu(cx, *picked),
+        Some(Overlay::Split) => region::render_split_form(cx),
+        Some(Overlay::Workload) => workload::render_dialog(cx),
+        Some(Overlay::NewCluster) => new_cluster::render_dialog(cx),
+        Some(Overlay::Settings) => settings::render_dialog(cx),
+        Some(Overlay::Share) => share::render_dialog(cx),
+        Some(Overlay::Shortcuts) => shortcuts::render_dialog(cx),
+        Some(Overlay::Finder) => finder::render_finder(cx),
+        Some(Overlay::OwnLog) => own_log::render_dialog(cx),
+        Some(Overlay::Lessons) => lesson::render_lesson_list(cx),
+        Some(Overlay::Search) => search::render_dialog(cx),
     };
     html! { <>{ render_backdrop(cx) }{ content }</> }
 }
 
-/// Closes the dialog or menu when the user clicks outside it.
+/// Renders the backdrop, which closes the dialog or menu when clicked.
 fn render_backdrop(cx: ViewContext<'_>) -> Html {
     let class = match &cx.state.overlay {
         None => return Html::default(),

@@ -9,7 +9,7 @@ use crate::{
     update::{ClusterMsg, Msg},
     view::{
         button::button,
-        choices::{Choice, choices},
+        choices::{Choice, render_radio_group},
         context::{ViewContext, bool_attr},
         icons::icon,
         overlay::{dialog, setting},
@@ -21,7 +21,7 @@ const STORES_SETTING: &str = "stores";
 const PRESET_SETTING: &str = "preset";
 
 /// Renders the new cluster dialog.
-pub fn new_cluster(cx: ViewContext<'_>) -> Html {
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let plain = |spec: &SettingSpec| ![STORES_SETTING, PRESET_SETTING].contains(&spec.name);
     let content = html! {
         <>
@@ -29,7 +29,7 @@ pub fn new_cluster(cx: ViewContext<'_>) -> Html {
                 { render_presets(cx) }
                 { render_store_count(cx) }
                 <h2>{ cx.t("dialog-more") }</h2>
-                { setting::groups(cx, plain) }
+                { setting::render_groups(cx, plain) }
                 { render_name_field(cx) }
             </div>
             <div class="dg-foot">
@@ -40,14 +40,14 @@ pub fn new_cluster(cx: ViewContext<'_>) -> Html {
             </div>
         </>
     };
-    dialog::frame(cx, "new-cluster", cx.t("menu-new-cluster"), content)
+    dialog::render_frame(cx, "new-cluster", cx.t("menu-new-cluster"), content)
 }
 
 fn render_start_button(cx: ViewContext<'_>) -> Html {
     let keeps = cx.state.forms.keeps_cluster;
     let is_open = matches!(cx.state.phase, Phase::Open | Phase::CannotOpen(_));
     let is_possible = match keeps {
-        true => cx.state.new_cluster().is_some(),
+        true => cx.state.new_cluster_name().is_some(),
         false => is_open,
     };
     let is_disabled = cx.state.form_settings().is_err() || !is_possible;
@@ -109,7 +109,7 @@ fn render_store_count(cx: ViewContext<'_>) -> Html {
         <>
             <h2>{ cx.t("settings-stores") }</h2>
             <div class="dg-stores">
-                { choices(cx, "big", cx.t("settings-stores"), false, all) }
+                { render_radio_group(cx, "big", cx.t("settings-stores"), false, all) }
                 if let Some(down) = down {
                     <span>{ cx.tr("dialog-stores-down", [("down", (down as usize).into())]) }</span>
                 }

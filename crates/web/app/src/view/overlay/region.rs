@@ -15,7 +15,7 @@ use crate::{
         context::{ViewContext, bool_attr},
         overlay::{
             dialog,
-            menu::{item, item_with_control},
+            menu::{item_with_control, menu_item},
         },
         ruler::{format_key_range, is_leader_alive},
         select::Select,
@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The menu of the region that is shown, with the list of regions.
-pub fn menu(cx: ViewContext<'_>) -> Html {
+pub fn render_menu(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
@@ -43,7 +43,7 @@ pub fn menu(cx: ViewContext<'_>) -> Html {
             { command_buttons::global_entries(cx, commands::ON_REGION) }
             if cx.state.setup.embed && frame.scheduler.is_some() {
                 <hr />
-                { item(cx, "scheduler-menu", "settings", cx.t("scheduler-menu"), "",
+                { menu_item(cx, "scheduler-menu", "settings", cx.t("scheduler-menu"), "",
                     Some(Msg::Open(Overlay::SchedulerMenu)), "") }
             }
         </div>
@@ -116,8 +116,8 @@ fn render_move_select(cx: ViewContext<'_>, from: StoreId) -> Html {
     item_with_control(commands::MOVE_PEER.icon, label, list)
 }
 
-/// The form that asks for the key of a split.
-pub fn split(cx: ViewContext<'_>) -> Html {
+/// Renders the form that asks for the key at which to split the region.
+pub fn render_split_form(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
@@ -142,5 +142,5 @@ pub fn split(cx: ViewContext<'_>) -> Html {
             }
         </form>
     };
-    dialog::frame(cx, "split", title, content)
+    dialog::render_frame(cx, "split", title, content)
 }

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// All groups with the settings for which `filter` is true. Empty groups are left out.
-pub fn groups(cx: ViewContext<'_>, filter: impl Fn(&SettingSpec) -> bool) -> Html {
+pub fn render_groups(cx: ViewContext<'_>, filter: impl Fn(&SettingSpec) -> bool) -> Html {
     let settings = cx.state.form_settings();
     let settings = settings.unwrap_or_else(|_| cx.state.settings());
     let group = |group: &Group| {
@@ -99,7 +99,7 @@ fn render_field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
                 { setting_label(cx, name) }{ render_current_value(cx, spec) }
                 <small>{ cx.locale.attribute(&key, "help") }</small>
             </span>
-            if spec.names().is_empty() {
+            if spec.option_names().is_empty() {
                 <input type="text" inputmode="numeric" class="in" data-testid={id}
                     value={cx.state.form_text(name)}
                     oninput={cx.on_input(move |text|
@@ -109,7 +109,7 @@ fn render_field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
             } else {
                 <Select {id} value={cx.state.form_text(name)}
                     onchange={cx.on_change(apply)}>
-                    { for spec.names().iter().map(|choice| render_option(cx, spec, choice)) }
+                    { for spec.option_names().iter().map(|choice| render_option(cx, spec, choice)) }
                 </Select>
             }
         </label>
@@ -136,7 +136,7 @@ pub fn value_label(cx: ViewContext<'_>, text: &str) -> String {
     }
 }
 
-/// The current value of a live setting while its field shows another one.
+/// Renders the value in effect for a live setting, if its field holds a different value.
 fn render_current_value(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
     let settings = cx.state.settings();
     let now = settings.get(spec.name).map(|value| spec.format(value));
@@ -152,7 +152,8 @@ fn render_current_value(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
     }
 }
 
-/// One of the values of a choice. The value *by preset* also names what the preset selects.
+/// Renders one option of an enumerated setting. The *by preset* option also shows the value that
+/// the preset selects.
 fn render_option(cx: ViewContext<'_>, spec: &SettingSpec, choice: &'static str) -> Html {
     let settings = cx.state.form_settings().ok();
     let chosen = settings.filter(|_| choice == "preset");
@@ -168,7 +169,7 @@ fn render_option(cx: ViewContext<'_>, spec: &SettingSpec, choice: &'static str) 
 
 /// Whether the preset enables this setting.
 fn is_enabled_by_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
-    // The last choice means "as the preset", which is always valid.
+    // The last option is *by preset*, which is always valid, so this cannot fail.
     let _ = spec.set(&mut settings, spec.max());
     let dialect = settings.dialect();
     match spec.name {

@@ -8,7 +8,7 @@ use crate::{
     state::appearance::{Lang, Theme},
     update::{Msg, PageMsg},
     view::{
-        choices::{Choice, choices},
+        choices::{Choice, render_radio_group},
         command_buttons,
         context::ViewContext,
         overlay::{dialog, setting},
@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Renders the settings dialog.
-pub fn settings(cx: ViewContext<'_>) -> Html {
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let live = |spec: &SettingSpec| spec.scope == Scope::Live;
     let content = html! {
         <>
@@ -24,7 +24,7 @@ pub fn settings(cx: ViewContext<'_>) -> Html {
                 { render_appearance(cx) }
                 <h2>{ cx.t("settings-live") }</h2>
                 <p class="mut">{ cx.t("settings-live-explained") }</p>
-                { setting::groups(cx, live) }
+                { setting::render_groups(cx, live) }
                 { setting::validation_message(cx) }
             </div>
             <div class="dg-foot">
@@ -35,7 +35,7 @@ pub fn settings(cx: ViewContext<'_>) -> Html {
             </div>
         </>
     };
-    dialog::frame(cx, "settings", cx.t("settings-title"), content)
+    dialog::render_frame(cx, "settings", cx.t("settings-title"), content)
 }
 
 /// The settings of the page itself.
@@ -69,9 +69,9 @@ fn render_appearance(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dg-looks">
             <span>{ cx.t("language-label") }</span>
-            { choices(cx, "lang", cx.t("language-label"), false, langs) }
+            { render_radio_group(cx, "lang", cx.t("language-label"), false, langs) }
             <span>{ cx.t("theme-label") }</span>
-            { choices(cx, "theme", cx.t("theme-label"), false, themes) }
+            { render_radio_group(cx, "theme", cx.t("theme-label"), false, themes) }
             { tick("details", cx.state.details, cx.t("command-details"), PageMsg::Details) }
             { tick("projector", cx.state.appearance.projector, cx.t("settings-projector"),
                 PageMsg::Projector) }

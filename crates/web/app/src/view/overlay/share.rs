@@ -12,7 +12,7 @@ use crate::{
 const EXPORTABLE_PARTS: [&str; 2] = ["stage", "dock"];
 
 /// Renders the share link and the embed snippet once they are ready.
-pub fn share(cx: ViewContext<'_>) -> Html {
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     if cx.state.can_submit() {
         return submission_dialog(cx);
     }
@@ -36,7 +36,7 @@ pub fn share(cx: ViewContext<'_>) -> Html {
             </div>
         </div>
     };
-    dialog::frame(cx, "share", cx.t("share-title"), content)
+    dialog::render_frame(cx, "share", cx.t("share-title"), content)
 }
 
 /// The submission dialog, which shows only the link.
@@ -47,31 +47,31 @@ fn submission_dialog(cx: ViewContext<'_>) -> Html {
             { run_link(cx).map(|(link, _)| render_copy_field(cx, "share-link", "primary", link)) }
         </div>
     };
-    dialog::frame(cx, "share", cx.t("hand-in"), content)
+    dialog::render_frame(cx, "share", cx.t("hand-in"), content)
 }
 
 /// The link to the run from the replay worker, and the matching embed attribute.
 fn run_link(cx: ViewContext<'_>) -> Option<(String, String)> {
-    let link = browser::url_with(cx.state.share.link.as_deref()?)?;
+    let link = browser::page_url_with_suffix(cx.state.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
 }
 
 /// The link to a moment of a scene, and the matching embed attributes. Unlike a recording, a scene
-/// includes its text and continues past the moment.
+/// keeps its captions and continues after that moment.
 fn scene_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     let (scene, at) = cx.state.scene_moment()?;
     let (parameter, attribute) = match at {
         Some(at) => (format!("&at={at}"), format!("at=\"{at}\"")),
         None => (String::new(), "paused".to_owned()),
     };
-    let link = browser::url_with(&format!("?scenario={scene}{parameter}"))?;
+    let link = browser::page_url_with_suffix(&format!("?scenario={scene}{parameter}"))?;
     Some((link, format!("scenario=\"{scene}\" {attribute}")))
 }
 
 /// The HTML snippet that embeds the moment in another page.
 fn embed_snippet(cx: ViewContext<'_>, what: &str) -> String {
-    let script = browser::url_with("embed.js").unwrap_or_default();
+    let script = browser::page_url_with_suffix("embed.js").unwrap_or_default();
     let show = match cx.state.is_log_scene() {
         true => " show=\"stage log\"",
         false => "",
@@ -106,7 +106,7 @@ fn render_copy_field(
 
 /// The image download buttons for a part, if it is currently on the page.
 fn render_image_buttons(cx: ViewContext<'_>, part: &'static str) -> Html {
-    match measure::area(part) {
+    match measure::area_by_id(part) {
         Some(_) => html! {
             <>{ render_image_button(cx, part, "svg") }{ render_image_button(cx, part, "png") }</>
         },

@@ -21,8 +21,8 @@ const OTHER_KEYS: [(&str, &str); 10] = [
     ("Esc", "key-close"),
 ];
 
-/// The list, and a description of the stage as text.
-pub fn shortcuts(cx: ViewContext<'_>) -> Html {
+/// Renders the list of shortcuts and a text description of the stage.
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let line = |(key, text): (&'static str, String)| {
         html! { <div><dt><kbd>{ key }</kbd></dt><dd>{ text }</dd></div> }
     };
@@ -46,8 +46,8 @@ pub fn shortcuts(cx: ViewContext<'_>) -> Html {
             <p class="mut">{ cx.t("key-mouse") }</p>
             <a class="docs-link" href="docs/" target="_blank">{ cx.t("docs-link") }</a>
             <h2>{ cx.t("describe-title") }</h2>
-            <p data-testid="describe">{ stage::describe(cx) }</p>
+            <p data-testid="describe">{ stage::describe_stage(cx) }</p>
         </div>
     };
-    dialog::frame(cx, "shortcuts", cx.t("shortcuts-title"), content)
+    dialog::render_frame(cx, "shortcuts", cx.t("shortcuts-title"), content)
 }

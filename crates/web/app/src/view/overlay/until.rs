@@ -1,4 +1,4 @@
-//! The menu of events at which virtual time can pause, and to which it can go back.
+//! The menu for running until an event occurs, or seeking back to such an event.
 
 use types::{
     id::StoreId,
@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Renders the menu: common events, and a row for a custom one.
-pub fn menu(cx: ViewContext<'_>) -> Html {
+pub fn render_menu(cx: ViewContext<'_>) -> Html {
     let entries = |commands: &[&'static Definition]| {
         let commands: Vec<Command> = commands.iter().map(|one| one.command()).collect();
         command_buttons::menu_entries(cx, &commands)
@@ -53,7 +53,7 @@ fn render_custom_event(cx: ViewContext<'_>) -> Html {
         let event = event.map_or(until.event, |(_, event)| *event);
         Until { event, ..until }
     };
-    let wanted = cx.state.chosen_until();
+    let wanted = cx.state.chosen_stop_condition();
     let go = |id: &'static str, icon_name, msg, is_disabled| {
         let label = cx.t(id);
         html! {
@@ -76,7 +76,8 @@ fn render_custom_event(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The kind of the message, the term or the index. `label` is the locale key of the event.
+/// Renders the input for the event's argument: a message kind, a term or an index. `label` is the
+/// event's locale key.
 fn render_event_argument(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
     let message = |kind: MessageKind, event: fn(MessageKind) -> UntilEvent| {
         let names = MessageKind::ALL.map(|kind| {

@@ -1,4 +1,4 @@
-//! The form of a workload.
+//! The dialog for configuring a workload.
 
 use types::workload::{WORKLOAD_PARAMETERS, WorkloadParameter};
 use yew::prelude::*;
@@ -10,8 +10,8 @@ use crate::{
     view::{command_buttons, context::ViewContext, overlay::dialog, select::Select},
 };
 
-/// The locale keys of the parameters, in their order.
-const LABELS: [&str; 5] = [
+/// The locale keys of the workload parameters, in parameter order.
+const PARAMETER_LABELS: [&str; 5] = [
     "workload-per-second",
     "workload-write-percent",
     "workload-keys",
@@ -20,14 +20,15 @@ const LABELS: [&str; 5] = [
 ];
 
 /// Renders the workload dialog.
-pub fn workload(cx: ViewContext<'_>) -> Html {
+pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let field = |(nth, parameter): (usize, &WorkloadParameter)| {
         let option =
             |number: &u32| html! { <option value={number.to_string()}>{ number }</option> };
         html! {
             <label>
-                { cx.t(LABELS[nth]) }
-                <Select id={LABELS[nth]} value={parameter.get(cx.state.dock.workload).to_string()}
+                { cx.t(PARAMETER_LABELS[nth]) }
+                <Select id={PARAMETER_LABELS[nth]}
+                    value={parameter.get(cx.state.dock.workload).to_string()}
                     onchange={cx.on_change(move |text| DockMsg::Workload(nth, text))}>
                     { for parameter.choices.iter().map(option) }
                 </Select>
@@ -54,5 +55,5 @@ pub fn workload(cx: ViewContext<'_>) -> Html {
             </div>
         </form>
     };
-    dialog::frame(cx, "workload", cx.t("workload-title"), content)
+    dialog::render_frame(cx, "workload", cx.t("workload-title"), content)
 }

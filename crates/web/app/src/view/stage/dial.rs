@@ -14,7 +14,12 @@ use crate::{
 };
 
 /// The dial of `store`. Its width is `scale` times 132 pixels.
-pub fn dial(cx: ViewContext<'_>, id: StoreId, store: Option<&StoreFrame>, scale: f64) -> Html {
+pub fn render_dial(
+    cx: ViewContext<'_>,
+    id: StoreId,
+    store: Option<&StoreFrame>,
+    scale: f64,
+) -> Html {
     let size = px(132.0 * scale);
     let selected = cx.state.selected == Some(id);
     html! {
@@ -54,8 +59,8 @@ fn render_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
             html! {
                 <>
                     <circle r="43" class="d-track" />
-                    // The painter rotates these arcs. First one half of the ring turns into view on the
-                    // right, then the other half on the left.
+                    // The painter rotates these arcs. First one half of the ring turns into view
+                    // on the right, then the other half on the left.
                     <svg x="0" y="-48" width="48" height="96" viewBox="0 -48 48 96">
                         <path id={format!("arc-a-{}", id.get())} d="M0 43A43 43 0 0 1 0 -43" />
                     </svg>
@@ -134,7 +139,7 @@ fn pre_candidate_shape() -> Html {
     html! { <polygon points="0,-38 38,0 0,38 -38,0" class="c-pre" /> }
 }
 
-/// The votes of a candidate, or those that it could get, as one dot for each store.
+/// Renders one dot per voter, showing the votes that a candidate or pre-candidate has received.
 fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     let is_campaigning = |store: &&StoreFrame| match store.role {
         Role::PreCandidate | Role::Candidate => is_alive(&store.life),
@@ -167,11 +172,11 @@ fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
 pub fn is_partitioned(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
     let side = |store: StoreId| {
         cx.state
-            .cut()
+            .active_partition()
             .iter()
             .position(|group| group.contains(&store))
     };
-    cx.state.cut().len() > 1 && side(a) != side(b)
+    cx.state.active_partition().len() > 1 && side(a) != side(b)
 }
 
 fn render_badge(life: Option<&ProcessStatus>) -> Html {

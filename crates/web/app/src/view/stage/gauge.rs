@@ -20,7 +20,7 @@ pub const MIN_SCALE: f64 = 0.55;
 
 /// The background of the commit gauge. It covers the links that cross the center, but not their
 /// messages.
-pub fn background(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn render_background(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     if cx.state.window.small || cx.state.setup.embed || cx.state.joint_progress().is_some() {
         return Html::default();
     }
@@ -32,8 +32,8 @@ pub fn background(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// The gauge. It is drawn above the messages, so that it stays legible.
-pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+/// Renders the commit gauge above the messages, so that it stays legible.
+pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     // Embeds omit the gauge, except during joint consensus, where the two majorities are essential.
     if cx.state.window.small || cx.state.setup.embed && cx.state.joint_progress().is_none() {
         return Html::default();
@@ -43,9 +43,9 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
         return render_loading(cx, at);
     }
     if let Some(progress) = cx.state.joint_progress() {
-        return joint::gauge(cx, geometry, &progress);
+        return joint::render_gauge(cx, geometry, &progress);
     }
-    let commit = cx.state.commit();
+    let commit = cx.state.commit_index();
     let members = cx.state.voting_stores();
     let middle = (members.len() as f64 - 1.0) / 2.0;
     let size = gauge_scale(geometry);
@@ -81,7 +81,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// The scale of the gauge. In a flat ring it would touch the dials.
+/// The scale of the gauge. It shrinks when the ring is flat, so that it does not overlap the dials.
 pub fn gauge_scale(geometry: &Geometry) -> f64 {
     (geometry.radius.y / 92.0).clamp(MIN_SCALE, 1.0)
 }

@@ -1,4 +1,5 @@
-//! The texts and tools above the stage: the region, the tools, the labels of islands, the legend.
+//! The text and controls drawn over the stage: the title, the toolbar, the labels of partitioned
+//! groups (islands), and the legend.
 
 use types::{
     frame::{MessageFrame, ProcessStatus},
@@ -28,23 +29,24 @@ use crate::{
     },
 };
 
-/// The region that is shown.
-pub fn title(cx: ViewContext<'_>) -> Html {
+/// Renders the stage title, which usually names the shown region.
+pub fn render_title(cx: ViewContext<'_>) -> Html {
     if cx.state.window.small {
-        return small_title(cx);
+        return render_small_title(cx);
     }
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
-    // The heading above the stage says what to look at.
+    // The heading above the stage replaces the title.
     if cx.state.has_run_heading() || cx.state.shown_file().is_some() {
         return Html::default();
     }
-    if let Some(title) = joint::title(cx) {
+    if let Some(title) = joint::render_title(cx) {
         return title;
     }
     if !cx.state.shows_details() {
-        // A lesson has its own instructions, and a recording may show an exception to the rule.
+        // Omit the quorum caption: a lesson has its own instructions, and a recording may
+        // contradict the caption.
         return match cx.state.shows_lesson() || cx.state.shows_recording() {
             true => Html::default(),
             false => render_quorum_caption(cx),
@@ -60,7 +62,7 @@ pub fn title(cx: ViewContext<'_>) -> Html {
             <div>
                 <b>{ keys }</b>
                 <span>{ cx.tr("region-voters", [
-                    ("voters", cx.state.voters().into()),
+                    ("voters", cx.state.voter_count().into()),
                     ("quorum", cx.state.quorum().to_string().into()),
                 ]) }</span>
             </div>
@@ -76,7 +78,7 @@ fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
     };
     let args = [
         ("quorum", cx.state.quorum().into()),
-        ("voters", cx.state.voters().into()),
+        ("voters", cx.state.voter_count().into()),
     ];
     html! {
         <div class="head-title is-caption">
@@ -85,18 +87,18 @@ fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn small_title(cx: ViewContext<'_>) -> Html {
-    let commit = cx.state.commit();
+fn render_small_title(cx: ViewContext<'_>) -> Html {
+    let commit = cx.state.commit_index();
     let voters = cx.state.voting_stores();
     let voters = voters.iter().filter_map(|store| cx.state.store(*store));
     let holders = voters
         .filter(|store| cx.state.has_all_committed(store))
         .count();
-    if cx.state.cut().len() > 1 {
+    if cx.state.active_partition().len() > 1 {
         return Html::default();
     }
     if let Some(progress) = cx.state.joint_progress() {
-        return joint::small_title(cx, &progress);
+        return joint::render_small_title(cx, &progress);
     }
     html! {
         <div class="mo-head" data-testid="gauge" data-commit={commit.to_string()}>
@@ -104,14 +106,14 @@ fn small_title(cx: ViewContext<'_>) -> Html {
             <b>{ commit.get() }</b>
             <em>{ cx.tr("gauge-holders", [
                 ("holders", holders.to_string().into()),
-                ("voters", cx.state.voters().to_string().into()),
+                ("voters", cx.state.voter_count().to_string().into()),
             ]) }</em>
         </div>
     }
 }
 
 /// Renders the stage toolbar.
-pub fn tools(cx: ViewContext<'_>) -> Html {
+pub fn render_toolbar(cx: ViewContext<'_>) -> Html {
     let on = |tool| cx.state.partition.tool == tool;
     html! {
         <div class="head-tools" role="toolbar" aria-label={cx.t("tools-label")}>
@@ -137,7 +139,7 @@ pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent
 
 /// The voters on wiped stores, each beside the store that replaced it. They still count in every
 /// quorum.
-pub fn wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn render_wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let mark = |store: StoreId| {
         let at = geometry.place(cx.state.ring.successor_of(store)?)?.at;
         let off = 44.0 * geometry.dial;
@@ -155,14 +157,15 @@ pub fn wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     gone.filter_map(mark).collect()
 }
 
-/// The labels of the islands with their quorum, and the button on the partition line.
-pub fn islands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+/// Renders each partitioned group's label with its quorum status, and the *Heal* button on the
+/// partition line.
+pub fn render_island_labels(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     if geometry.islands.is_empty() {
         return Html::default();
     }
     let heal = geometry.partitions.first().map(|partition| {
-        // On the lower edge of the islands, below the names of the stores beside the partition
-        // line.
+        // Place the button at the bottom of the islands, so that it does not cover the names of the
+        // stores next to the partition line.
         let first = geometry.islands.first();
         let bottom = first.map_or(0.0, |island| island.y + island.height - 8.0);
         html! {
@@ -205,7 +208,8 @@ fn render_island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
             data-quorum={bool_attr(quorum)} title={names.join(" ")}
             style={format!("left:{}px;top:{}px;max-width:{}px", px(island.x + island.width / 2.0),
                 px(island.y), px(island.width))}>
-            // If there is little space, the names are cut off first.
+            // On a small stage, put the quorum status first, so that the store names are truncated
+            // instead.
             if cx.state.is_stage_small() { <b>{ quorum_status(cx, &island.stores) }</b> }
             <span>{ title }</span>
             if !cx.state.is_stage_small() { <b>{ quorum_status(cx, &island.stores) }</b> }
@@ -238,8 +242,11 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     }
     let args = || {
         [
-            ("votes", cx.state.running_voters(stores).to_string().into()),
-            ("voters", cx.state.voters().to_string().into()),
+            (
+                "votes",
+                cx.state.count_running_voters(stores).to_string().into(),
+            ),
+            ("voters", cx.state.voter_count().to_string().into()),
         ]
     };
     match quorum {
@@ -249,7 +256,7 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
 }
 
 /// The meaning of lines and shapes, with the number of messages in flight.
-pub fn legend(cx: ViewContext<'_>) -> Html {
+pub fn render_legend(cx: ViewContext<'_>) -> Html {
     let preset = cx.state.settings().preset;
     let is_detailed = cx.state.shows_details();
     let count = |kinds: &[MessageKind]| {
@@ -268,13 +275,14 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
                 <svg class={classes!("ln", class)} width="20" height="8" aria-hidden="true">
                     <path d="M1 4H19" />
                 </svg>
-                { icon(icon_name) }{ explanation::term(cx, variants::message_key(kinds[0])) }
+                { icon(icon_name) }
+                { explanation::explained_term(cx, variants::message_key(kinds[0])) }
                 if is_detailed { <em>{ count(kinds) }</em> }
             </span>
         }
     };
     let role = |role: Role| {
-        let name = explanation::term(cx, variants::role_key(role));
+        let name = explanation::explained_term(cx, variants::role_key(role));
         html! { <span>{ role_icon(role) }{ name }</span> }
     };
     let stores = cx.state.frame.iter().flat_map(|frame| &frame.stores);
@@ -308,7 +316,9 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
                 { render_other_regions(cx) }
                 { role(Role::Leader) }{ role(Role::Follower) }{ role(Role::Candidate) }
                 if has_learners {
-                    <span>{ icon("r-learner") }{ explanation::term(cx, "role-learner") }</span>
+                    <span>
+                        { icon("r-learner") }{ explanation::explained_term(cx, "role-learner") }
+                    </span>
                 }
                 if preset == Preset::Etcd { { role(Role::PreCandidate) } }
                 if down > 0 { <span>{ icon("power") }{ cx.t("life-crashed") }</span> }

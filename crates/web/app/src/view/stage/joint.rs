@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// The names of the two groups.
+/// The locale keys for the names of the old and the new voter set.
 const VOTER_SET_KEYS: [&str; 2] = ["joint-old", "joint-new"];
 
 fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
@@ -30,7 +30,7 @@ fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
 }
 
 /// A band behind each voter set, connecting adjacent stores.
-pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn render_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
     };
@@ -69,8 +69,8 @@ pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// In which of the two groups a store is: by the user's choice, or else by the configuration that
-/// the store has applied.
+/// A label for the voter sets (old, new or both) that contain `store`. It follows the user's
+/// selection while they choose voters, and otherwise the configuration that the store has applied.
 pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
     let joint = match cx.state.partition.tool {
         Tool::Voters => cx.state.shown_voters()?,
@@ -85,7 +85,7 @@ pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
     (!names.is_empty()).then(|| names.join(" + "))
 }
 
-/// Which majority an entry lacks: that of the old voters, of the new ones, or both.
+/// A label for the majority that an entry lacks: of the old voters, of the new voters, or of both.
 pub fn missing_majority_label(cx: ViewContext<'_>, lacks: (bool, bool)) -> Option<String> {
     let key = match lacks {
         (true, true) => "joint-both",
@@ -104,7 +104,7 @@ fn subject_label(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &
 }
 
 /// The caption that names the commit or election that needs both majorities.
-pub fn title(cx: ViewContext<'_>) -> Option<Html> {
+pub fn render_title(cx: ViewContext<'_>) -> Option<Html> {
     let progress = cx.state.joint_progress()?;
     let need = |set: &VoterSet| (set.voters.len() / 2 + 1).to_string().into();
     let of = |set: &VoterSet| join_store_names(set.voters.iter().map(|(store, _)| *store)).into();
@@ -128,17 +128,17 @@ pub fn title(cx: ViewContext<'_>) -> Option<Html> {
 }
 
 fn missing_votes_label(cx: ViewContext<'_>, set: &VoterSet) -> String {
-    match set.missing() {
+    match set.missing_for_majority() {
         0 => cx.t("joint-enough"),
         missing => cx.tr("joint-missing", [("count", missing.into())]),
     }
 }
 
-/// A text version of [`gauge()`] for small windows.
-pub fn small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
+/// A text version of [`render_gauge()`] for small windows.
+pub fn render_small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
     let row = |(set, name): (&VoterSet, &'static str)| {
         html! {
-            <em class={classes!("j-row", (set.missing() == 0).then_some("ok"))}>
+            <em class={classes!("j-row", (set.missing_for_majority() == 0).then_some("ok"))}>
                 { cx.t(name) }{ format!(" {}/{} · ", set.count(), set.voters.len()) }
                 { missing_votes_label(cx, set) }
             </em>
@@ -157,7 +157,7 @@ fn pill_width(set: &VoterSet) -> f64 {
 }
 
 /// The largest scale at which the labels to the left of the pills stay clear of the dials.
-fn fitting_size(geometry: &Geometry, pill_width: f64) -> f64 {
+fn max_gauge_scale(geometry: &Geometry, pill_width: f64) -> f64 {
     // In pixels. Labels keep their minimum font size when the gauge shrinks.
     const LABEL_WIDTH: f64 = 30.0;
     const HALF_HEIGHT: f64 = 30.0;
@@ -171,11 +171,11 @@ fn fitting_size(geometry: &Geometry, pill_width: f64) -> f64 {
     ((gap - LABEL_WIDTH) / (pill_width / 2.0 + 8.0)).max(gauge::MIN_SCALE)
 }
 
-/// Which of the old and of the new voters have the entry, or voted for the candidate.
-pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress) -> Html {
+/// Renders the gauge that shows which old and new voters have the entry or voted for the candidate.
+pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress) -> Html {
     let at = geometry.center;
     let widest = progress.sets.iter().map(pill_width).fold(0.0, f64::max);
-    let size = gauge::gauge_scale(geometry).min(fitting_size(geometry, widest));
+    let size = gauge::gauge_scale(geometry).min(max_gauge_scale(geometry, widest));
     let term = match progress.of {
         JointSubject::Entry(_) => cx.state.leader(),
         JointSubject::Election(store) => cx.state.store(store),
@@ -184,7 +184,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
     let row = |(nth, (set, name)): (usize, (&VoterSet, &'static str))| {
         let width = pill_width(set);
         let class = if nth == 0 { "is-old" } else { "is-new" };
-        let ok = (set.missing() == 0).then_some("ok");
+        let ok = (set.missing_for_majority() == 0).then_some("ok");
         let pip = |(place, (store, has)): (usize, &(StoreId, bool))| {
             let x = px(16.0 + place as f64 * 25.0 - width / 2.0);
             let ok = has.then_some("ok");
@@ -222,7 +222,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
 }
 
 /// The preview of the voter change, with its buttons.
-pub fn preview(cx: ViewContext<'_>) -> Html {
+pub fn render_preview(cx: ViewContext<'_>) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
     };
@@ -248,7 +248,7 @@ pub fn preview(cx: ViewContext<'_>) -> Html {
                 <b>{ text }</b>
                 <small>
                     if let Some(why) = why { { cx.t(why.key()) } }
-                    else { { explanation::term(cx, "joint-consensus") } }
+                    else { { explanation::explained_term(cx, "joint-consensus") } }
                 </small>
             </span>
             <button type="button" class="btn primary sm" data-testid="voters-apply"

@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The ring, or the islands and partition lines during a partition.
-pub fn background(geometry: &Geometry) -> Html {
+pub fn render_background(geometry: &Geometry) -> Html {
     if geometry.islands.is_empty() {
         let reach = |radius: f64| px(radius + 14.0);
         return html! {
@@ -58,8 +58,8 @@ pub fn background(geometry: &Geometry) -> Html {
     }
 }
 
-/// One line per pair of stores.
-pub fn links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+/// Renders one link for each pair of stores.
+pub fn render_links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let stores = cx.state.stores();
     let mut lines = Vec::new();
     for (at, a) in stores.iter().enumerate() {
@@ -91,7 +91,8 @@ fn render_override_labels(
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
         let mut text = link::describe_plan(cx, plan?);
         let (begin, end) = geometry.link_ends(from, to, LABEL_OFFSET)?;
-        // A small stage fits only one property, but has no gauge in its center.
+        // A small stage has room for only one property, but its center is free because it has no
+        // gauge.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
         text.truncate(if geometry.room.small { 1 } else { text.len() });
         let at = begin.lerp(end, share);
@@ -133,7 +134,7 @@ fn render_link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
             .store(id)
             .is_none_or(|store| !matches!(store.life, ProcessStatus::Up | ProcessStatus::Late))
     });
-    let blocked = cx.state.blocked();
+    let blocked = cx.state.blocked_links();
     let there = blocked.contains(&(a, b));
     let back = blocked.contains(&(b, a));
     let class = match (cut, to_cut, down, leads) {
@@ -152,7 +153,7 @@ fn render_link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
     };
     let open = cx.send.reform(move |event: MouseEvent| {
         event.stop_propagation();
-        let at = measure::pointer(&event);
+        let at = measure::pointer_position(&event);
         Msg::Open(Overlay::LinkMenu(Links::Both(a, b), at.x, at.y))
     });
     let path = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));

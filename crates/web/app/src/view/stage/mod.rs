@@ -26,7 +26,7 @@ use crate::{
 };
 
 /// Renders the stage.
-pub fn stage(cx: ViewContext<'_>) -> Html {
+pub fn render_stage(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
     let is_split = !geometry.islands.is_empty();
     let tool = cx.state.partition.tool;
@@ -46,7 +46,7 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
             onpointerdown={pointer_listener(cx, |at, _|
                 Some(Msg::Network(NetworkMsg::StartLine(at))))}
             onpointermove={pointer_listener(cx, move |at, event| match event.buttons() {
-                // If the button was released outside the stage, only the next move shows it.
+                // No button is pressed, so it was released outside the stage. Cancel the line.
                 0 => is_drawing.then_some(Msg::Network(NetworkMsg::CancelLine)),
                 _ => Some(Msg::Network(NetworkMsg::MoveLine(at))),
             })}
@@ -57,50 +57,52 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
             onpointercancel={pointer_listener(cx, |_, _|
                 Some(Msg::Network(NetworkMsg::CancelLine)))}>
             <h1 class="heard">{ cx.t("brand-name") }</h1>
-            <svg class="stage-svg" role="img" aria-label={describe(cx)}>
-                { partition::far_side(cx, &geometry) }
-                { joint::bands(cx, &geometry) }
-                { links::background(&geometry) }
-                { links::links(cx, &geometry) }
-                if has_gauge { { gauge::background(cx, &geometry) } }
-                // The painter fills this group.
+            <svg class="stage-svg" role="img" aria-label={describe_stage(cx)}>
+                { partition::render_far_side(cx, &geometry) }
+                { joint::render_bands(cx, &geometry) }
+                { links::render_background(&geometry) }
+                { links::render_links(cx, &geometry) }
+                if has_gauge { { gauge::render_background(cx, &geometry) } }
+                // The painter draws the messages in flight into this group.
                 <g id="messages" data-picked={cx.state.selected_message().map(name)}
                     onclick={(!is_partitioning).then(|| on_message_click(cx))}></g>
-                if has_gauge { { gauge::gauge(cx, &geometry) } }
-                { partition::line(cx) }
+                if has_gauge { { gauge::render_gauge(cx, &geometry) } }
+                { partition::render_line(cx) }
             </svg>
-            { for geometry.places.iter().map(|place| store_card::store(cx, &geometry, *place)) }
-            { header::wiped_voters(cx, &geometry) }
-            { header::islands(cx, &geometry) }
-            if !cx.state.setup.embed { { header::title(cx) } }
+            { for geometry.places.iter()
+                .map(|place| store_card::render_store(cx, &geometry, *place)) }
+            { header::render_wiped_voters(cx, &geometry) }
+            { header::render_island_labels(cx, &geometry) }
+            if !cx.state.setup.embed { { header::render_title(cx) } }
             // A small embed shows the tools below the stage.
             if !(cx.state.window.small && cx.state.setup.embed || cx.state.watched.is_some()) {
-                { header::tools(cx) }
+                { header::render_toolbar(cx) }
             }
-            if is_partitioning { { partition::preview(cx, &geometry) } }
-            if is_choosing { { joint::preview(cx) } }
+            if is_partitioning { { partition::render_preview(cx, &geometry) } }
+            if is_choosing { { joint::render_preview(cx) } }
             if !cx.state.window.small && !cx.state.setup.embed && cx.state.watched.is_none() {
-                { header::legend(cx) }
+                { header::render_legend(cx) }
             }
-            { past::bar(cx) }
+            { past::render_bar(cx) }
         </main>
     }
 }
 
-/// The stores of a run that is compared with another one.
-pub fn compared(cx: ViewContext<'_>) -> Html {
+/// Renders the non-interactive stage for one of two compared runs.
+pub fn render_compared_stage(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
     html! {
         <div class="stage cp-stage" inert=true>
-            <svg class="stage-svg" role="img" aria-label={describe(cx)}>
-                { links::background(&geometry) }{ links::links(cx, &geometry) }
+            <svg class="stage-svg" role="img" aria-label={describe_stage(cx)}>
+                { links::render_background(&geometry) }{ links::render_links(cx, &geometry) }
             </svg>
-            { for geometry.places.iter().map(|place| store_card::store(cx, &geometry, *place)) }
+            { for geometry.places.iter()
+                .map(|place| store_card::render_store(cx, &geometry, *place)) }
         </div>
     }
 }
 
-/// Selects the message that was clicked.
+/// A click listener that selects the clicked message.
 fn on_message_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: MouseEvent| {
@@ -122,10 +124,10 @@ fn pointer_listener(
 ) -> Callback<PointerEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: PointerEvent| {
-        let Some(stage) = measure::area("stage") else {
+        let Some(stage) = measure::area_by_id("stage") else {
             return;
         };
-        let (at, edge) = (measure::pointer(&event), stage.corner);
+        let (at, edge) = (measure::pointer_position(&event), stage.corner);
         let at = Point::new(at.x - edge.x, at.y - edge.y);
         if let Some(msg) = msg(at, &event) {
             send.emit(msg);
@@ -135,13 +137,16 @@ fn pointer_listener(
 
 /// A description of the stage as one sentence.
 #[must_use]
-pub fn describe(cx: ViewContext<'_>) -> String {
+pub fn describe_stage(cx: ViewContext<'_>) -> String {
     let state = cx.state;
     let stores = state.stores().len();
     let down = count_down_stores(state);
     let leader = describe_leader(cx);
-    let cut = if state.cut().len() > 1 {
-        cx.tr("stage-cut", [("groups", state.cut().len().into())])
+    let cut = if state.active_partition().len() > 1 {
+        cx.tr(
+            "stage-cut",
+            [("groups", state.active_partition().len().into())],
+        )
     } else {
         String::new()
     };
@@ -152,7 +157,7 @@ pub fn describe(cx: ViewContext<'_>) -> String {
     format!("{summary} {leader} {cut}").trim_end().to_owned()
 }
 
-/// One sentence about the leader.
+/// Describes the current leader in one sentence, for screen readers.
 #[must_use]
 pub fn describe_leader(cx: ViewContext<'_>) -> String {
     match cx.state.leader() {

@@ -26,8 +26,8 @@ fn separating_line(cx: ViewContext<'_>) -> Option<PartitionLine> {
     line.filter(|_| cx.state.partition_groups().is_some())
 }
 
-/// The far side of the line, tinted.
-pub fn far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+/// Shades the area on the far side of the partition line being drawn.
+pub fn render_far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(line) = separating_line(cx) else {
         return Html::default();
     };
@@ -42,7 +42,7 @@ pub fn far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 }
 
 /// Renders the partition line being drawn.
-pub fn line(cx: ViewContext<'_>) -> Html {
+pub fn render_line(cx: ViewContext<'_>) -> Html {
     let Some((from, to)) = cx.state.drawn_line() else {
         return Html::default();
     };
@@ -58,9 +58,9 @@ pub fn line(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The effect of the partition. It is beside the line, or below the stores while the user selects
-/// them.
-pub fn preview(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+/// Renders a preview of the partition's effect: beside the line, or below the stores while the user
+/// is selecting them.
+pub fn render_preview(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     match separating_line(cx).filter(|_| !cx.state.window.small) {
         Some(line) => render_side_labels(cx, geometry, line),
         None => render_selection_preview(cx),
@@ -77,8 +77,11 @@ fn render_side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -
         Some(leader) => cx.tr(
             "fate-keeps-leader",
             [
-                ("votes", cx.state.running_voters(stores).to_string().into()),
-                ("voters", cx.state.voters().to_string().into()),
+                (
+                    "votes",
+                    cx.state.count_running_voters(stores).to_string().into(),
+                ),
+                ("voters", cx.state.voter_count().to_string().into()),
                 ("store", leader.to_string().into()),
             ],
         ),

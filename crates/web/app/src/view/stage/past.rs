@@ -12,8 +12,9 @@ use crate::{
     },
 };
 
-/// How far back the shown moment is, with buttons for the events around it and for the present.
-pub fn bar(cx: ViewContext<'_>) -> Html {
+/// Renders the bar that shows how long ago the shown moment was, with buttons to go to the previous
+/// event, the next event and the present.
+pub fn render_bar(cx: ViewContext<'_>) -> Html {
     let (Some(past), Some(frame)) = (&cx.state.past, &cx.state.frame) else {
         return Html::default();
     };

@@ -27,12 +27,12 @@ use crate::{
         context::{ViewContext, bool_attr, term_class},
         icons::{icon, role_icon},
         injected_bugs, ruler,
-        stage::{dial::dial, joint},
+        stage::{dial::render_dial, joint},
     },
 };
 
 /// The store at `place`.
-pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
+pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     let id = place.store;
     let frame = cx.state.store(id);
     let far = cx.state.partition.far_side.contains(&id);
@@ -55,7 +55,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     });
     let menu = cx.send.reform(move |event: MouseEvent| {
         stop(&event);
-        let at = measure::pointer(&event);
+        let at = measure::pointer_position(&event);
         Msg::Open(Overlay::StoreMenu(id, at.x, at.y))
     });
     let on_double_click = cx.send.reform(move |event: MouseEvent| {
@@ -93,7 +93,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
             })}
             onclick={pick} oncontextmenu={menu}
             ondblclick={(tool == Tool::Select).then_some(on_double_click)}>
-            { dial(cx, id, frame, geometry.dial) }
+            { render_dial(cx, id, frame, geometry.dial) }
             { render_violation_entry(cx, frame) }
             if geometry.room.small { { render_compact_label(cx, id, frame) } }
             else { { render_card(cx, id, frame) } }
@@ -129,7 +129,7 @@ fn store_id_attr(store: Option<StoreId>) -> String {
         .unwrap_or_default()
 }
 
-/// The role in attributes; `none` for a store without a peer of the region.
+/// The store's role as an attribute value, or `none` if the store has no peer of the shown region.
 fn role_name(store: &StoreFrame) -> &'static str {
     match store.peer {
         Some(_) if is_learner(store) => "learner",
@@ -166,7 +166,7 @@ fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFr
                 <span aria-hidden="true">{ injected_bugs::bug_badge(cx, store) }</span>
             }
             if let Some((class, text)) = frame.and_then(|store| fault_note(cx, store)) {
-                // The full text of a planned crash would cover the dial.
+                // Keep this label short: the full text for a scheduled crash would cover the dial.
                 <small class={classes!("p-state", class)} title={text.clone()}>
                     { if will_crash { cx.t("store-card-crash-planned") } else { text } }
                 </small>
@@ -219,17 +219,17 @@ fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> 
             // The disks of the user's servers are not tracked.
             if let Some(store) = frame.filter(|_| cx.state.watched.is_none()) {
                 <span class="p-more" aria-hidden="true">
-                    { ruler::chips(cx, store) }
-                    { stop_reason(cx, store) }
+                    { ruler::render_region_chips(cx, store) }
+                    { render_stop_reason(cx, store) }
                     { injected_bugs::bug_badge(cx, store) }
                     { render_disk(cx, store) }
                 </span>
             } else {
                 <span class="p-more" aria-hidden="true">
-                    if let Some(store) = frame.filter(|_| cx.state.scheduler().is_some()) {
-                        { ruler::chips(cx, store) }
+                    if let Some(store) = frame.filter(|_| cx.state.scheduler_status().is_some()) {
+                        { ruler::render_region_chips(cx, store) }
                     }
-                    { crate::view::lab::store_notes(cx, id) }
+                    { crate::view::lab::render_store_notes(cx, id) }
                 </span>
             }
         </span>
@@ -285,7 +285,7 @@ fn clock_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, 
     Some(("warn", cx.t(key)))
 }
 
-fn stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let ProcessStatus::Stopped(stop) = &store.life else {
         return Html::default();
     };
