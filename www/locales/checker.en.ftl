@@ -12,9 +12,9 @@ text-clauses = { $head }. { $tail }
 
 rule-two-leaders = { $server } and { $other } are both leaders in term { $term }
 rule-voted-twice = { $server } votes twice in term { $term }: for { $first }, then for { $second }
-rule-vote-lost = { $server } voted for { $candidate } in term { $term } but loses that vote in the same term
-rule-leader-voted-for-other = { $server } is leader in term { $term } but voted for { $candidate } in that term
-rule-older-log = { $server } votes for a candidate with an outdated log: it ends at term { $term }, index { $index }, but the voter's ends at term { $own_term }, index { $own_index }
+rule-vote-lost = { $server } clears its vote for { $candidate } while still in term { $term }
+rule-leader-voted-for-other = { $server } is leader in term { $term } despite voting for { $candidate } in that term
+rule-older-log = { $server } votes for a candidate whose log ends at term { $term }, index { $index }, although its own ends at term { $own_term }, index { $own_index }
 rule-leader-changed-log = { $server } deletes or overwrites its own entry { $index } while leader in term { $term }
 rule-term-begins-twice = the entries of term { $term } start at index { $first } on { $server } but at { $second } on { $other }
 rule-lacks-committed = { $leader } is leader in term { $term } but is missing entry { $index }, which { $by } had committed
@@ -33,7 +33,7 @@ rule-data-mismatch = { $server } and { $other } have both applied { $applied } {
 }, but their data differs
 rule-too-few-votes = { $server } becomes leader in term { $term } with at most { $votes } of { $size } votes
 rule-stays-leader = { $server }, the leader in term { $from }, moves to term { $term } without stepping down
-rule-sends-without-leading = { $server } sends a leader's message in term { $term } but is not the leader of that term
+rule-sends-without-leading = { $server } acts as leader in term { $term } without winning that election
 rule-sent-newer = { $server } sends an entry from term { $of } as the leader of term { $term }
 rule-commit-without-quorum = { $server } commits entry { $index }, which only { $holders } of { $size } servers have
 rule-stale-response = { $server } receives a reply from term { $of } and commits entry { $index }, which only { $holders } of { $size } servers have
@@ -41,12 +41,12 @@ rule-outdated-response = { $server }, the leader in term { $term }, counts a rep
 rule-timer-restarted = { $server } refuses to vote for { $other } in term { $term } but resets its election timer
 rule-vote-unsaved = { $server } votes for { $candidate } in term { $term } and replies without persisting the vote
 rule-entry-unsaved = { $server } accepts entry { $index } from term { $term } and replies without persisting it
-rule-term-not-saved = { $server } loses its term on restart: it goes from { $from } to { $to }
+rule-term-not-saved = { $server } was in term { $from } but restarted in term { $to }
 rule-without-region = { $server } is an uninitialized peer but becomes leader in term { $term }
-rule-term-not-restored = { $server } persisted its state in term { $from } but restarts in term { $to }
-rule-vote-not-saved = { $server } voted for { $candidate } in term { $term } but loses the vote on restart
-rule-vote-not-restored = { $server } voted for { $candidate } in term { $term } and persisted its state, but restarts without the vote
-rule-entry-not-saved = { $server } accepted entry { $index } from term { $term } but loses it on restart
+rule-term-not-restored = { $server } persisted its state in term { $from } but restarted in term { $to }
+rule-vote-not-saved = { $server } voted for { $candidate } in term { $term } but lost the vote on restart
+rule-vote-not-restored = { $server } voted for { $candidate } in term { $term } and persisted its state, but restarted without the vote
+rule-entry-not-saved = { $server } accepted entry { $index } from term { $term } but lost it on restart
 rule-applied-again = { $server } applies entry { $index } again after applying up to { $last }
 rule-applied-gap = { $server } applies entry { $next } but skips entry { $index }
 rule-applied-after-snapshot = { $server } applies entry { $index } after a snapshot that ends at { $snapshot }
@@ -65,7 +65,7 @@ summary-too-few-votes = A server becomes leader without a majority
 summary-without-region = An uninitialized peer elects itself
 summary-stays-leader = A leader does not step down in a newer term
 summary-sends-without-leading = A server acts as leader in a term it did not win
-summary-sent-newer = A message contains entries newer than its term
+summary-sent-newer = A message carries entries from a later term
 summary-older-log = A server votes for a candidate with an outdated log
 summary-lacks-committed = A leader is missing a committed entry
 summary-leader-changed-log = A leader removes its own entries
@@ -96,21 +96,21 @@ summary-commands-mismatch = Two servers apply different commands at the same ind
 
 ## What to change
 
-advice-count-votes = Count a vote only if the reply grants it. Count votes and become leader only if you are still a candidate in the term of the request.
+advice-count-votes = Count a vote only if it was granted and you are still a candidate in the term of the request. Check this again before becoming leader.
 advice-keep-vote = Clear the vote only when the term increases. Hold the lock across the comparison and the update.
-advice-save-ready = A store restarts from `RaftLocalState`. Persist it whenever the vote or the last index changes, even without a new `HardState`. Send the messages in a `Ready` only afterward.
+advice-save-ready = A store restarts from `RaftLocalState`. Persist it whenever the vote or the last index changes, even without a new `HardState`. Only then send the messages in the `Ready`.
 advice-check-vote = Grant a vote only if you have not voted for another candidate in this term. Hold the lock across the check and the vote.
 advice-vote-for-self = A candidate votes for itself. Record that vote and keep it for the rest of the term.
 advice-step-down = Become a follower whenever a message has a higher term. Update the term and the role in the same critical section.
 advice-check-role = Send only while you are the leader of this term. Check again after waiting for a lock or a reply.
-advice-copy-entries = A slice shares memory with the log, so `copy` the entries, and do so only while you are still the leader of this term.
+advice-copy-entries = A slice shares memory with the log, so `copy` the entries while you are still the leader of this term.
 advice-compare-logs = Grant a vote only if the candidate's last term is higher, or the terms are equal and its log is at least as long.
 advice-leader-appends = A leader only appends to its own log.
 advice-compare-previous = Accept entries only if the index and term of the preceding entry match.
 advice-compare-and-truncate = Accept entries only if the preceding entry matches. If an existing entry conflicts, delete it and all that follow it.
-advice-commit-proved = Do not commit past the last entry that this message verified.
+advice-commit-proved = Do not commit past the last entry known to match the leader's log.
 advice-truncate-conflicts = Truncate the log only if an existing entry conflicts with the message.
-advice-count-copies = Count a replica only if the reply is from the current term, and never decrease a follower's match index.
+advice-count-copies = Count only replies from the current term, and never decrease a follower's match index.
 advice-count-new-responds = When a reply arrives, check that you are still the leader of the term in which you sent the request.
 advice-restart-for-votes = Reset the timer only when you grant a vote, receive a message from the current leader, or start an election.
 advice-count-own-term = The entry at the new commit index must be from the leader's current term (Figure 8 in the Raft paper).
@@ -121,9 +121,9 @@ advice-save-and-restore = Persist the term, vote and log before you reply or req
 advice-restore-term = Persist the term with the rest of the state, restore it on startup, and do not overwrite it afterward.
 advice-restore-vote = Persist the vote with the rest of the state, restore it on startup, and do not clear it afterward.
 advice-save-first = Persist the state before you reply.
-advice-apply-once = Apply each entry once and in order. Send entries and snapshots from one goroutine.
-advice-skip-stale-snapshot = Install a snapshot only if it ends after the commit index. Send snapshots in order from a single goroutine.
-advice-snapshot-in-order = Send snapshots and entries in order from a single goroutine.
+advice-apply-once = Apply each entry once and in order. Deliver entries and snapshots from one goroutine.
+advice-skip-stale-snapshot = Install a snapshot only if it ends after the commit index. Deliver snapshots in order from one goroutine.
+advice-snapshot-in-order = Deliver snapshots and entries in order from one goroutine.
 advice-apply-snapshot = After applying a snapshot, continue with the first entry that follows it.
 advice-only-members-campaign = A new peer has no configuration until it receives a snapshot. Let only members campaign, and do not add a peer to its own `Prs`.
 
@@ -132,7 +132,7 @@ advice-only-members-campaign = A new peer has no configuration until it receives
 hint-votes = The vote is cleared without a term change, or the lock is released between checking the vote and granting it.
 hint-leaders = Votes from an earlier term are counted, or a server votes twice in one term.
 hint-older-log = The voter compares only log lengths. Compare the last term first, then the last index.
-hint-leader-voted-for-other = Votes from an earlier term elect a leader in the new term. The lock is released between counting a vote and becoming leader.
+hint-leader-voted-for-other = The lock is released between counting votes and becoming leader, so votes from an earlier term count in the new one.
 hint-leader-log = A deposed leader sends its entries with the new term and the new leader accepts them, or a delayed reply truncates the leader's log.
 hint-replaced = A deposed leader sends its entries with the new term, or a follower accepts entries without checking the preceding entry.
 hint-prev = A follower appends without checking the term of the preceding entry, or a deposed leader sends its entries with the new term.
@@ -140,15 +140,15 @@ hint-commit = A follower commits up to the leader's commit index without verifyi
 hint-truncate = A delayed append with fewer entries truncates the log. Truncate only when an entry conflicts.
 hint-commit-in-old-term = A leader may count replicas only for entries from its current term (Figure 8 in the Raft paper).
 hint-decreased = A delayed message overwrites a newer value. Keep the larger of the two.
-hint-beyond = Do not commit past the last entry that the leader's message verified. If only the log line is wrong, print absolute indexes after a snapshot.
-hint-apply = Entries are skipped or applied twice, or the data depends on more than the log.
+hint-beyond = Do not commit past the last entry known to match the leader's log. If only the output is wrong, print absolute indexes after a snapshot.
+hint-apply = Entries are skipped or applied twice, or applying them is not deterministic.
 
 ## The report on a log
 
 report-file-truncated = { $file } is larger than 256 MiB. Only the beginning was read
 report-violation = This log shows a violation
 report-possible-violation = This log shows a possible violation
-report-no-violation = No violations found in what was checked: { $counts }
+report-no-violation = No violations found. Checked: { $counts }
 report-test-failed = A test failed, but this log does not show why
 report-stalled = A test failed: { $stall }
 report-inconclusive = This log is inconclusive
@@ -189,9 +189,9 @@ report-test-count = { $count } { $count ->
 }
 report-other-findings = Also in this log
 report-at-line = line { $line }: { $text }
-report-stopped = Where it stopped
-report-commit = the last newly committed entry is { $index }, on line { $line }
-report-commit-before = the last newly committed entry is { $index }, { $seconds } s before the end, on line { $line }
+report-stopped = Last progress
+report-commit = the commit index last advanced to { $index } on line { $line }
+report-commit-before = the commit index last advanced to { $index } on line { $line }, { $seconds } s before the end
 report-elections = terms with a leader: { $won }, without one: { $lost }
 report-no-leader = no leader in the last { $seconds } s
 report-behind = the log of { $server } ends at { $last }, before the last committed entry
@@ -220,11 +220,11 @@ report-not-checked = Not checked
 report-no-votes = one vote per term: no line records a vote and its term
 report-no-wins = one leader per term: no line records a leader and its term
 report-no-logs = log matching and committed entries: no line records a complete log. Print state lines to check them
-report-renumbered = entries: a server's log ends before its commit index. Either its indexes restart after a snapshot, or it lost committed entries. Print absolute indexes to check them
+report-renumbered = entries: a server's log ends before its commit index. Either it renumbers entries after a snapshot, or it lost committed ones. Print absolute indexes to find out
 report-ambiguous-term = all rules: the term of { $server } decreases from { $from } to { $to }. Either it lost its disk, or two clusters write to this file
 report-ambiguous-name = all rules: two servers named { $server } write at the same time. Add `group` to the lines, or run one test at a time
 report-ambiguous-tests = all rules: two tests ran at the same time. Run one at a time
-report-two-groups = { $finding }. However, they may belong to different Raft groups: add `group` to the lines
+report-two-groups = { $finding }. However, the servers may be in different Raft groups. Add `group` to the lines
 report-ambiguous-groups = all rules: this test has several Raft groups. Add `group` to the lines
 report-tests = Tests in this log
 report-test = { $name }: { $result }, { $finding }
@@ -272,12 +272,12 @@ trigger-message = A message from { $from }
 event-votes = { $server } votes for { $to }
 event-clears-vote = { $subject } clears its vote
 event-lost-vote = { $server } no longer has this vote in term { $term }
-event-responds-unsaved = { $server } replies to { $to } with success before persisting its state
+event-responds-unsaved = { $server } sends { $to } a success reply before persisting its state
 event-leads = { $server } is leader in term { $term }
 event-still-leads = { $server } moves to term { $term } but remains leader
 event-ignores-newer-term = { $subject } carries term { $term }, but { $server } remains leader
 event-steps-down = { $server } steps down
-event-deposes = { $subject } deposes { $server }
+event-deposes = { $subject } makes { $server } step down
 event-sends = { $server } sends a message as the leader of term { $term }
 event-has-response = { $server } receives a reply from { $from }
 event-has-response-of = { $server } receives a reply from { $from } to a request from term { $term }
@@ -307,7 +307,7 @@ event-rejects-after = { $server } rejects the entries that { $from } sends after
 
 ## Runs that stop making progress
 
-summary-stall-no-candidate = No server that could win starts an election
+summary-stall-no-candidate = No electable server starts an election
 summary-stall-winner-inactive = The winner of an election does not act as the leader
 summary-stall-voters-never-campaign = Voters reject a candidate but never start an election
 summary-stall-no-winner = No candidate wins an election
@@ -319,15 +319,15 @@ summary-stall-nothing-committed = A leader commits nothing
 summary-stall-worker-blocked = A store's worker is blocked
 summary-stall-not-applied = Committed entries are not applied
 stall-worker-blocked = { $store } is blocked and does not respond
-stall-done-twice = It calls `Callback.Done` twice for the same request, and the second call blocks.
-stall-channel-send = It is blocked sending on a channel that has no receiver.
-stall-channel-receive = It is blocked receiving from a channel that has no sender.
-stall-lock = It is waiting for a lock that is never released.
-stall-waits = Go reports its state as: { $state }.
+stall-done-twice = The store calls `Callback.Done` twice for the same request, and the second call blocks.
+stall-channel-send = The store is blocked sending on a channel with no receiver.
+stall-channel-receive = The store is blocked receiving from a channel with no sender.
+stall-lock = The store is waiting for a lock that is never released.
+stall-waits = Goroutine state: { $state }.
 stall-no-leader = No leader is elected
 stall-no-candidate = No server that can reach a majority starts an election.
 stall-winner-inactive = { $candidate } wins the election in term { $term } but does not act as leader
-stall-sends-nothing = { $candidate } has a majority of the votes but sends no heartbeat in term { $term }. Become leader as soon as you have a majority, without waiting for the remaining replies.
+stall-sends-nothing = { $candidate } wins a majority but sends no heartbeat in term { $term }. Become leader as soon as you have a majority. Do not wait for the remaining replies.
 stall-voters-never-campaign = { $candidate } requests votes in { $times } { $times ->
     [one] term
    *[other] terms
@@ -352,14 +352,14 @@ stall-commits-nothing = { $leader } is leader but commits nothing
 stall-same-previous = { $servers } { $count ->
     [one] rejects
    *[other] reject
-} its entries { $times } { $times ->
+} the leader's entries { $times } { $times ->
     [one] time
    *[other] times
 }. The previous log index stays at { $previous }.
 stall-same-entries = { $servers } { $count ->
     [one] rejects
    *[other] reject
-} its entries { $times } { $times ->
+} the leader's entries { $times } { $times ->
     [one] time
    *[other] times
 }.
@@ -367,10 +367,10 @@ stall-no-responses = { $leader } receives no replies.
 stall-accepted-only = { $servers } { $count ->
     [one] accepts
    *[other] accept
-} its entries, but its commit index stays at { $commit }.
-stall-commit-stays = Its commit index stays at { $commit }.
+} the entries, but the leader's commit index stays at { $commit }.
+stall-commit-stays = The leader's commit index stays at { $commit }.
 stall-not-applied = { $server } does not apply its committed entries
-stall-not-applied-detail = It has committed up to entry { $commit } but applied only up to { $applied }.
+stall-not-applied-detail = The commit index is { $commit }, but the applied index is only { $applied }.
 summary-stall-store-unresponsive = A store does not respond to clients
 summary-stall-store-rejects = A store keeps rejecting client requests
 stall-store-unresponsive = { $store } does not respond to requests for region { $region }
@@ -386,25 +386,25 @@ stall-lagging-removed = { $store } has destroyed its peer.
 stall-lagging-no-snapshot = { $store } is waiting for its first snapshot.
 stall-lagging-log-ends = The log of { $store } ends at entry { $last }.
 advice-create-peer = A store creates a peer when it receives a heartbeat with `Commit` set to 0, unless `regionRanges` contains an overlapping region.
-advice-catch-up = Check what the leader sends after a rejection, a heartbeat or a snapshot.
+advice-catch-up = Check what the leader sends after a rejected append, a heartbeat or a snapshot.
 
 ## Violations in a TinyKV store
 
 rule-store-overlap = { $server } has regions { $region } and { $second }, whose key ranges overlap
-rule-store-mismatch = { $server } and { $other } disagree about a region in epoch { $version }, { $conf }
-rule-store-epoch = the epoch on { $server } decreases from { $version }, { $conf } to { $new_version }, { $new_conf }
+rule-store-mismatch = { $server } and { $other } disagree about a region in epoch ({ $version }, { $conf })
+rule-store-epoch = the epoch on { $server } decreases from ({ $version }, { $conf }) to ({ $new_version }, { $new_conf })
 rule-store-early = { $server } applies entry { $index } but has committed only up to { $commit }
 rule-store-index = the persisted applied index of { $server } decreases from { $index } to { $to }
 rule-store-late-data = { $server } persists applied index { $index } before the data of that entry
 rule-store-removed = { $server } applies entries for a peer that was removed
 rule-store-other-data = { $server } and { $other } have both applied entry { $index } but have different data
-rule-store-again = { $server } has applied up to entry { $index }, restarts, and applies some of them again
+rule-store-again = { $server } applies entries up to { $index }, restarts, and reapplies some of them
 rule-store-key-outside-region = { $server } writes a key outside region { $region } while applying its entries
 rule-store-other-epoch = { $server } and { $other } have both applied entry { $index } but have saved different epochs
 rule-store-twice = { $server } responds to the same request twice
 rule-store-no-header = { $server } responds without a header
 rule-store-other-results = { $server } responds with results that do not match the request
-rule-store-no-txn = { $server } responds to a scan without setting its transaction
+rule-store-no-txn = { $server } responds to a scan without setting `cb.Txn`
 rule-store-no-change = { $server } increases ConfVer to { $conf } without changing the peers
 rule-store-two-peers = { $server } saves region { $region } with two peers on one store
 rule-store-empty = { $server } saves region { $region } with an empty range
@@ -430,7 +430,7 @@ summary-store-stale-log = The last index is not updated after a snapshot
 summary-store-empty = A region has an empty range
 summary-store-other-members = Raft and the region disagree on the members
 advice-store-no-overlap = Persist both regions of a split atomically. Keep `storeMeta` up to date, and reject snapshots that overlap another region.
-advice-store-same-on-all = Take the keys and peers from the command, in the order given. Increment the epoch on every change.
+advice-store-same-on-all = Take the range and peers from the command, in the order given. Increment the epoch on every change.
 advice-store-keep-epoch = Skip any command whose epoch is older than the region's.
 advice-store-apply-committed = Apply only the entries in `CommittedEntries`.
 advice-store-apply-once = Apply each entry once, and never persist a lower index. After a restart, resume after `Config.Applied`.
@@ -440,28 +440,28 @@ advice-store-stop-removed = After `destroyPeer`, skip the remaining entries and 
 advice-store-same-data = Apply every committed entry on every store, in order. When applying a snapshot, wait until `RegionTaskApply` has replaced the data, and clear only the keys of this region.
 advice-store-same-changes = Apply each split and membership change exactly once on every store, and persist the region together with the applied index.
 advice-store-check-key = Check the key again when you apply the entry. The region may have split since it was proposed.
-advice-store-respond-once = Return after calling `Done`, and remove the proposal. If the client has given up, a second `Done` blocks the store forever.
+advice-store-respond-once = After calling `Done`, remove the proposal and return. If the client has timed out, a second `Done` blocks the store forever.
 advice-store-set-header = Give each response a `Header`, as `newCmdResp` does.
 advice-store-match-proposal = Respond only to the proposal whose index and term match the entry. Return one result per command, with its `CmdType`.
 advice-store-set-txn = For `CmdType_Snap`, set `cb.Txn` before you call `Done`.
-advice-store-skip-repeated = The scheduler retries its requests. When you apply a change, skip it if the region already reflects it.
-advice-store-check-split = When you apply a split, check its epoch and that the split key is strictly inside the region's range.
+advice-store-skip-repeated = The scheduler retries its requests. Skip any change that the region already reflects.
+advice-store-check-split = When you apply a split, check that the epoch matches and the split key is strictly inside the region.
 advice-store-set-last = Take `LastIndex` and `LastTerm` from the snapshot, and save `RaftLocalState`. Otherwise the store cannot restart.
 advice-store-members-of-disk = In `newRaft`, initialize `Prs` from the `ConfState` in storage.
 advice-store-members-of-snapshot = Rebuild `Prs` from the snapshot's `ConfState`, and persist the snapshot's region.
-advice-store-change-both = For each change, call `ApplyConfChange` and save the region. If you skip a change, skip both.
+advice-store-change-both = For each change, call `ApplyConfChange` and save the region. Do both or neither.
 event-store-owns-other = { $server } saves region { $second }
 event-store-owns = { $server } saves region { $region }
 event-store-saves-region = { $server } saves the region
-event-store-has-epoch = { $server } saves epoch { $version }, { $conf }
-event-store-has-stale-epoch = { $server } saves epoch { $new_version }, { $new_conf }
+event-store-has-epoch = { $server } saves epoch ({ $version }, { $conf })
+event-store-has-stale-epoch = { $server } saves epoch ({ $new_version }, { $new_conf })
 event-store-saves-index = { $server } saves applied index { $index }
 event-store-saves-stale-index = { $server } saves applied index { $to }
 event-store-saves-data = { $server } saves data
 event-store-holds = { $server } has applied entry { $index }. Keys in the region: { $keys }
 event-store-holds-others = { $server } has applied entry { $index } but has different data. Keys in the region: { $other_keys }
-event-store-is-in-epoch = { $server } has applied entry { $index } and has epoch { $version }, { $conf }
-event-store-is-in-other-epoch = { $server } has applied entry { $index } and has epoch { $other_version }, { $other_conf }
+event-store-is-in-epoch = { $server } has applied entry { $index } and has epoch ({ $version }, { $conf })
+event-store-is-in-other-epoch = { $server } has applied entry { $index } and has epoch ({ $other_version }, { $other_conf })
 event-store-responds = { $server } responds to a client
 event-store-responds-again = { $server } responds to the same request again
 event-store-saves-same-peers = { $server } saves the same peers with ConfVer { $conf }
@@ -476,7 +476,7 @@ rule-client-misses-put = { $request } by client { $client } misses an earlier pu
 rule-client-scan-misses = A scan misses an earlier put to { $key }
 rule-client-misses-append = { $request } by client { $client } misses an earlier append by client { $other }
 rule-client-misses-read = { $request } by client { $client } misses a value that client { $other } had already read
-rule-client-appended-twice = { $request } by client { $client } returns a duplicate of a value that client { $other } appended once
+rule-client-appended-twice = { $request } by client { $client } returns two copies of a value that client { $other } appended once
 rule-client-unwritten = { $request } by client { $client } returns a value that was never written
 rule-client-rejected-put = { $request } by client { $client } returns the value of a rejected put by client { $other }
 rule-client-two-puts = { $request } succeeds twice at version { $version }: for client { $other } and for client { $client }
@@ -490,18 +490,18 @@ summary-client-two-puts = Two puts succeed at the same version
 summary-client-valid-put-rejected = A put is rejected although its version matches
 summary-client-not-linearizable = The client history is not linearizable
 advice-client-read-by-log = Send every Get through the log. Reply only if the entry applied at the request's index is that request, and include all data in every snapshot.
-advice-client-scan-after-writes = Before you respond to a `Snap`, write all earlier entries and check the epoch again. Return a copy of the region. Respond only if the entry's index and term match the proposal.
+advice-client-scan-after-writes = Before you respond to a `Snap`, flush all earlier writes and check the epoch again. Return a copy of the region. Respond only if the entry's index and term match the proposal.
 advice-client-deduplicate = Track each client's latest request so that it is applied only once, and include that state in every snapshot.
 advice-client-match-request = Reply only if the entry applied at the request's index is that request.
 advice-client-return-maybe = After a retry, ErrVersion may mean that the first attempt succeeded, so return ErrMaybe.
 advice-client-compare-version = Compare the version when the entry is applied, and increment it on every put.
 event-client-requests = Client { $client } requests { $key }
 event-client-reads = Client { $client } gets { $value } for { $key }
-event-client-reads-nothing = Client { $client } gets nothing for { $key }
+event-client-reads-nothing = Client { $client } gets no value for { $key }
 event-client-scan-lacks = Client { $client } scanned a range that contains { $key } but did not get its value
-event-client-puts = Client { $client } puts { $value } at { $key }
-event-client-has-put = Client { $client } has put { $value } at { $key }
-event-client-is-rejected = Client { $client } puts { $value } at { $key }, but the put is rejected
+event-client-puts = Client { $client } sets { $key } to { $value }
+event-client-has-put = Client { $client } has set { $key } to { $value }
+event-client-is-rejected = Client { $client } tries to set { $key } to { $value } but is rejected
 event-client-appends = Client { $client } appends { $value } to { $key }
 event-client-has-appended = Client { $client } has appended { $value } to { $key }
 event-client-deletes = Client { $client } deletes { $key }
@@ -525,16 +525,16 @@ explain-has-votes = { $server } is requesting votes in term { $term }. It has { 
     [one] vote
    *[other] votes
 }, including its own.
-explain-last-contact = { $server } receives its most recent message from { $leader }.
+explain-last-contact = { $server } receives the last message so far from { $leader }.
 explain-campaigns = { $server } starts an election in term { $term }. Traces do not record election timers.
 explain-to-crashed = { $from } receives no reply: { $to } is down.
 explain-link-down = { $from } receives no reply from { $to }: the link is down.
 explain-request-lost = The request from { $from } to { $to } is lost.
 explain-response-lost = The reply from { $to } to { $from } is lost.
 explain-no-response-yet = { $from } has not received a reply from { $to } yet.
-explain-follows = { $server } follows { $leader } because it received a message from that leader in term { $term }.
+explain-follows = { $server } follows { $leader } after receiving a message from it in term { $term }.
 explain-no-leader = { $server } is in term { $term } and has not received a message from a leader in that term.
-explain-starts-in = The first known state of { $server } since it last started has term { $term }.
+explain-starts-in = { $server } is first seen in term { $term } after its latest start.
 explain-term-by-request = { $server } adopts term { $term } from a request sent by { $other }.
 explain-term-by-response = { $server } adopts term { $term } from a reply sent by { $other }.
 explain-enters-term = { $server } enters term { $term }.
@@ -554,10 +554,10 @@ explain-has-newer-log = its log is more up to date. It ends with entry { $own_in
 explain-commit-unknown = The commit index of { $server } is unknown.
 explain-all-committed = { $server } has committed up to index { $index }, which is the end of its log.
 explain-waits-for-leader = { $server } has committed up to index { $index }. It is not the leader, so it must wait for a leader to advance its commit index.
-explain-no-majority = { $server } cannot commit entry { $index }: it is only on { $holders }.
-explain-older-term = { $server } cannot commit entry { $index }, which is on { $holders }. The entry is from term { $term } and must wait for an entry from the leader's current term.
-explain-not-committed-yet = Entry { $index } is on { $holders }, but { $server } has not committed it yet. The trace does not show which replies it has counted.
-explain-starts-with = The first known state of { $server } since it last started has commit index { $index }.
+explain-no-majority = { $server } cannot commit entry { $index }, which is only on { $holders }.
+explain-older-term = { $server } cannot commit entry { $index } from term { $term }, although it is on { $holders }. An entry from the current term must reach a majority first.
+explain-not-committed-yet = Entry { $index } is on { $holders }, but { $server } has not committed it yet. The trace does not show which replies were counted.
+explain-starts-with = { $server } is first seen with commit index { $index } after its latest start.
 explain-commits = { $server }, the leader in term { $term }, commits entry { $index } from term { $of }, which is on { $holders }.
 explain-takes-commit = { $server } sets its commit index to { $index } while handling a request from { $leader }.
 explain-sets-commit = { $server } sets its commit index to { $index }.
@@ -566,7 +566,7 @@ explain-not-sent = { $to } replies to the latest request from { $from } but is s
 
 ## Crashes, timeouts and other failures of a run
 
-failure-network = The program tries to use a real network, which is not available here
+failure-network = The program tries to use a real network, which is not available
 failure-panic = The program panics
 failure-server-panic = A server panics
 failure-out-of-memory = Out of memory
@@ -579,7 +579,7 @@ failure-infinite-loop = Infinite loop
 failure-test = The test fails
 failure-output = Too much output
 failure-network-detail = This does not indicate a bug in your Raft. Remove any code that opens a port, such as a profiler, and rebuild.
-failure-timeout-detail = The line where the test is blocked is unknown.
+failure-timeout-detail = Could not determine where the test is blocked.
 failure-out-of-memory-detail = A run is limited to 512 MB, and correct solutions need at most 150 MB. Look for a slice that grows without bound, or for leaked goroutines.
 failure-recursion-detail = Look for a function that calls itself, directly or indirectly.
 failure-infinite-loop-detail = A loop never blocks. Look for a `for` loop with no sleep, lock or channel operation.
@@ -594,7 +594,7 @@ goroutine-sleep = { $function } sleeps in a loop
 goroutine-cond = { $function } is waiting on a condition variable
 goroutine-wait-group = { $function } is waiting for other goroutines
 goroutine-running = { $function } never returns
-failure-flood-tinykv = { $call } is sent more than 20,000 times per second. Clear `msgs` with each `Ready`. Look for a response that makes the leader send again when it has nothing new.
+failure-flood-tinykv = { $call } is sent more than 20,000 times per second. Clear `msgs` with each `Ready`. Check whether a response triggers an append even with no new entries.
 failure-flood-detail = { $call } is sent more than 20,000 times per second. Look for a loop that retries immediately, or for `time.Sleep(150)`, which sleeps for 150 nanoseconds.
 failure-goroutines = { $goroutines }.
 goroutine-at = { $place } { $goroutine }

@@ -3,7 +3,7 @@
 # How to build the program
 
 start-title = Run your own Raft
-start-intro = Run your Go code for MIT 6.5840, 6.824 or TinyKV against the lab's tests hundreds of times, with messages and goroutines in a different order each time. See which rule is violated first, and on which line.
+start-intro = Run the MIT 6.5840, 6.824 or TinyKV tests on your Go code hundreds of times, reordering messages and goroutines each time. See which rule is violated first, and on which line.
 start-save = Save the kit next to your `raft` directory
 start-download = Download raftkit.go
 start-run = Run it there
@@ -20,11 +20,11 @@ help-title = If step 2 prints an error
 help-no-go = Go is not installed.
 help-no-go-more = Install it, then open a new terminal:
 help-old-go = Upgrade Go.
-help-old-go-more = The lab also works with newer versions.
+help-old-go-more = The lab also works with newer Go versions.
 help-compile = Your code does not compile.
 help-compile-more = Fix this line, then run the command again.
 help-folder = Wrong directory.
-help-folder-more = Specify the one that contains `raft.go` and the tests, such as `./src/raft`. For TinyKV, specify the one that contains `go.mod`.
+help-folder-more = Specify the directory with `raft.go` and the tests, such as `./src/raft`. For TinyKV, use the one with `go.mod`.
 example-label = Example result
 example-title = S1 votes twice in term 1: for S2, then for S0
 example-first = S1 votes for S2
@@ -36,10 +36,10 @@ example-second = S1 votes for S0
 refused-no-module = { $file } is not a WebAssembly module
 refused-no-kit = { $file } was not built with the kit
 refused-other-kit = { $file } was built with a different version of the kit
-refused-forbidden = { $file } was not started
+refused-forbidden = { $file } was blocked
 refused-steps = Follow steps 1 and 2, then choose `raft.wasm`.
 refused-again = Download the latest raftkit.go and run it again.
-refused-import = It imports `{ $name }`. Programs built with the kit may only use the clock, random numbers and their own output.
+refused-import = The file imports `{ $name }`. Programs built with the kit may only use the clock, random numbers and console output.
 no-worker = Your program cannot run in this browser
 no-worker-more = The browser could not start a worker: { $reason }
 
@@ -91,7 +91,7 @@ bug-watch = Watch it happen
 bug-later = Later in one of these runs:
 bug-fails = fails in { $count } of { $all } schedules
 bug-breaks = passes but violates the rule in { $count } of { $all } schedules
-bug-both = fails in { $count } of { $all } schedules and violates the rule in { $passed } that pass
+bug-both = fails in { $count } of { $all } schedules and passes but violates the rule in { $passed }
 schedule-label = Schedule { $number } of { $test }
 more-schedules = { $count } more
 more-tests = { $count ->
@@ -102,10 +102,10 @@ all-tests = { $count ->
     [one] 1 test
    *[other] All { $count } tests
 }
-all-tests-more = with the number of schedules that passed
-inconclusive-explained = A schedule is inconclusive if the test was skipped, or if it failed under injected delays that can also make a correct Raft fail. A test is inconclusive until one of its schedules passes or shows a bug.
+all-tests-more = with passing schedule counts
+inconclusive-explained = A schedule is inconclusive if the test was skipped, or failed under injected delays that can fail even a correct Raft. A test is inconclusive until one of its schedules passes or shows a bug.
 part-election = Leader election
-part-log = Log
+part-log = Replication
 part-service = Key/value service
 part-persistence = Persistence
 part-snapshots = Snapshots
@@ -113,9 +113,9 @@ part-other = Other tests
 part-beyond = Power failures
 project-raft = Raft
 project-store = Key/value store
-project-members = Members
+project-members = Membership
 project-regions = Regions
-tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once all other tests pass. Projects 1, 3C and 4 are skipped because their tests run the same way every time.
+tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once all other tests pass. Projects 1, 3C and 4 are skipped because their tests are deterministic.
 part-passes = { $count ->
     [one] passes
    *[other] all { $count } pass
@@ -145,12 +145,12 @@ file-built = { $file }, built at { $time }. It stays in this browser.
 
 earlier-title = Since your last build
 earlier-gone = { $count ->
-    [one] fixed: the schedule that showed it passes
-   *[other] fixed: all { $count } schedules that showed it pass
+    [one] fixed: the affected schedule passes
+   *[other] fixed: all { $count } affected schedules pass
 }
 earlier-stays = still fails in { $count } of { $all } schedules
 earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
-earlier-open = its schedules run first
+earlier-open = waiting to be retested
 
 # One run
 
@@ -159,7 +159,7 @@ run-label = What went wrong
 run-of = { $test }, schedule { $number }
 run-next = Next failure
 run-shorter = { $count ->
-    [0] Shorter: { $time }, no fault
+    [0] Shorter: { $time }, no faults
     [one] Shorter: { $time }, 1 fault
    *[other] Shorter: { $time }, { $count } faults
 }
@@ -167,10 +167,10 @@ run-stops = { $time } later, the test stops:
 run-fails = The test fails:
 run-passes = The test still passes.
 run-passed = The test passed
-run-plain = Run without a verdict
+run-plain = Inconclusive run
 run-again = Replaying this schedule to show what happened.
 run-called = called from { $lines }
-run-no-time = The lab's network delivers messages instantly. At low speeds, they are shown one at a time while the clock is paused.
+run-no-time = The lab's network delivers messages instantly. At low speeds, the clock pauses to show them one at a time.
 moment-label = Go to { $time } s
 facts-label = Trace details for the numbered events
 fact-gets = gets
@@ -195,15 +195,15 @@ fact-last = last entry
 fact-no-entries = no entries
 fact-snapshot = snapshot up to { $index }
 fact-entry = entry { $index }
-fact-earlier = (applied before: { $messages })
-fact-next = (applied afterward: { $messages })
+fact-earlier = (applied earlier: { $messages })
+fact-next = (applied later: { $messages })
 fact-starts = restarts
 fact-timer = resets election timer
-fact-not-saved = has not persisted it yet
+fact-not-saved = not persisted yet
 fact-counts = records that { $server } has entry { $index }
 fact-writes = saves applied index { $index }, data rows: { $rows }
 fact-writes-rows = saves no applied index, data rows: { $rows }
-fact-region = saves its region with conf { $conf }, version { $version }
+fact-region = saves its region with ConfVer { $conf }, version { $version }
 fields-title = Fields of { $server }
 fields-name = Field
 fields-value = Value
@@ -220,14 +220,14 @@ output-title = Your output
 output-at = Your output at { $time }
 output-none = Your code prints nothing here.
 fixed = Fixed it?
-fixed-more = Drop the new build. This schedule runs first.
+fixed-more = Drop the new build here to rerun this schedule first.
 
 # Servers without a test
 
 hand-open = Control your servers manually
 hand-title = Your servers, live
 hand-title-more = Click a server to crash or isolate it. All servers stop at the first violation.
-hand-since = You have taken control of these servers. The test does nothing after your first action.
+hand-since = You now control these servers. The test stopped at your first action.
 
 # Why?
 
@@ -244,7 +244,7 @@ ask-evidence = { $count ->
 
 # What the test did
 
-faults-title = Recent faults before this moment
+faults-title = Faults before this point
 fault-crash = { $servers } crashed
 fault-restart = { $servers } restarted
 fault-cut = Links cut: { $servers }
@@ -258,20 +258,20 @@ logged-label = Your log
 logged-back = Back to your log
 logged-line = { $server } on line { $line }
 logged-states = A log contains states but no messages. The cluster view shows the last state that each server logged.
-logged-no-times = This log has no timestamps, so the clock counts lines: 0.007 is line 7.
+logged-no-times = This log has no timestamps, so the clock shows line numbers: 0.007 is line 7.
 
 # The lesson
 
 find-label = Lesson: find the line
-find-task = This Raft implementation has a bug in one line. Watch the run and find out why the servers vote as they do. Then choose the line below.
+find-task = This Raft implementation has a one-line bug. Watch how the servers vote, then choose the faulty line below.
 find-choose = Which line is wrong?
 find-answer = Show the line
 find-missed = This line is correct.
-find-missed-more = Click the voter in the cluster view and ask about its vote. What does it have that the candidate is missing?
+find-missed-more = Click the voter in the cluster view and ask about its vote. What is in its log that the candidate lacks?
 find-near = Close, but this line is correct.
-find-near-more = It only acts on a decision made elsewhere. Which line decides that the candidate's log is up to date?
-find-found = This is the line.
-find-found-more = It treats a longer log as more up to date, but an isolated old leader can keep appending entries. Compare the terms of the last entries first, and the lengths only if the terms are equal (Raft paper, section 5.4.1):
+find-near-more = This line only acts on a decision made elsewhere. Which line decides that the candidate's log is up to date?
+find-found = You found the bug.
+find-found-more = This line treats a longer log as more up to date, but an isolated old leader can keep appending entries. Compare the terms of the last entries first, and the lengths only if the terms are equal (Raft paper, section 5.4.1):
 
 # TinyKV stores
 
@@ -307,7 +307,7 @@ stores-no-peer = This store has no peer of the region.
 stores-down = This store is not running.
 stores-no-leader = The region has no known leader.
 stores-no-keys = The region has fewer than two keys. Enter a split key.
-stores-no-entries = The log has no applied entries to remove.
+stores-no-entries = The log has no applied entries to compact.
 stores-disk = Disk of { $store } at { $time }
 stores-rows = Rows on disk
 stores-rows-count = { $count } in both databases

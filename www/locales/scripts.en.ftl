@@ -2,13 +2,13 @@
 
 ## The banner about engine versions (versions.js)
 
-version-made = This run was recorded with engine { $current }, so it opens here. The latest is { $engine }.
-version-made-by-newest = This run was recorded with engine { $current }, so it opens here.
-version-older = This is engine { $current }, with its own clusters. The latest is { $engine }.
-version-missing = This run needs engine { $engine }, which this site does not have. This is engine { $current }.
-version-unreachable = This run needs engine { $engine }, which cannot be loaded now.
-version-drop-there = This run needs engine { $engine }. Open the file there.
-version-clusters = The clusters that you saved with engine { $engine } are still available there.
+version-made = Using engine { $current }, which recorded this run. The latest is { $engine }.
+version-made-by-newest = Using engine { $current }, which recorded this run.
+version-older = You are using engine { $current }, which stores its clusters separately. The latest is { $engine }.
+version-missing = This run needs engine { $engine }, but this site does not have it. Using engine { $current }.
+version-unreachable = This run needs engine { $engine }, which failed to load.
+version-drop-there = This run needs engine { $engine }. Open the file in that version.
+version-clusters = To use your previously saved clusters, open engine { $engine }.
 version-all = All versions
 version-close = Close
 
@@ -17,7 +17,7 @@ version-close = Close
 front-title = Versions of Raft Playground
 front-intro = Links, recordings and saved clusters open in the engine that created them.
 front-gone = This URL needs engine { $engine }, which this site does not have.
-front-gone-help = Ask the owner of this site for a release with the directory e{ $engine }.
+front-gone-help = Ask the site owner to deploy a release that includes the directory e{ $engine }.
 front-engine = Engine { $engine }
 front-newest = (latest)
 front-missing = (not on this site)
@@ -39,9 +39,9 @@ builder-joint = Joint consensus
 builder-snapshot = Snapshot
 builder-region-split = Region split
 builder-custom = Your own
-builder-moment = A moment of your own cluster
+builder-moment = A moment from your cluster
 builder-new = A new cluster
-builder-link = Link from Share
+builder-link = Share link
 builder-stores = Stores
 builder-show-stage = cluster
 builder-show-timeline = timeline

@@ -9,7 +9,7 @@ submissions-list-example = Group 01, https://…
 submissions-list-help = One submission per line. Paste from a spreadsheet, or drop a CSV file.
 submissions-embed = Exercise
 submissions-embed-example = <raft-playground scenario="figure-8" …>
-submissions-embed-help = Choose the scenario file, or paste the element from your course page. Each link is replayed from this start.
+submissions-embed-help = Choose the scenario file, or paste the embed code from your course page. Each link is replayed from its initial state.
 submissions-choose = Choose file
 submissions-remove = Remove
 submissions-goal = Goal
@@ -22,7 +22,7 @@ submissions-legacy-encoding = windows-1252
 
 ## Errors
 
-submissions-no-links = The list contains no link to a run. Such a link contains #run=.
+submissions-no-links = No run links found. A run link contains #run=.
 submissions-failed = The check failed. Check your network connection and try again.
 submissions-no-goal = The exercise has no goal. Enter one, such as leads(S3).
 submissions-needs-file = The exercise starts from the file { $file }. Choose that file too.
@@ -41,8 +41,8 @@ submissions-everything = everything
 submissions-change = Change
 submissions-add = Add links
 submissions-name = Name
-submissions-at = At
-submissions-at-seconds = At (s)
+submissions-at = Time
+submissions-at-seconds = Time (s)
 submissions-details = What happened
 submissions-open = Open
 submissions-waiting = Waiting
@@ -55,22 +55,22 @@ submissions-unchecked = Not checked
 
 submissions-join-items = { $head }; { $tail }
 submissions-join-sentences = { $head } { $tail }
-submissions-broke = At { $at } s, this stopped holding: { $conditions }.
-submissions-lacks = The run ends at { $at } s without { $conditions }.
+submissions-broke = Violated at { $at } s: { $conditions }.
+submissions-lacks = The run ends at { $at } s without satisfying { $conditions }.
 submissions-leader = { $store } is the leader in term { $term }.
 submissions-no-leader = There is no leader.
 submissions-no-actions = No actions.
 submissions-actions = Actions: { $actions }.
-submissions-last-actions = The last of { $count } actions: { $actions }.
+submissions-last-actions = { $count } actions, ending with: { $actions }.
 submissions-bug = A bug was injected.
-submissions-duplicate = Same actions at the same moments as { $name }.
-submissions-duplicates = Same actions at the same moments as { $name } and { $more } more.
+submissions-duplicate = Same actions and timing as { $name }.
+submissions-duplicates = Same actions and timing as { $name } and { $more } more.
 submissions-row = row { $number }
 
 ## A link that does not count
 
 submissions-setting = The link has { $name } = { $found }, but the exercise has { $wanted }.
-submissions-other-start = The run starts differently from the exercise.
+submissions-other-start = The run's initial state differs from the exercise's.
 submissions-ends-early = The run ends before the exercise begins.
 submissions-forbidden = At { $at } s: { $action }. The exercise does not allow “{ $permission }”.
 submissions-other-run = Replaying the actions gives a different run. The link was edited, or created with real disks.
@@ -79,7 +79,7 @@ submissions-other-run = Replaying the actions gives a different run. The link wa
 
 submissions-no-link = This line has no link to a run.
 submissions-several-links = This line has several links. Put each on its own line.
-submissions-damaged = The link is damaged, or cut off after { $length } characters of its run.
-submissions-other-engine = The link was created with engine { $found }, and this is engine { $current }. Check it with engine { $found }.
+submissions-damaged = The link is corrupt, or its run data is truncated at { $length } characters.
+submissions-other-engine = The link needs engine version { $found }, but this is version { $current }. Check it with version { $found }.
 submissions-too-long = The run is too long to check.
 submissions-panicked = A store panicked or ran out of memory in this run.
