@@ -100,7 +100,7 @@ impl FakeConductor {
         let conductor = self.sim.conductor_mut();
         let violation = conductor.violation().filter(|_| !self.is_violated).cloned();
         self.is_violated |= violation.is_some();
-        self.pace.running &= !conductor.take_reached() && violation.is_none();
+        self.pace.running &= !conductor.take_stop_event_reached() && violation.is_none();
         for event in conductor.take_history().events {
             self.history.observe(&event);
         }

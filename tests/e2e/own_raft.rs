@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use tests::harness::{
-    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, root, run_kit,
+    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, repo_root, run_kit,
     run_parallel, until,
 };
 use tokio::process::Command;

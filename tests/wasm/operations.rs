@@ -125,7 +125,7 @@ async fn lagging_follower_installs_snapshot() {
     }
     let last = cluster.rows(leader).await.raft_state().last;
     let compact = AdminCommand::CompactLog { keep: 0 };
-    cluster.admin(leader, compact).await;
+    cluster.run_admin_command(leader, compact).await;
     // Once both logs are compacted, no leader can send the entries.
     for store in [leader, other] {
         let is_compacted = |rows: &Rows| rows.apply_state().truncated == last;
