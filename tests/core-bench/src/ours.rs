@@ -8,7 +8,8 @@ use types::id::PeerId;
 use types::raft::{Entries, EntryKind, HardState, LogIndex, Message, Role};
 
 use crate::core::{
-    Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS, move_messages,
+    Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS,
+    move_messages,
 };
 
 /// In-memory storage for the hard state and the log. The log is kept as runs: the batches of

@@ -107,7 +107,9 @@ fn measure_case<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) ->
         cluster.run_pass();
     }
     let seconds = now() - started;
-    let allocations = allocation_count().zip(allocated).map(|(now, then)| now - then);
+    let allocations = allocation_count()
+        .zip(allocated)
+        .map(|(now, then)| now - then);
     let applied = cluster.applied();
     Sample {
         setup,

@@ -11,7 +11,8 @@ const MAX_LINES: usize = 30;
 const SHORT_WAIT: Line = Line::Run(fuzz::MAX_RUN_US / MAX_LINES as u64);
 
 fuzz_target!(|text: &str| {
-    let _ = scenario::parse_scenario_or_playlist(None, Some(text)).map_err(|error| error.to_string());
+    let _ =
+        scenario::parse_scenario_or_playlist(None, Some(text)).map_err(|error| error.to_string());
     let Ok(scenario) = Scenario::read("fuzz.toml", text) else {
         return;
     };

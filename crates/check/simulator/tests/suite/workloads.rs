@@ -46,7 +46,7 @@ fn history_stays_decidable_after_quorum_loss() {
     let (mut sim, leader) = cluster_with_leader(4);
     let mixed = Workload {
         write_percent: 80,
-        ..writers()
+        ..write_only_workload()
     };
     act(&mut sim, Action::Workload(Some(mixed)));
     sim.run_ms(2_000);

@@ -215,7 +215,7 @@ impl Client {
             // The search may have waited longer than an election timeout for unresponsive stores.
             self.last_reply_at.insert(leader, ctx.now);
         } else if let Some((region, assumed_leader)) =
-            route.map(|route| (route.region.id, route.store()))
+            route.map(|route| (route.region.id, route.target_store()))
         {
             self.routes.try_next_store(region, assumed_leader);
             self.query_scheduler(key, ctx);

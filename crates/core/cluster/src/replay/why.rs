@@ -210,7 +210,10 @@ impl Causes {
 
     /// Adds the planned crash at index `crash` and the action that scheduled it.
     fn add_planned_crash(&self, crash: usize, store: StoreId, links: &mut Vec<usize>) {
-        let plans = |action: &Action| matches!(action, Action::CrashAt { store: target, .. } if *target == store);
+        let plans = |action: &Action| match action {
+            Action::CrashAt { store: target, .. } => *target == store,
+            _ => false,
+        };
         links.extend(self.find_action(0, crash, plans));
         links.push(crash);
     }

@@ -248,7 +248,8 @@ proptest! {
         let Model { terms, durable, compacted } = list;
         let all = (6..).zip(terms.iter().copied());
         let model: Vec<(u64, u64)> = all.skip(compacted).collect();
-        let truncated = (5 + compacted as u64, compacted.checked_sub(1).map_or(2, |last| terms[last]));
+        let truncated_term = compacted.checked_sub(1).map_or(2, |last| terms[last]);
+        let truncated = (5 + compacted as u64, truncated_term);
         prop_assert_eq!(log.truncated().term.get(), truncated.1);
         let known: Vec<_> = (0..25).map(|i| log.term(log_index(i)).map(Term::get)).collect();
         let expected: Vec<_> = (0..25)
@@ -271,7 +272,8 @@ proptest! {
         prop_assert_eq!((found.index.get(), found.term.get()), possible_match);
         let (from, to, count) = limits;
         if from > truncated.0 && from <= to && to <= log.last_index().get() {
-            let (entries, bytes) = log.slice_within_limits(log_index(from), log_index(to), count, usize::MAX);
+            let (entries, bytes) =
+                log.slice_within_limits(log_index(from), log_index(to), count, usize::MAX);
             let range = log.entries(log_index(from), log_index(to)).take(count);
             let range: Vec<Entry> = range.cloned().collect();
             prop_assert_eq!(bytes, range.iter().map(|entry| entry.data.len()).sum::<usize>());

@@ -121,7 +121,8 @@ proptest! {
             voters.iter().filter(has_vote).count()
         };
         let tally = |voters: &[PeerId]| (voters.len(), votes(voters, true), votes(voters, false));
-        let (incoming, outgoing) = (tally(&peers_from_mask(incoming)), tally(&peers_from_mask(outgoing)));
+        let incoming = tally(&peers_from_mask(incoming));
+        let outgoing = tally(&peers_from_mask(outgoing));
         let naive = |(all, yes, no)| vote_result_naive(all, yes, no);
         let expected = match (naive(incoming), naive(outgoing)) {
             (VoteResult::Won, VoteResult::Won) => VoteResult::Won,

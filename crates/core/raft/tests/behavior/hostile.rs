@@ -366,7 +366,8 @@ proptest! {
                 Input::Take => {
                     if let Some(ready) = node.ready() {
                         taken = ready.number;
-                        pending_snapshot = ready.snapshot.map(|snapshot| snapshot.last.index).or(pending_snapshot);
+                        let snapshot = ready.snapshot.map(|snapshot| snapshot.last.index);
+                        pending_snapshot = snapshot.or(pending_snapshot);
                         if let Some(last) = ready.committed.last() {
                             pending_snapshot = None;
                             node.applied(last.index);

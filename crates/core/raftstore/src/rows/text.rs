@@ -223,7 +223,7 @@ fn push_entry(out: &mut String, entry: &Entry) {
     match codec::decode::<Proposal>(&entry.data) {
         Ok(Proposal::Request(request)) => push_command(out, &request.command),
         Ok(Proposal::CompactLog { to }) => {
-            push_display(out, &format_args!("compact up to {}", to.index))
+            push_display(out, &format_args!("compact up to {}", to.index));
         }
         Ok(Proposal::Split(split)) => {
             push_display(out, &format_args!("split {} at ", split.new_region));

@@ -102,7 +102,8 @@ proptest! {
                 value: Some(b(&at.to_string())),
             })
             .collect();
-        prop_assert_eq!(audit::check_acknowledged(&env.disk_images(), &acknowledged).findings, vec![]);
+        let report = audit::check_acknowledged(&env.disk_images(), &acknowledged);
+        prop_assert_eq!(report.findings, vec![]);
         for next in [Step::Unstall, Step::Heal, Step::Start(1), Step::Start(2), Step::Start(3)] {
             apply_step(&mut env, &next, &mut sent);
         }

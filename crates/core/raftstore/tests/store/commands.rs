@@ -5,7 +5,9 @@ use types::{
     id::{Cycle, RegionId, StoreId},
     io::{Delivered, Envelope, Input, Output, Stop},
     raft::{Entry, EntryKind, LogIndex, LogPosition, MessageBody, Term},
-    store::{AdminCommand, AdminRequest, BusyReason, CommandResult, ReplyError, StoreMessage},
+    store::{
+        AdminCommand, AdminRequest, BusyReason, CommandResult, ReplyError, RequestId, StoreMessage,
+    },
     time::StoreTime,
 };
 
@@ -341,4 +343,27 @@ fn store_stops_if_committed_entry_is_overwritten() {
     assert!(output.write.is_none() && output.messages.is_empty());
     let after = handle(&mut store, Input::Message(message));
     assert_eq!(after, Output::default());
+}
+
+#[test]
+fn deposed_leader_fails_all_overwritten_requests() {
+    let mut env = four_store_env(3);
+    env.write(R1, "a", "1");
+    let deposed = env.wait_for_leader_of(R1);
+    env.isolated.insert(StoreId::new(deposed));
+    let lost: Vec<RequestId> = (0..5)
+        .map(|n| env.submit(deposed, put(&format!("lost {n}"), "v")))
+        .collect();
+    env.run_ms(3_000);
+    assert!(lost.iter().all(|id| env.replies_to(*id).is_empty()));
+    // A single entry of the new leader overwrites all five entries of the old leader.
+    env.isolated.clear();
+    env.run_ms(1_000);
+    for id in lost {
+        let responses = env.replies_to(id);
+        assert_eq!(responses.len(), 1, "{id}");
+        let is_stale = matches!(responses[0].result, Err(ReplyError::StaleCommand { .. }));
+        assert!(is_stale, "{responses:?}");
+    }
+    env.assert_consistent();
 }

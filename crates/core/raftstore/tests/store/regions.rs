@@ -794,26 +794,3 @@ fn split_with_stale_child_peer_deletes_child_data() {
     env.run_ms(500);
     assert_eq!(env.keys_on(4, R1), ["a"]);
 }
-
-#[test]
-fn deposed_leader_fails_all_overwritten_requests() {
-    let mut env = four_store_env(3);
-    env.write(R1, "a", "1");
-    let deposed = env.wait_for_leader_of(R1);
-    env.isolated.insert(StoreId::new(deposed));
-    let lost: Vec<RequestId> = (0..5)
-        .map(|n| env.submit(deposed, put(&format!("lost {n}"), "v")))
-        .collect();
-    env.run_ms(3_000);
-    assert!(lost.iter().all(|id| env.replies_to(*id).is_empty()));
-    // A single entry of the new leader overwrites all five entries of the old leader.
-    env.isolated.clear();
-    env.run_ms(1_000);
-    for id in lost {
-        let responses = env.replies_to(id);
-        assert_eq!(responses.len(), 1, "{id}");
-        let is_stale = matches!(responses[0].result, Err(ReplyError::StaleCommand { .. }));
-        assert!(is_stale, "{responses:?}");
-    }
-    env.assert_consistent();
-}

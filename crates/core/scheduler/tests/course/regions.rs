@@ -407,7 +407,11 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
     }
     assert_eq!(regions.len(), 1);
     for round in 0..14 {
-        let transform = if round % 2 == 0 { split } else { merge };
+        let transform = if round % 2 == 0 {
+            split_regions
+        } else {
+            merge_regions
+        };
         regions = transform(&regions, &mut next);
         report_and_check_regions(variant, &mut cluster, &regions);
     }

@@ -39,7 +39,7 @@ impl System {
         memory.write_u32(result_ptr, length_u32(bytes.len() - before));
         let whole = bytes.iter().rposition(|byte| *byte == b'\n');
         let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
-        self.print(&bytes);
+        self.append_output(&bytes);
         self.partial[nth] = rest;
         gathered
     }

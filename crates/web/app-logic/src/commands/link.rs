@@ -134,7 +134,7 @@ mod tests {
     fn link_presets_apply_and_reset() {
         let mut frame = frame(1_000);
         let default = LinkPlan::from_settings(&frame.settings);
-        let lossy = LOSSY_RATE.on(default);
+        let lossy = LOSSY_RATE.apply_to(default);
         let (from, to, plan) = (S1, S2, lossy);
         frame.links = vec![LinkOverride { from, to, plan }];
         let mut state = open_page(frame);

@@ -116,8 +116,8 @@ mod tests {
 
     #[test]
     fn docs_list_every_setting() {
-        const TABLE_HEADER: &str = "| Name | Description | Values | Default | Changeable at runtime |\n\
-            | --- | --- | --- | --- | --- |\n";
+        const TABLE_HEADER: &str = "| Name | Description | Values | Default | \
+            Changeable at runtime |\n| --- | --- | --- | --- | --- |\n";
         let mut locale = english();
         locale.add(include_str!("../../../../../www/locales/more.en.ftl"));
         let mut expected = format!(

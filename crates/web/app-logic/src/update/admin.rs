@@ -31,9 +31,10 @@ impl State {
                 AdminState::Failed(error) => {
                     self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
                 }
-                AdminState::Done => self.notices.retain(
-                    |notice| !matches!(notice.what, PageNotice::AdminFailed(failed, ..) if failed == *id),
-                ),
+                AdminState::Done => self.notices.retain(|notice| match notice.what {
+                    PageNotice::AdminFailed(failed, ..) => failed != *id,
+                    _ => true,
+                }),
             }
         }
     }

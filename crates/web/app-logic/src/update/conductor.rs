@@ -394,7 +394,10 @@ impl State {
                         Some(ProcessStatus::Up | ProcessStatus::Late)
                     )
                 };
-                let is_transient = matches!(&result, Err(QueryError::Unresponsive { store }) if is_running(*store));
+                let is_transient = match &result {
+                    Err(QueryError::Unresponsive { store }) => is_running(*store),
+                    _ => false,
+                };
                 let is_down = result.is_err() && !is_transient;
                 if self.inspector.on_response(id, result, is_transient)
                     && is_down

@@ -148,7 +148,7 @@ impl TrialRun {
                 self.block_links(others.map(|other| (other, target)).collect(), 2);
             }
             Transferee::CannotSend => {
-                self.block_links(others.map(|other| (target, other)).collect(), 2)
+                self.block_links(others.map(|other| (target, other)).collect(), 2);
             }
         }
         self.send_admin_command(store, AdminCommand::TransferLeader { to });

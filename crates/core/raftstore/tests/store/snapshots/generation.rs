@@ -7,7 +7,7 @@ use types::{
     view::SnapshotState,
 };
 
-use super::{LAGGING, chunk, lagging_cluster, options};
+use super::{LAGGING, as_chunk, lagging_cluster, options};
 use crate::harness::{R1, TestEnv, put};
 
 /// The number of large values to write so that snapshot generation takes several steps.

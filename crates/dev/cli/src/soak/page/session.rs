@@ -110,7 +110,7 @@ impl Session {
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
     pub(super) fn click(&mut self, command: Command) -> bool {
         self.page
-            .confirmed(command)
+            .confirmed_msg(command)
             .is_ok_and(|msg| self.send_inputs([msg]))
     }
 

@@ -161,7 +161,7 @@ impl User {
 
     fn can_click(&self, session: &Session, command: Command) -> bool {
         use Action::{CorruptRow, RemoveStore, Wipe};
-        match session.page.confirmed(command) {
+        match session.page.confirmed_msg(command) {
             Ok(Msg::Act(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })) => {
                 self.destroys_data
             }
