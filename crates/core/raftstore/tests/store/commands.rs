@@ -347,7 +347,7 @@ fn store_stops_if_committed_entry_is_overwritten() {
 
 #[test]
 fn deposed_leader_fails_all_overwritten_requests() {
-    let mut env = four_store_env(3);
+    let mut env = TestEnv::new(3);
     env.write(R1, "a", "1");
     let deposed = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(deposed));

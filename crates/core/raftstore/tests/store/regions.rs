@@ -7,7 +7,7 @@ use types::{
     scheduler::{FromScheduler, OperatorStep, ToScheduler},
     store::{
         AdminCommand, AdminRequest, Change, ColumnFamily, Command, CommandResult, PeerMessage,
-        PeerMeta, Proposal, ReadMode, RegionEpoch, ReplyError, Request, RequestId, StoreMessage,
+        PeerMeta, Proposal, ReadMode, RegionEpoch, ReplyError, Request, StoreMessage,
     },
     view::{FIRST_TERM, FactBody, LogEntryView},
 };
