@@ -1,5 +1,5 @@
-//! Passes the hashes of this commit's fresh seeds to the test suites that rerun those seeds in
-//! WebAssembly. A native test writes the hashes to the target directory beforehand.
+//! Copies the simulation seeds derived from this commit, with their native hashes, to `OUT_DIR` for
+//! the tests that rerun them in WebAssembly. A native test writes the file beforehand.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-// Loads the app. If something fails earlier, early.js and the page itself report it.
+// Loads the app. Failures before this module runs are reported by early.js and by index.html.
 import init from "./app.js";
 
 // Delay in milliseconds before the page is cached for offline use. Brief visits skip the download.
@@ -13,14 +13,15 @@ self.fetchFile = (url) =>
 
 const root = document.documentElement;
 const loadVersions = () => import("./versions.js").catch(console.warn);
-// Also called from Rust.
+// Opens a recording in the engine version that recorded it. The Rust code also calls this.
 self.forwardRun = async (run) => (await loadVersions())?.forwardRun(run);
 if (!root.dataset.failed) {
   if (location.hash.startsWith("#run=")) await forwardRun(location.hash);
   try {
     await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
   } catch (error) {
-    // A panic has already set the reason. Any other error means that the module failed to start.
+    // After a panic, the failure reason is already set. Any other error means that the WebAssembly
+    // module failed to start.
     root.dataset.failed ??= "no-module";
     document.getElementById("failed-detail").textContent = String(error);
     throw error;

@@ -1,5 +1,5 @@
-// Runs before everything else, as a classic script because those are not subject to CORS. It sets
-// the theme before the first paint and reports missing features.
+// Sets the theme before the first paint and reports missing browser features. It runs first, and is
+// a classic script because classic scripts are not subject to CORS.
 (function () {
   "use strict";
   var root = document.documentElement;
@@ -8,7 +8,7 @@
   try {
     savedTheme = localStorage.getItem("raft-playground-theme");
   } catch (error) {
-    // A frame without storage starts with the system's theme.
+    // Storage can be blocked in an iframe. In that case, ignore the saved theme.
   }
   root.dataset.theme = query.get("theme") || savedTheme || "auto";
 
@@ -36,14 +36,15 @@
     styles.rel = "stylesheet";
     styles.href = "./submissions.css";
     document.head.append(styles);
-    // This view needs no worker.
+    // The submissions view runs no cluster, so skip starting the cluster worker.
     return;
   }
 
-  // Compile the engine in parallel with the page, and buffer its messages until the page listens. A
-  // frame with an opaque origin cannot start a worker from a URL, so the page starts it later.
+  // Start the worker now, so that the engine compiles in parallel with the app, and buffer its
+  // messages until the app listens. An iframe with an opaque origin cannot start a worker from a
+  // URL, so in that case the app starts the worker later.
   if (!root.dataset.failed && self.origin !== "null") {
-    // Keep in sync with `Setup::role`.
+    // Choose the worker's role. Keep in sync with `Setup::worker_role`.
     var embed = query.get("embed") === "1";
     var simulated = query.has("disks") ? query.get("disks") === "simulated" : embed;
     var role = simulated ? "simulated" : "conductor";

@@ -7,7 +7,7 @@ const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.55, 260, 420];
 // Minimum interval between height measurements, in milliseconds.
 const MEASURE_INTERVAL_MS = 150;
 
-// Timeout in milliseconds for the host element's response. A plain iframe never gets one.
+// Timeout in ms for the host page's reply. Only a page with embed.js replies.
 const HOST_TIMEOUT_MS = 5_000;
 
 const postToHost = (message, ports) => {
@@ -55,7 +55,7 @@ function neededHeight() {
 }
 
 let [reportedHeight, timer, isStale] = [0, 0, false];
-function measure() {
+function reportHeight() {
   isStale = false;
   const height = neededHeight();
   if (!height || height === reportedHeight) return;
@@ -65,7 +65,7 @@ function measure() {
 function measureSoon() {
   isStale = true;
   if (timer) return;
-  measure();
+  reportHeight();
   timer = setTimeout(() => {
     timer = 0;
     if (isStale) measureSoon();
@@ -91,8 +91,8 @@ new IntersectionObserver((entries) => {
   updateVisibility();
 }).observe(document.documentElement);
 
-// The app handles each key first and calls `preventDefault` on those that it uses. The browser
-// needs some others to activate buttons and to type.
+// Keys that the browser needs to activate controls and to type, by element selector. They are not
+// forwarded to the host page.
 const NATIVE_KEYS = { "button, a, summary": /^(Enter| )$/, "input, select, textarea": /./ };
 function isHandled({ target, key, defaultPrevented, isComposing }) {
   const uses = ([elements, keys]) => target.matches?.(elements) && keys.test(key);

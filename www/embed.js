@@ -5,18 +5,17 @@
 {
   const MESSAGE_PREFIX = "raft-playground/";
   const VERSION = "1 ";
-  // Keep in sync with crates/web/app-logic/src/state/embed.rs. Cluster settings are also
-  // attributes.
+  // Attributes that reload the iframe. Keep in sync with app-logic/src/state/embed.rs.
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
   ];
-  // These take either a built-in ID or a file URL.
+  // Attributes that take a built-in ID or a file URL.
   const SCENARIO_ATTRIBUTES = ["lesson", "scenario"];
-  // Attributes not sent to the frame.
+  // Attributes not passed to the iframe.
   const OWN_ATTRIBUTES =
     /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
-  // Initial height in pixels, used until the frame reports its own, and the height limits.
+  // Height in pixels until the iframe reports its content height.
   const INITIAL_HEIGHT = 420;
   const [MIN_HEIGHT, MAX_HEIGHT] = [100, 2000];
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
@@ -151,14 +150,14 @@
         return this.#overflow((box) => box.offsetHeight !== heights.get(box));
       };
       if (excess() === null) return;
-      // Let a deck that centers slides redo its layout.
+      // Make decks that center slides redo their layout.
       dispatchEvent(new Event("resize"));
       style.height = `${Math.max(this.#height - excess(), MIN_HEIGHT)}px`;
       dispatchEvent(new Event("resize"));
     }
 
-    // How many pixels of the frame are clipped or overlap later content, or null if the page
-    // scrolls. `grows` returns whether a box grows with its content.
+    // Returns how many pixels of the iframe are clipped or overlap later content, or null if the
+    // page scrolls. `grows` tests whether a box grows with its content.
     #overflow(grows) {
       let inner = this.#frame;
       for (let box = this; box; box = box.parentElement) {
@@ -201,7 +200,7 @@
       try {
         if (text.startsWith(VERSION)) message = JSON.parse(text.slice(VERSION.length));
       } catch {
-        // Logged below.
+        // Invalid JSON is logged below.
       }
       if (typeof message !== "object" || !message) {
         console.warn("<raft-playground> got an invalid message; embed.js may be out of date.");
@@ -231,9 +230,9 @@
       port.postMessage(response?.ok ? await response.blob().catch(() => null) : null);
     }
 
-    // Forward keys that the cluster does not handle to this page, so that a presentation remote
-    // still advances the slides. Skip this if another element has focus. Firefox reports no focused
-    // element while a hidden slide reappears or right after a click.
+    // Dispatches a key that the embed did not handle on this page, so that a presentation remote
+    // still advances slides. Does nothing if another element has focus. Focus on the body counts as
+    // ours: Firefox reports it after a click or a slide change.
     #forwardKey({ event, key, code, keyCode, repeat, shiftKey, ctrlKey, altKey, metaKey }) {
       if (![this.#frame, document.body].includes(document.activeElement)) return;
       const modifiers = { shiftKey, ctrlKey, altKey, metaKey };

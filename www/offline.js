@@ -1,5 +1,5 @@
 // Service worker that serves the page offline from a cached copy of one build. It is registered by
-// offline.start.js. In a release, each engine and the front page have their own.
+// offline.start.js. Each engine version and the front page register one.
 //
 // files.json lists the files of the deployed build with their hashes. All open windows load from
 // the same build: from its cache, or from the host until the cache is complete. Caching is disabled
@@ -84,7 +84,7 @@ async function chooseBuild(isReload) {
   } catch {
     for (const build of await cachedBuilds()) if (await findCached(PAGE, build)) next = build;
   }
-  // Other windows still load files from their build. A reloading window is also in this list.
+  // Keep the cached build while other windows use it. A reloading window is also in this list.
   const windows = (await clients.matchAll()).filter((client) => isPage(baseUrl(client)));
   const isAlone = windows.length <= Number(isReload);
   if (next && next !== current && (isAlone || !(await findCached(PAGE, current)))) {
@@ -95,12 +95,12 @@ async function chooseBuild(isReload) {
 const respond = async (url, request) =>
   (await findCached(url, await activeBuild())) ?? fetchFresh(request);
 
-// Windows that open at the same time, such as embeds, get the same build.
+// The pending build choice, shared by windows that open together.
 let choosing = null;
 async function handleNavigation(request) {
   // Only reloads use `no-cache`.
   const choice = (choosing ??= chooseBuild(request.cache === "no-cache"));
-  // If this fails, for example without storage, everything is still served from the host.
+  // If choosing fails, for example without storage, the host serves all files.
   await choice.catch(console.warn);
   choosing = null;
   return respond(PAGE, request);

@@ -12,7 +12,7 @@ async function requestCaching(directory) {
 
 try {
   await requestCaching("./");
-  // Visitors return through the front page of a release, which leads to the newest engine.
+  // The newest engine also caches the release's front page, where visitors return.
   const { ENGINE, newestEngine } = await import("./versions.js");
   if ((await newestEngine()) === ENGINE) await requestCaching("../");
 } catch {

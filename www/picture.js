@@ -18,7 +18,7 @@
     });
     const tools = ".head-tools, .past-bar, .heal, .dk-head .btn, .dk-head .ib";
     copy.querySelectorAll(tools).forEach((tool) => tool.remove());
-    // A sandboxed frame may not read linked styles.
+    // A sandboxed iframe cannot read linked styles.
     const sheets = [...document.styleSheets].filter((sheet) => !sheet.href || origin !== "null");
     const rules = sheets.flatMap((sheet) => [...sheet.cssRules]);
     const css = rules.map((rule) => rule.cssText).join("\n");

@@ -1,5 +1,5 @@
-// Redirects a run to the engine that recorded it, and shows a banner. In a release, each engine has
-// a sibling directory `eN/`. boot.js loads this file there, and whenever a run is opened.
+// Opens a recording in the engine version that made it, and shows version banners. In a release,
+// each version is in a directory `eN/`. boot.js loads this file on demand.
 //
 // Released copies of this file stay in use for years. The interface between versions must
 // therefore never change. See docs/internals/releases.md.
@@ -12,9 +12,9 @@ const QUERY = new URLSearchParams(location.search);
 const IS_EMBED = QUERY.get("embed") === "1";
 // Sizes in bytes of a chunk header, and of the prefix read to find the engine version.
 const [HEADER_BYTES, PREFIX_BYTES] = [26, 48];
-// The engine whose databases have no version in their names.
+// The engine version whose database names have no version.
 const UNNUMBERED_ENGINE = 13;
-// The name of the database that passes a dropped file to another engine, and of its fragment.
+// Name of the database and URL fragment used to pass a dropped file to another engine.
 const HANDOVER = "raft-playground-handover";
 const CLUSTERS_NOTICE_KEY = `raft-playground-e${ENGINE}-told`;
 
@@ -183,7 +183,7 @@ export async function showVersionNotice() {
   }
 }
 
-// Removes the banner, or is `null` if none was shown.
+// Callback that removes the banner, or null.
 let removeBanner = null;
 
 /** Shows the banner at the bottom of the page, and shrinks the page to make room. */

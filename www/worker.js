@@ -12,7 +12,8 @@ const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
 const buffered = (self.kept ??= []);
 const firstMessage = new Promise((resolve) => {
   if (buffered.length > 0) resolve();
-  // If the compiled program cannot be transferred, an error event without data arrives instead.
+  // If the compiled module cannot be transferred, a `messageerror` event without data arrives
+  // instead.
   self.onmessage = self.onmessageerror = (event) => {
     buffered.push(event);
     resolve();

@@ -1,4 +1,4 @@
-//! Benchmarks of the built page in Chromium. They use the test harness for scheduling, and run one
+//! Benchmarks of the built page in Chromium. They are written as exclusive tests, so they run one
 //! at a time. `cargo xtask figures` runs them and prints the results next to their targets.
 
 mod page;

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED, Server, Session, build_lab,
+    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED_DISKS, Server, Session, build_lab,
     build_patched_lab, by, choose_file, run_exclusive,
 };
 use types::{action::Action, frame::ProcessStatus, store::Command, workload::Workload};
@@ -17,8 +17,8 @@ use types::{action::Action, frame::ProcessStatus, store::Command, workload::Work
 use crate::{Measurement, save_measurements};
 
 /// Number of samples per timing. The result is the median.
-const SAMPLES: usize = 10;
-/// How many keys are written while memory is measured.
+const TIMING_SAMPLES: usize = 10;
+/// Number of distinct keys that the write workload cycles through.
 const KEY_COUNT: usize = 50;
 /// Number of seeks measured for each kind of seek target.
 const SEEK_COUNT: u64 = 40;
@@ -30,7 +30,7 @@ const WRITE_DURATION: Duration = Duration::from_secs(300);
 const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
 /// Time to wait after a first visit until the page has been cached for offline use.
 const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
-/// Waits in the page until it shows a leader. Returns [`LoadTimings`].
+/// Script that waits until the cluster has a leader. Returns [`LoadTimings`].
 const WAIT_FOR_LEADER: &str = "
     const leads = (store) => store.role === 'Leader' && store.life === 'Up';
     const seen = {};
@@ -44,7 +44,7 @@ const WAIT_FOR_LEADER: &str = "
         await new Promise((resolve) => setTimeout(resolve, 4));
     }";
 
-/// Starts the crashed store `a[0]`, and returns the milliseconds until it is up.
+/// Script that starts the crashed store `a[0]` and returns the milliseconds until it is up.
 const RESTART_STORE: &str = "
     const started = performance.now();
     await window.playground.act(JSON.stringify({ Start: { store: a[0] } }));
@@ -56,13 +56,14 @@ const RESTART_STORE: &str = "
     }
     return performance.now() - started;";
 
-/// Starts counting animation frames in `window.frames_drawn`.
+/// Script that starts counting animation frames in `window.frames_drawn`.
 const COUNT_FRAMES: &str = "
     window.frames_drawn = 0;
     const next = () => { window.frames_drawn += 1; requestAnimationFrame(next); };
     requestAnimationFrame(next);";
 
-/// Submits the commands `a[0]` repeatedly, twenty times a second, until `window.stop_writes`.
+/// Script that cycles through the actions in `a[0]`, submitting 20 per second until
+/// `window.stop_writes` is set.
 const START_WRITES: &str = "
     let nth = 0;
     const next = async () => {
@@ -72,10 +73,10 @@ const START_WRITES: &str = "
     };
     await next();";
 
-/// Returns the count from [`COUNT_FRAMES`].
+/// Script that returns the number of animation frames since [`COUNT_FRAMES`] ran.
 const GET_FRAME_COUNT: &str = "return window.frames_drawn ?? 0";
 
-/// Seeks to each moment in `a[0]` and returns how long each seek took.
+/// Script that seeks to each target in `a[0]` and returns the milliseconds that each seek took.
 const TIME_SEEKS: &str = "
     const times = [];
     for (const to of a[0]) {
@@ -86,8 +87,8 @@ const TIME_SEEKS: &str = "
     }
     return times;";
 
-/// Generates a log of `a[0]` megabytes, containing free text and state lines with many elections,
-/// and drops it on the page. Returns the milliseconds until it is fully checked.
+/// Script that generates a log file of `a[0]` megabytes and drops it on the page. The log mixes
+/// free text with JSON state lines. Returns the milliseconds until it is fully checked.
 const TIME_LOG_CHECK: &str = "
     const parts = [];
     for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
@@ -117,7 +118,8 @@ const TIME_LOG_CHECK: &str = "
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
-/// Durations of tasks longer than 50 ms between the first and the tenth second, in milliseconds.
+/// Script that returns the durations, in milliseconds, of the long tasks (over 50 ms) that started
+/// between 1 and 10 seconds after navigation.
 const GET_LONG_TASKS: &str = "
     const tasks = [];
     const observer = new PerformanceObserver((list) => tasks.push(...list.getEntries()));
@@ -127,7 +129,8 @@ const GET_LONG_TASKS: &str = "
     const early = (task) => task.startTime > 1000 && task.startTime < 10000;
     return tasks.filter(early).map((task) => task.duration);";
 
-/// Sets `window.opened` to the milliseconds from choosing a file until its run is drawn.
+/// Script that sets `window.opened` to a promise of the milliseconds from choosing a saved run
+/// until its timeline is rendered.
 const TIME_RUN_LOAD: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
@@ -136,8 +139,8 @@ const TIME_RUN_LOAD: &str = "
         setTimeout(() => resolve(performance.now() - started));
     }, { capture: true }));";
 
-/// Zooms the timeline out to 2 pixels per second, and clicks it at the offsets `a[0]` from its end,
-/// in seconds. Returns how long each moment took to draw.
+/// Script that zooms the timeline out to 2 pixels per second and clicks it at each offset in
+/// `a[0]`, given in seconds before the end. Returns the milliseconds that each seek took.
 const TIME_TIMELINE_SEEKS: &str = "
     for (let nth = 0; nth < 15; nth++) {
         document.querySelector('[data-testid=timeline-smaller]').click();
@@ -183,8 +186,8 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
     run_exclusive(|fixture| async move {
         let session = fixture.browser(&Options::default()).await?;
         let mut loads: Vec<LoadTimings> = Vec::new();
-        for i in 0..SAMPLES {
-            let cluster = fixture.cluster(&format!("n{i}"));
+        for i in 0..TIMING_SAMPLES {
+            let cluster = fixture.cluster_name(&format!("n{i}"));
             let url = fixture
                 .server
                 .url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
@@ -194,12 +197,12 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         }
         let page = Page::new(session.clone(), &fixture.page_url(""));
         page.open().await?;
-        let first = page.leader().await?.id;
+        let first = page.wait_for_leader().await?.id;
         let followers = page.frame().await?.stores.into_iter().map(|store| store.id);
         let victims: Vec<_> = followers.filter(|store| *store != first).collect();
         page.put("some", "data").await?;
         let mut restart = Vec::new();
-        for i in 0..SAMPLES {
+        for i in 0..TIMING_SAMPLES {
             let victim = victims[i % victims.len()];
             page.crash(victim).await?;
             page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
@@ -260,7 +263,7 @@ impl PageCost {
     }
 }
 
-/// Starts a Chromium with background throttling, and a dedicated server.
+/// Starts Chromium with background throttling enabled, and a dedicated HTTP server.
 async fn start_chromium(fixture: &Fixture) -> Result<(Arc<Session>, Server)> {
     let options = Options {
         throttle_background: true,
@@ -276,7 +279,7 @@ async fn open_cluster(
     (session, server): &(Arc<Session>, Server),
     stores: u32,
 ) -> Result<Page> {
-    let cluster = fixture.cluster(&format!("n{stores}"));
+    let cluster = fixture.cluster_name(&format!("n{stores}"));
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
@@ -293,7 +296,7 @@ const fn per_second(name: &'static str, value: f64) -> Measurement {
 }
 
 #[tokio::test]
-async fn measure_open_page_cost() -> Result<()> {
+async fn measure_idle_cost_memory_and_seeks() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
         let session = &browser.0;
@@ -310,12 +313,13 @@ async fn measure_open_page_cost() -> Result<()> {
     .await
 }
 
-/// The cost of a visible page while the cluster only sends heartbeats.
+/// Measures the CPU and rendering cost of a visible page while the cluster only sends heartbeats.
 async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measurement>> {
     tokio::time::sleep(Duration::from_secs(10)).await;
     let long: Vec<f64> = page.eval_async(GET_LONG_TASKS, &[]).await?;
     let idle = PageCost::sample(page, session).await?;
-    // Frames are counted separately, because requesting them makes the browser draw.
+    // Count frames in a second sample, because `requestAnimationFrame` forces rendering and would
+    // inflate the idle cost.
     page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
     let five = PageCost::sample(page, session).await?;
     let longest = long.iter().copied().fold(0.0, f64::max);
@@ -362,7 +366,7 @@ fn percentile_95(mut times: Vec<f64>) -> f64 {
     times[(times.len() * 95 / 100).min(times.len() - 1)]
 }
 
-/// Lets the page's client write for some time, and checks that the cluster keeps up.
+/// Starts a stream of writes and waits for `time`, then checks that one more write succeeds.
 async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
     let put = |i| Action::Submit {
         command: Command::put(format!("key-{i}"), "a value"),
@@ -414,10 +418,10 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
     .await
 }
 
-/// Number of seconds over which memory is sampled, to average out garbage collection.
+/// Number of memory samples, taken one second apart to average out garbage collection.
 const MEMORY_SAMPLES: u64 = 20;
 /// Number of consecutive garbage collections. Some objects are freed only after their referrers.
-const COLLECTIONS: usize = 3;
+const GC_PASSES: usize = 3;
 
 async fn mean_memory(session: &Session) -> f64 {
     let mut sum = 0.0;
@@ -428,10 +432,10 @@ async fn mean_memory(session: &Session) -> f64 {
     sum / MEMORY_SAMPLES as f64
 }
 
-/// Memory retained after garbage collection, in MB. A leak would show up here.
+/// Returns the memory retained after garbage collection, in MB. Growth indicates a leak.
 async fn retained_memory(session: &Session) -> Result<f64> {
     let mut min = f64::MAX;
-    for _ in 0..COLLECTIONS {
+    for _ in 0..GC_PASSES {
         session.collect_garbage().await?;
         tokio::time::sleep(Duration::from_secs(1)).await;
         min = min.min(session.page_memory().unwrap_or_default());
@@ -496,8 +500,9 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
     .await
 }
 
-/// Saves a five-server run that lasts `seconds` virtual seconds. It is our lab's busiest test with
-/// extra rounds: a command every few milliseconds, partitions, and an unreliable network.
+/// Records a five-server test run of `seconds` virtual seconds and returns the file's path. The
+/// test is `TestFigure8Unreliable3C` with extra rounds: a command every few milliseconds,
+/// partitions, and an unreliable network.
 async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
     let rounds = format!(
         "for round, end := 0, time.Now().Add({seconds} * time.Second); time.Now().Before(end); \
@@ -522,12 +527,12 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
 
 /// Opens a saved run in a new browser, using the same code path as a run that has just finished.
 /// Returns the page and the milliseconds until the run is drawn.
-async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
+async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
     let (session, _) = start_chromium(fixture).await?;
     let page = Page::new(
         session,
-        &fixture.page_url(&format!("{SIMULATED}&own_raft=1")),
+        &fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1")),
     );
     page.open().await?;
     page.find(&by("own-file")).await?;
@@ -537,7 +542,8 @@ async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     Ok((page, opened))
 }
 
-/// Measures the time to seek to arbitrary moments in a run that lasts `seconds`.
+/// Returns the 95th percentile time, in milliseconds, to seek to scattered positions in a run that
+/// lasts `seconds`.
 async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
     let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
@@ -548,12 +554,12 @@ async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
 }
 
 #[tokio::test]
-async fn measure_long_student_runs_on_stage() -> Result<()> {
+async fn measure_long_student_run_playback() -> Result<()> {
     run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let minute = record_long_run(dir.path(), 60).await?;
         let two_minutes = record_long_run(dir.path(), 120).await?;
-        let (page, opened) = open_run(&fixture, &minute).await?;
+        let (page, opened) = open_saved_run(&fixture, &minute).await?;
         // The last seek lands far enough from the end of the run to measure playback from there.
         let any_moment = measure_timeline_seeks(&page, 60).await?;
         page.click(&by("speed-1000")).await?;
@@ -562,7 +568,7 @@ async fn measure_long_student_runs_on_stage() -> Result<()> {
         let frames = PageCost::sample(&page, &page.session).await?.frames;
         let memory = page.session.page_memory().unwrap_or_default();
         page.click(&by("transport-play")).await?;
-        let (long, _) = open_run(&fixture, &two_minutes).await?;
+        let (long, _) = open_saved_run(&fixture, &two_minutes).await?;
         let figures = [
             Measurement::ms("own run of 60 s, open", opened),
             Measurement::new("own run of 60 s, memory", memory, "MB"),

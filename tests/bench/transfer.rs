@@ -10,10 +10,10 @@ use types::scheduler::OperatorRequest;
 
 use crate::{Measurement, save_measurements};
 
-/// The size of a value in bytes.
+/// Size in bytes of each value that is written to fill the region.
 const VALUE_BYTES: u64 = 16 << 10;
-/// Cluster settings. The link latency is minimal, because it applies to each chunk and would
-/// otherwise dominate the measurement.
+/// Cluster settings as query parameters. The network latency is minimal, because it applies to each
+/// snapshot chunk and would otherwise dominate the measurement.
 const SETTINGS: &str = "&scheduler=on&replicas=3&latency_ms_min=1&latency_ms_max=1";
 /// Number of concurrent writes. It is kept low because each frame includes the values of the latest
 /// operations.
@@ -22,8 +22,8 @@ const CONCURRENT_WRITES: u64 = 32;
 /// from the frame.
 const OPERATIONS_PER_FRAME: u64 = 64;
 
-/// Puts the keys from `a[0]` up to but not including `a[1]`, with `a[2]` bytes each. Waits until no
-/// operation is open.
+/// Script that writes the keys numbered `a[0]..a[1]` with values of `a[2]` bytes, and waits until
+/// all writes have completed.
 const FILL_SCRIPT: &str = "
     const key = (n) => Array.from(new TextEncoder().encode('key ' + String(n).padStart(5, '0')));
     const value = new Array(a[2]).fill(118);
@@ -39,8 +39,8 @@ const FILL_SCRIPT: &str = "
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
-/// Executes the action `a[0]` and waits until the database `a[1]` has `a[2]` data rows. Returns the
-/// elapsed milliseconds and the peak number of snapshot rows.
+/// Script that executes the action `a[0]` and waits until the database `a[1]` has `a[2]` data rows.
+/// Returns the elapsed milliseconds and the peak number of snapshot rows.
 const TRANSFER_SCRIPT: &str = "
     const started = performance.now();
     await window.playground.act(a[0]);
@@ -92,7 +92,8 @@ async fn fill_region(page: &Page, values: u64) -> Result<()> {
     Ok(())
 }
 
-/// Adds a peer of the shown region to store `to`, and waits until it has all `values` values.
+/// Adds a peer of the displayed region on store `to`, and waits until that store's database
+/// contains all of the region's data.
 async fn add_peer_and_wait(
     page: &Page,
     database: &Database,
@@ -110,14 +111,14 @@ async fn add_peer_and_wait(
     page.eval_async(TRANSFER_SCRIPT, &args).await
 }
 
-/// Fills a region with `values` values, then adds a peer.
-async fn run_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
+/// Writes `values` values to a region, then adds a peer and measures its snapshot transfer.
+async fn time_snapshot_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
     let page = fixture.live_page(SETTINGS).await?;
     fill_region(&page, values).await?;
     let stores = page.frame().await?.stores;
     let spare = stores.iter().find(|store| store.peer.is_none());
     let to = spare.context("every store has a peer")?.id;
-    let database = Database::new(&fixture.cluster("c"), to);
+    let database = Database::new(&fixture.cluster_name("c"), to);
     let stats = add_peer_and_wait(&page, &database, to, values).await?;
     ensure!(stats.chunks > 1, "expected more than one chunk: {stats:?}");
     page.wait_for_data(&by("check-invariants"), "state", "hold")
@@ -129,7 +130,7 @@ async fn run_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
 async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
     run_exclusive(|fixture| async move {
         let values = (16 << 20) / VALUE_BYTES;
-        let stats = run_transfer(&fixture, values).await?;
+        let stats = time_snapshot_transfer(&fixture, values).await?;
         let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
             Measurement::ms("16 MB snapshot, transfer time", stats.ms),

@@ -17,8 +17,8 @@ use types::raft::{MessageKind, Role};
 use types::scheduler::OperatorRequest;
 use types::store::Command;
 
-/// Window sizes: a desktop and a phone.
-const SIZES: [(u32, u32); 2] = [(1440, 900), (390, 844)];
+/// Window sizes in pixels, as (width, height), for a desktop and a phone.
+const WINDOW_SIZES: [(u32, u32); 2] = [(1440, 900), (390, 844)];
 const THEMES: [&str; 2] = ["light", "dark"];
 /// How long to wait for a message in flight before the client sends more commands.
 const IN_FLIGHT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -64,9 +64,9 @@ impl Scene {
 }
 
 /// Opens the page, writes a few keys and, on wide screens, selects the leader.
-async fn open_with_history(page: &Page) -> Result<()> {
+async fn open_with_sample_data(page: &Page) -> Result<()> {
     page.open().await?;
-    let leader = page.leader().await?;
+    let leader = page.wait_for_leader().await?;
     let pairs = [
         ("apple", "red"),
         ("pear", "green"),
@@ -85,8 +85,8 @@ async fn open_with_history(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Submits commands until a frame has messages in flight. On a busy machine, all of them may arrive
-/// between two polls.
+/// Submits commands until several messages are in flight. Retries are needed because, on a busy
+/// machine, all messages may be delivered between two polls.
 async fn generate_traffic(page: &Page) -> Result<()> {
     let has_traffic = |frame: &Frame| (frame.messages.len() > 2).then_some(());
     for _ in 0..10 {
@@ -106,22 +106,22 @@ async fn generate_traffic(page: &Page) -> Result<()> {
 
 async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
-    open_with_history(page).await?;
+    open_with_sample_data(page).await?;
     generate_traffic(page).await?;
     scene.capture("main").await?;
     generate_traffic(page).await?;
     page.pause().await?;
     scene.capture("paused").await?;
     page.play().await?;
-    let old = page.leader().await?;
+    let old = page.wait_for_leader().await?;
     page.crash(old.id).await?;
     page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
-    page.leader().await?;
+    page.wait_for_leader().await?;
     page.put("after", "a crash").await?;
     scene.capture("crashed").await?;
-    page.start(old.id).await?;
+    page.start_store(old.id).await?;
     page.wait_for_convergence().await?;
-    let leader = page.leader().await?.id;
+    let leader = page.wait_for_leader().await?.id;
     let stores: Vec<_> = page
         .frame()
         .await?
@@ -153,7 +153,7 @@ async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     page.act(Action::Heal).await.map(drop)
 }
 
-/// Waits until a pre-vote request is in flight, and pauses there.
+/// Waits until a pre-vote request is in flight, then pauses the cluster.
 async fn pause_at_pre_vote(page: &Page) -> Result<()> {
     until("a pre-vote is in flight", TIMEOUT, || async {
         let has_pre_vote = |frame: &Frame| {
@@ -177,7 +177,7 @@ async fn pause_at_pre_vote(page: &Page) -> Result<()> {
 async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.open().await?;
-    let leader = page.leader().await?.id;
+    let leader = page.wait_for_leader().await?.id;
     page.put("apple", "red").await?;
     page.wait_for_convergence().await?;
     page.click(&by("cluster-menu")).await?;
@@ -210,7 +210,7 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
         page.click(&store).await?;
         page.click(&by("tab-raft")).await?;
     }
-    page.run(Run::Speed(100)).await?;
+    page.control_playback(Run::Speed(100)).await?;
     pause_at_pre_vote(page).await?;
     scene.capture("pre-candidates").await
 }
@@ -223,7 +223,7 @@ async fn capture_etcd_preset() -> Result<()> {
             "screenshots require Chromium"
         );
         let session = fixture.browser(&Options::default()).await?;
-        for size in SIZES {
+        for size in WINDOW_SIZES {
             for theme in THEMES {
                 for lang in ["en", "zh"] {
                     let suffix = format!("{}-{theme}-{lang}", size.0);
@@ -252,7 +252,7 @@ async fn capture_all_scenes() -> Result<()> {
             "screenshots require Chromium"
         );
         let session = fixture.browser(&Options::default()).await?;
-        for size in SIZES {
+        for size in WINDOW_SIZES {
             for theme in THEMES {
                 for lang in ["en", "zh"] {
                     let name = format!("{}-{theme}", size.0);
@@ -271,7 +271,7 @@ async fn capture_all_scenes() -> Result<()> {
                     if lang == "en" {
                         capture_basic_scenes(&scene).await?;
                     } else {
-                        open_with_history(&scene.page).await?;
+                        open_with_sample_data(&scene.page).await?;
                         generate_traffic(&scene.page).await?;
                         scene.capture("main").await?;
                     }
@@ -378,7 +378,8 @@ async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
     Ok(())
 }
 
-/// Captures a partition line that is being drawn, and links that are blocked in one direction.
+/// Captures the user dragging a partition line, and network links that are blocked in one
+/// direction.
 async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.click(&by("do-partition")).await?;
@@ -427,15 +428,15 @@ async fn capture_embed() -> Result<()> {
                 scene.resize().await?;
                 let page = &scene.page;
                 page.open().await?;
-                let leader = page.leader().await?.id;
+                let leader = page.wait_for_leader().await?.id;
                 page.put("apple", "red").await?;
                 generate_traffic(page).await?;
                 scene.capture("embed").await?;
                 page.crash(leader).await?;
                 page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
-                page.leader().await?;
+                page.wait_for_leader().await?;
                 scene.capture("embed-crashed").await?;
-                page.start(leader).await?;
+                page.start_store(leader).await?;
                 page.wait_for_convergence().await?;
             }
         }
@@ -452,7 +453,7 @@ async fn capture_multiple_regions() -> Result<()> {
             "screenshots require Chromium"
         );
         let session = fixture.browser(&Options::default()).await?;
-        for size in SIZES {
+        for size in WINDOW_SIZES {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {
                 let suffix = format!("{}-{theme}", size.0);
                 let cluster = format!("shots-regions-{suffix}");

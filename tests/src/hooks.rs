@@ -4,7 +4,7 @@
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
-use app::platform::hooks::{FIRST_REQUEST_ID, PORT};
+use app::platform::hooks::{FIRST_REQUEST_ID, PORT_PROPERTY};
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
 use protocol::{BUILD, FromConductor, RequestId, ToConductor};
 use serde::{Serialize, de::DeserializeOwned};
@@ -28,7 +28,7 @@ struct Port {
 /// Defines `window.playground`.
 pub fn install() {
     let window = js_sys::global();
-    let page = get_property(&window, PORT);
+    let page = get_property(&window, PORT_PROPERTY);
     let port = Port {
         page: page.unchecked_into(),
         pending: Rc::default(),
@@ -62,7 +62,7 @@ impl Port {
         let _ = send.call1(&JsValue::NULL, &bytes);
     }
 
-    /// Returns the latest frame.
+    /// Returns the latest cluster state that the page has received from the conductor.
     fn frame(&self) -> Option<Box<Frame>> {
         let bytes: ArrayBuffer = get_property(&self.page, "frame").dyn_into().ok()?;
         match decode(&bytes)? {
@@ -87,7 +87,8 @@ impl Port {
         }
     }
 
-    /// Defines a method whose promise resolves with the conductor's response.
+    /// Defines a JavaScript method that sends a request to the conductor. Its promise resolves with
+    /// the response.
     fn define_request<T: DeserializeOwned + 'static>(
         &self,
         object: &Object,
@@ -114,7 +115,8 @@ impl Port {
         set_property(object, name, &closure.into_js_value());
     }
 
-    /// Defines a method whose promise resolves as soon as the message is sent.
+    /// Defines a JavaScript method that sends a one-way message to the conductor. Its promise
+    /// resolves as soon as the message is sent.
     fn define_notification<T: DeserializeOwned + 'static>(
         &self,
         object: &Object,

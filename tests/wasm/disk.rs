@@ -12,7 +12,7 @@ use types::{
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
-    disk::{Database, Disk, DiskError, Durability, Existing, HOOK_KEY, key_to_js},
+    disk::{Database, Disk, DiskError, Durability, Existing, MARKER_ROW_KEY, key_to_js},
     locks::{self, LockMode},
 };
 
@@ -194,7 +194,7 @@ async fn write_succeeds_after_aborted_transaction() {
 }
 
 #[wasm_bindgen_test]
-async fn newer_schema_is_rejected() {
+async fn newer_schema_version_is_rejected() {
     let name = "rp/test/newer";
     // Create the database with a schema version that this build does not support.
     let newer = DISK_VERSION + 1;
@@ -335,7 +335,7 @@ async fn hook_row_is_excluded_from_disk_image() {
         .read(&[Table::Meta.name()])
         .expect("begin transaction");
     let table = transaction.table(Table::Meta.name()).expect("open table");
-    let count = table.count(Some(idb::Query::Key(JsValue::from_str(HOOK_KEY))));
+    let count = table.count(Some(idb::Query::Key(JsValue::from_str(MARKER_ROW_KEY))));
     let count = count.expect("queue count request");
     transaction.end().await.expect("commit transaction");
     let count = idb::Request::result(&count).expect("read count result");

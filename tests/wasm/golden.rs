@@ -1,11 +1,11 @@
-//! Reruns the seeds in the golden file. They are split across several tests to show which part is
-//! slow.
+//! Reruns the simulation seeds in the golden file and compares their hashes. The seeds are split
+//! across several tests to show which ones are slow.
 
 use simulator::golden::{FILE, Golden, SEEDS};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Checks one batch of 25 seeds against the golden file.
-fn check_batch(batch: usize) {
+fn check_seed_batch(batch: usize) {
     let golden = Golden::parse(FILE).expect("failed to parse the golden file");
     assert_eq!(golden.version, cluster::ENGINE_VERSION);
     assert!(golden.runs.iter().map(|(seed, _)| *seed).eq(SEEDS));
@@ -16,20 +16,20 @@ fn check_batch(batch: usize) {
 
 #[wasm_bindgen_test]
 fn seeds_1_to_25_match_golden_hashes() {
-    check_batch(0);
+    check_seed_batch(0);
 }
 
 #[wasm_bindgen_test]
 fn seeds_26_to_50_match_golden_hashes() {
-    check_batch(1);
+    check_seed_batch(1);
 }
 
 #[wasm_bindgen_test]
 fn seeds_51_to_75_match_golden_hashes() {
-    check_batch(2);
+    check_seed_batch(2);
 }
 
 #[wasm_bindgen_test]
 fn seeds_76_to_100_match_golden_hashes() {
-    check_batch(3);
+    check_seed_batch(3);
 }

@@ -28,10 +28,10 @@ pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
 /// Real-time limit for each wait, in microseconds.
 const TIMEOUT_US: u64 = 60_000_000;
 const POLL_INTERVAL_MS: u32 = 10;
-/// Virtual time runs four times as fast as real time.
+/// Simulation speed in thousandths of real time, so virtual time runs four times as fast.
 const SPEED_PERMILLE: u32 = 4_000;
 
-/// The entry point that `worker.js` calls.
+/// The worker entry point, called by `worker.js`.
 #[wasm_bindgen]
 #[expect(
     unreachable_pub,
@@ -101,7 +101,7 @@ impl LiveCluster {
             conductor,
             inbox,
         };
-        cluster.leader().await;
+        cluster.wait_for_leader().await;
         cluster
     }
 
@@ -120,7 +120,7 @@ impl LiveCluster {
         }
     }
 
-    /// Waits for a frame in which `find` returns a value.
+    /// Waits until `find` returns `Some` for the latest frame, and returns that value.
     pub(crate) async fn wait_for_frame<T>(
         &self,
         what: &str,
@@ -212,8 +212,9 @@ impl LiveCluster {
         assert_eq!(result, CommandResult::Get { value });
     }
 
-    /// Waits for a leader of the first region that has committed its whole log.
-    pub(crate) async fn leader(&self) -> StoreId {
+    /// Waits until the first region has a leader whose whole log is committed, and returns its
+    /// store.
+    pub(crate) async fn wait_for_leader(&self) -> StoreId {
         let leader = |frame: &Frame| {
             let running = frame
                 .stores
@@ -263,7 +264,7 @@ impl Rows {
         self.0.keys().filter(is_data).count()
     }
 
-    /// The number of rows of a snapshot that is not installed yet.
+    /// The number of rows that hold chunks of a snapshot that has not been installed yet.
     pub(crate) fn snapshot_row_count(&self) -> usize {
         let is_snapshot = |key: &&RowKey| matches!(key, RowKey::Snapshot { .. });
         self.0.keys().filter(is_snapshot).count()
@@ -296,7 +297,7 @@ impl Rows {
         }
     }
 
-    /// The states of all regions, by ID.
+    /// The states of all regions, sorted by region ID.
     pub(crate) fn regions(&self) -> Vec<&RegionState> {
         let states = self.0.values().filter_map(|content| match content {
             Content::RegionState(state) => Some(&**state),

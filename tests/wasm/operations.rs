@@ -30,7 +30,7 @@ fn other_stores(store: StoreId) -> Vec<StoreId> {
 }
 
 /// Waits until the rows of `stores` satisfy `check`. Then restarts their workers, and asserts that
-/// the rows still do.
+/// `check` still holds.
 async fn assert_durable(cluster: &LiveCluster, stores: &[StoreId], check: impl Fn(&Rows) -> bool) {
     for &store in stores {
         cluster.wait_for_rows(store, &check).await;
@@ -43,9 +43,9 @@ async fn assert_durable(cluster: &LiveCluster, stores: &[StoreId], check: impl F
 }
 
 #[wasm_bindgen_test]
-async fn partitioned_leader_misses_write_until_healed() {
+async fn partitioned_leader_catches_up_after_heal() {
     let cluster = LiveCluster::start("partition", settings(3)).await;
-    let isolated = cluster.leader().await;
+    let isolated = cluster.wait_for_leader().await;
     let term = cluster.rows(isolated).await.raft_state().hard_state.term;
     let majority = other_stores(isolated);
     let groups = vec![vec![isolated], majority.clone()];
@@ -70,7 +70,7 @@ async fn partitioned_leader_misses_write_until_healed() {
 #[wasm_bindgen_test]
 async fn crashed_store_keeps_its_rows_and_catches_up() {
     let cluster = LiveCluster::start("crash", settings(3)).await;
-    let store = other_stores(cluster.leader().await)[0];
+    let store = other_stores(cluster.wait_for_leader().await)[0];
     cluster.put("before", "1").await;
     let has_first_write = |rows: &Rows| rows.has_value("before", "1");
     let before = cluster.wait_for_rows(store, has_first_write).await;
@@ -92,7 +92,7 @@ async fn compaction_deletes_log_rows_and_keeps_data() {
     for key in ["a", "b", "c"] {
         cluster.put(key, "v").await;
     }
-    let leader = cluster.leader().await;
+    let leader = cluster.wait_for_leader().await;
     let before = cluster.rows(leader).await;
     let last = before.raft_state().last;
     assert!(before.log_indexes().contains(&last.index), "{before:?}");
@@ -115,7 +115,7 @@ async fn lagging_follower_installs_snapshot() {
         ..settings(3)
     };
     let cluster = LiveCluster::start("snapshot", settings).await;
-    let leader = cluster.leader().await;
+    let leader = cluster.wait_for_leader().await;
     let [follower, other] = other_stores(leader)[..] else {
         unreachable!("there are three stores");
     };
@@ -126,7 +126,8 @@ async fn lagging_follower_installs_snapshot() {
     let last = cluster.rows(leader).await.raft_state().last;
     let compact = AdminCommand::CompactLog { keep: 0 };
     cluster.run_admin_command(leader, compact).await;
-    // Once both logs are compacted, no leader can send the entries.
+    // Wait until both running stores have compacted their logs, so that the follower needs a
+    // snapshot no matter which one is the leader.
     for store in [leader, other] {
         let is_compacted = |rows: &Rows| rows.apply_state().truncated == last;
         cluster.wait_for_rows(store, is_compacted).await;
@@ -147,7 +148,7 @@ async fn lagging_follower_installs_snapshot() {
 async fn membership_change_moves_replica_and_leaves_tombstone() {
     let cluster = LiveCluster::start("membership", settings(4)).await;
     cluster.put("k", "v").await;
-    let leader = cluster.leader().await;
+    let leader = cluster.wait_for_leader().await;
     let removed = other_stores(leader)[0];
     let mut voters = other_stores(removed);
     voters.push(StoreId::new(4));
@@ -219,7 +220,7 @@ async fn workload_stays_linearizable_across_leader_restart() {
         .act(Action::Workload(Some(Workload::default())))
         .await;
     let before = wait_for_checks(20).await;
-    cluster.restart(&[cluster.leader().await]).await;
+    cluster.restart(&[cluster.wait_for_leader().await]).await;
     let after = wait_for_checks(before.checked + 100).await;
     assert_eq!(after.verdict, HistoryVerdict::Linearizable);
 }

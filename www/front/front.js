@@ -1,10 +1,10 @@
-// Pages of a release that are not tied to one engine. A script attribute selects the mode:
+// Script for a release's version-independent pages. A data attribute selects the mode:
 //
 // - `data-forward`: open this page of the newest engine.
 // - `data-gone`: report that this engine is missing, and list the others.
 // - none: list the engines, with the clusters that each has saved in this browser.
 //
-// It is a classic script, because a sandboxed frame may not load modules.
+// This is a classic script because a sandboxed iframe cannot load modules.
 {
   const { dataset, src } = document.currentScript;
   const engines = dataset.engines.split(" ").map(Number);
@@ -41,7 +41,7 @@
     return node;
   }
 
-  function engineRow(engine, clusters, t) {
+  function renderRow(engine, clusters, t) {
     const isAvailable = engines.includes(engine);
     const target = parent === self ? "" : "_blank";
     const link = (text, rest) =>
@@ -63,7 +63,7 @@
     main.append(createElement("h1", [title]), createElement("p", [intro]));
     const saved = await savedClusters();
     const all = [...new Set([...engines, ...saved.keys()])].sort((a, b) => b - a);
-    const rows = all.map((engine) => engineRow(engine, saved.get(engine) ?? [], t));
+    const rows = all.map((engine) => renderRow(engine, saved.get(engine) ?? [], t));
     main.append(createElement("ul", rows));
   }
 

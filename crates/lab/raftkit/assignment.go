@@ -10,8 +10,9 @@ import (
 type Assignment struct {
 	Line string // raft.go:202
 	// Fields lists the fields that the statement can change, each qualified by its type and
-	// delimited by spaces: " Raft.votedFor ". Replacing a whole struct is written " Log. ". The
-	// list includes GetState if that method reads one of the fields.
+	// delimited by spaces, as in " Raft.votedFor ". A statement that replaces a whole struct has no
+	// field name, as in " Log. ". The list includes GetState if that method reads one of the
+	// fields.
 	Fields string
 	// OnlyInMake is true if the statement runs only in Make, before the server is shared.
 	OnlyInMake bool
@@ -23,7 +24,8 @@ var (
 	// VoteField is the field in which the vote handler stores the candidate's ID, in the format of
 	// Assignment.Fields.
 	VoteField string
-	// assignmentParts holds, for each assignment, a bitmask of the state parts that it can change.
+	// assignmentParts holds, for each assignment, a bitmask of the parts of the server state (term,
+	// vote, log and so on) that the assignment can change.
 	assignmentParts []uint8
 )
 
@@ -100,9 +102,9 @@ func qualifiedFields(goType reflect.Type, path string) (all []string) {
 	return all
 }
 
-// Assigned is called after an assignment, with a pointer to the server or into it. No other
-// goroutine may run in between, so this function omits the stack check, which is a preemption
-// point.
+// Assigned is called after an assignment, with a pointer to the server or to one of its fields. No
+// other goroutine may run between the assignment and this call, so the function omits the stack
+// check, which is a preemption point.
 //
 //go:nosplit
 func Assigned(to any, assignment int) {
@@ -140,8 +142,8 @@ func detectChanges(to unsafe.Pointer, assignment int) {
 	}
 }
 
-// containsAddress reports whether the pointer points into the student's struct or at the struct
-// holding the log.
+// containsAddress reports whether the pointer points into the student's Raft struct, or to the
+// separate struct that holds its log.
 func (s *Server) containsAddress(to unsafe.Pointer) bool {
 	if s.isKilled || to == nil {
 		return false
@@ -237,8 +239,8 @@ func (s *Server) detectLogChange(assignment int) {
 	s.changed.log = shape
 }
 
-// appendAssignments appends the assignment responsible for each part that has changed since the
-// last state line.
+// appendAssignments appends to l the source location of the assignment that changed each part of
+// the server state since the last state line.
 func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
 	causes := s.changed.causes
 	for i := range causes {
@@ -249,7 +251,8 @@ func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
 		case part(i) == truncationPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
 		case part(i) == voteClearedPart:
-			// votePart was handled earlier, so its assignment is 0 unless the vote changed.
+			// The loop has already handled votePart, so its assignment is 0 unless the vote
+			// changed.
 			vote := causes[votePart].assignment
 			isSameTerm := now[termPart] == s.reported.numbers[termPart]
 			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote

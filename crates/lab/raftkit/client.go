@@ -11,9 +11,9 @@ import (
 // some bugs only appear under load.
 var requestIntervals = []int{10_000, 10_000, 10_000, 1_000}
 
-// maxLockPause is the maximum pause at a lock, in microseconds. Half of the runs pause at locks
-// even if no faults are configured. Without a pause, no message could arrive between two critical
-// sections.
+// maxLockPause is the maximum time that a goroutine pauses at a mutex operation, in microseconds.
+// Half of the runs add such pauses even if no faults are configured. Without a pause, no message
+// could arrive between two critical sections.
 const maxLockPause = 500
 
 // saveSlowdownFactor is the factor by which persisting is slower in the service tests. Many of them
@@ -80,8 +80,8 @@ var (
 	tracedValues    = map[string]tracedValue{}
 )
 
-// ClientRequestStarted is called when a client starts a request, and returns the request's ID. The
-// optional values are the value and the version.
+// ClientRequestStarted is called when a client starts a request, and returns the request's ID. For
+// a write, values holds the value to write and, in some editions of the lab, its version.
 func ClientRequestStarted(client any, call, key string, values ...any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -99,8 +99,9 @@ func ClientRequestStarted(client any, call, key string, values ...any) int {
 	return lastRequestID
 }
 
-// ClientRequestFinished is called when a client request returns. The values are a value, a version
-// and an error, in that order. Some editions of the lab return only one of them, or none.
+// ClientRequestFinished is called when a client request returns. values holds the results, which
+// are the value, the version and the error, in that order. Some editions of the lab return only one
+// of them, or none.
 func ClientRequestFinished(requestID int, values ...any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -6,11 +6,13 @@ import (
 	"strings"
 )
 
-// A codeLine is a source location in the student's code. It is the zero value for any other code.
+// A codeLine is a source location in the student's code. The zero value stands for a location
+// outside that code.
 type codeLine struct {
 	line     string // raft.go:123
 	function string
-	// isEntry is true for the tests and the functions that they call directly.
+	// isEntry is true if the function is an entry point into the student's code: a test, or a
+	// function that tests call directly, such as Start.
 	isEntry bool
 }
 
@@ -83,7 +85,8 @@ func isClosureName(name string) bool {
 	return false
 }
 
-// appendLocation appends the line and function currently executing in the student's code.
+// appendLocation appends to l the source location and function that are currently executing in the
+// student's code.
 func (s *Server) appendLocation(l line) line {
 	if s.layout == nil {
 		return l
@@ -96,8 +99,8 @@ func (s *Server) appendLocation(l line) line {
 	return l
 }
 
-// appendSendLocation appends the line that sends a request, and its callers. The callers are
-// included because one of them usually built the request.
+// appendSendLocation appends to l the source location that sends a request, and its callers. The
+// callers are included because one of them usually built the request.
 func (s *Server) appendSendLocation(l line) line {
 	if s.layout == nil {
 		return l
@@ -128,7 +131,7 @@ func formatCallers(pkgPrefix string, stack []uintptr) string {
 	return strings.TrimPrefix(all, " ")
 }
 
-// appendTestLine appends the line currently executing in the test.
+// appendTestLine appends to l the source location that is currently executing in the test.
 func (l line) appendTestLine() line {
 	var stack [24]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack[:])])

@@ -37,8 +37,8 @@ type savedPeer struct {
 	applied          uint64
 	region           []byte // the latest region metadata, still encoded
 	start, end       []byte // the region's key range
-	// hasNewRegion is true from a write of the region until the next write of the applied index.
-	// Data from earlier entries may still be written during that time.
+	// hasNewRegion is true if the store has persisted new region metadata but has not persisted the
+	// applied index since. Until it does, it may still write data for the old key range.
 	hasNewRegion bool
 }
 
@@ -106,8 +106,8 @@ func RowsCommitted(database any, rows []Row) {
 	traceAppliedWrites(database, applied, data, removed)
 }
 
-// traceAppliedWrites traces the applied index and the number of keys that each peer persisted in a
-// write.
+// traceAppliedWrites traces one database write. For each affected peer, it traces the persisted
+// applied index and the number of keys written.
 func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*replica]int,
 	removed []*replica) {
 	if len(applied)+len(data) == 0 {
@@ -128,7 +128,8 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 				l = l.number("strays", strays)
 			}
 			r.disk.applied, r.disk.hasNewRegion = index, false
-			// A store that is catching up has no time to tick, but it is not stalled.
+			// Count applying as progress, because a store that is catching up may be too busy to
+			// tick.
 			if w := workers[r.store]; w != nil {
 				w.steps++
 			}
@@ -142,12 +143,12 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 				l = l.appendDigest(database, &r.disk)
 			}
 		}
-		l.number("rows", data[r]).appendStoreLine().write()
+		l.number("rows", data[r]).appendStoreLocation().write()
 	}
 }
 
-// traceLogBehindApplied is called after a snapshot is persisted. It traces a persisted log that
-// ends before the applied index, because TinyKV refuses to start such a peer.
+// traceLogBehindApplied is called after a snapshot is persisted. It emits a trace line if the
+// persisted log ends before the applied index, because TinyKV refuses to start such a peer.
 func (r *replica) traceLogBehindApplied() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -158,9 +159,9 @@ func (r *replica) traceLogBehindApplied() {
 	}
 }
 
-// removeStrayKeys handles a write that contains the applied index of exactly one peer. It removes
-// the keys of other regions from data, since their owners did not write them, and returns their
-// count.
+// removeStrayKeys returns the number of stray keys in a write, and removes them from data. If a
+// write contains the applied index of exactly one peer, that peer wrote all of its keys. A key is
+// stray if it belongs to the region of a different peer.
 func removeStrayKeys(applied map[*replica]uint64, data map[*replica]int) (strays int) {
 	for owner, keys := range data {
 		if _, hasIndex := applied[owner]; !hasIndex && len(applied) == 1 {
@@ -184,8 +185,8 @@ func regionSortRank(store int, row Row) int {
 // findReplica returns the latest peer that a store has created for a region, or nil.
 func findReplica(store, region int) *replica { return latestReplicas[[2]int{store, region}] }
 
-// findKeyOwner returns the peer on a store whose range contains key, or nil unless there is exactly
-// one. The key includes its column family prefix.
+// findKeyOwner returns the peer on a store whose range contains key. It returns nil if there is no
+// such peer, or more than one. The key includes its column family prefix.
 func findKeyOwner(store int, key []byte) (owner *replica) {
 	_, key, _ = bytes.Cut(key, []byte("_"))
 	for _, r := range allReplicas {
@@ -224,7 +225,7 @@ func (r *replica) recordSavedRegion(region []byte, state uint64) {
 	l = l.number("version", int(epoch.uintField(2))).number("conf", int(epoch.uintField(1)))
 	l = l.hex("from", r.disk.start).hex("to", r.disk.end)
 	l = l.appendRegionPeers(fields).boolean("removed", state == peerStateTombstone)
-	l.appendStoreLine().write()
+	l.appendStoreLocation().write()
 }
 
 // appendRegionPeers appends the sorted IDs of a region's peers, and the store of each.
@@ -241,10 +242,11 @@ func (l line) appendRegionPeers(region protoFields) line {
 	return l.numbers("members", ids).numbers("stores", stores)
 }
 
-// appendStoreLine appends the line currently executing in the student's raftstore.
-func (l line) appendStoreLine() line { return l.appendStoreFrame(captureStack(2)) }
+// appendStoreLocation appends to l the source location that is currently executing in the student's
+// raftstore.
+func (l line) appendStoreLocation() line { return l.appendStoreFrame(captureStack(2)) }
 
-// appendStoreFrame appends the innermost line of stack that is in the student's raftstore.
+// appendStoreFrame appends to l the innermost frame of stack that is in the student's raftstore.
 func (l line) appendStoreFrame(stack *callStack) line {
 	for _, pc := range stack.pcs {
 		if code := resolveStorePC(pc); code.line != "" {

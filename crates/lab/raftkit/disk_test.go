@@ -32,8 +32,8 @@ func encodeRegion(id int, from, to string, version int) []byte {
 		5, encodeProto(1, id+1, 2, 1))
 }
 
-// TestSplitTracesShrunkenRegionFirst splits a region. The shrunken region must be traced first, or
-// both would appear to own the same keys.
+// After a split, the shrunken region must be traced before the new one. Otherwise both regions
+// would appear to own the same keys.
 func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	hostLines = nil
 	disk := new(int)
@@ -75,7 +75,7 @@ func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	}
 }
 
-func TestTruncatedProtobufDecodesPrefix(t *testing.T) {
+func TestTruncatedProtobufYieldsCompleteFields(t *testing.T) {
 	message := encodeRegion(1, "a", "m", 300)
 	whole := decodeProto(message)
 	for length := range message {
@@ -172,7 +172,7 @@ func TestPeersAreTracedWithStores(t *testing.T) {
 	}
 }
 
-func TestApplyingStoreIsNotStalled(t *testing.T) {
+func TestStoreApplyingEntriesIsNotStalled(t *testing.T) {
 	data := new(int)
 	RegisterDatabases(13, data, new(int))
 	PeerCreated(130, 13, 131, 1, encodeRegion(130, "", "", 1))

@@ -12,8 +12,8 @@ var (
 	entryIndexName = newNamePattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$",
 		"")
 	commandName = newNamePattern("com+and|cmd", "")
-	// An entry can store both a log index and a service index if some entries are not delivered to
-	// the service.
+	// An entry can store both its log index and the index that the service sees. The two differ if
+	// some entries are not delivered to the service.
 	logIndexName     = newNamePattern("^(log|entry)?(ind(ex)?|idx)$", "")
 	serviceIndexName = newNamePattern("^(command|cmd)(ind(ex)?|idx)$", "")
 )
@@ -25,8 +25,8 @@ type entryType struct {
 	term      *field
 	index     *field // nil if entries do not store their index
 	command   *field // nil if the command is not an interface
-	// serviceIndex is the index that Start returns. It is nil unless entries store it in addition
-	// to the log index.
+	// serviceIndex is the field that holds the index returned by Start. It is nil unless entries
+	// store that index in addition to the log index.
 	serviceIndex *field
 }
 

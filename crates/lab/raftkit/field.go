@@ -16,7 +16,7 @@ type field struct {
 	offsets []uintptr
 	kind    reflect.Kind
 	goType  reflect.Type
-	// pick selects an element of the array or map at the address. It is nil for plain fields.
+	// pick selects the element to read if the field is an array or a map. It is nil otherwise.
 	pick func(reflect.Value) reflect.Value
 }
 
@@ -133,10 +133,10 @@ func (f *field) nameWithParent() string {
 // implementations maps an interface type that holds a server's log to its concrete pointer type.
 var implementations = map[reflect.Type]reflect.Type{}
 
-// findImplementations records the concrete types of the first server's interface fields, if no
-// other field holds the log. Caching them is safe because a log, unlike a role, keeps its concrete
-// type.
-func findImplementations(server reflect.Value) {
+// recordLogImplementations handles solutions that keep the log behind an interface. It records the
+// concrete types of the interface fields that may hold the log, based on the first server. Caching
+// them is safe because the concrete type of a log does not change.
+func recordLogImplementations(server reflect.Value) {
 	goType := server.Type().Elem()
 	if layouts[goType] != nil || findLogLayout(fieldsOf(goType)) != nil {
 		return
@@ -213,8 +213,9 @@ func (p namePattern) excludes(name string) bool {
 	return p.exclude != nil && p.exclude.MatchString(name)
 }
 
-// findInteger returns the integer field whose name matches best, or nil. The parent's name also
-// counts: lastLog.Term is not the server's term, and snapshot.Index is where the log starts.
+// findInteger returns the integer field whose name matches best, or nil. It also considers the name
+// of the parent field, so that lastLog.Term is not mistaken for the server's term, and
+// snapshot.Index is recognized as the start of the log.
 func (p namePattern) findInteger(all []*field) *field {
 	for _, accept := range []func(f *field) bool{
 		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.nameWithParent()) },
@@ -257,8 +258,8 @@ var (
 	termName = newNamePattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", nonStateNamePattern)
 	voteName = newNamePattern("^vot(e|ed)?(for|to|id|ee|who|candidate.*)?$|vot.*(for|to)$",
 		nonStateNamePattern)
-	// hasVotedName matches a flag that indicates whether the server has voted, used when the vote
-	// has no sentinel value.
+	// hasVotedName matches a flag that indicates whether the server has voted. Solutions use such a
+	// flag if their vote field has no sentinel value for "not voted".
 	hasVotedName = newNamePattern("^(is|has|have|already)?vot(e|ed)(state|status|flag|yet)?$", "")
 	voteTermName = newNamePattern("vot.*term$|term.*vot(e|ed)$", "")
 	roleName     = newNamePattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// goldenFile is the contract with the Rust parser, whose tests read the same file.
+// goldenFile holds the expected trace. The tests of the Rust parser read the same file, which keeps
+// the two sides compatible.
 const goldenFile = "../trace/tests/golden.jsonl"
 
 var update = flag.Bool("update", false, "rewrite "+goldenFile)
@@ -39,7 +40,7 @@ func TestGoldenTrace(t *testing.T) {
 	emitTinyKVTrace()
 	var got string
 	for i, line := range hostLines {
-		// The WASI host adds the time.
+		// Add the timestamp, as the WASI host does in a real run.
 		got += fmt.Sprintf("{\"us\":%d,%s\n", i+1, line[1:])
 	}
 	for pattern, replacement := range unstableValues {

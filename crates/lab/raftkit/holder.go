@@ -3,7 +3,8 @@ package raftkit
 import "time"
 
 // When a test times out, Go lists the goroutines that are waiting for a lock, but not the one that
-// holds it. If the holder returned without calling Unlock, it may no longer exist.
+// holds it. That goroutine may even have exited without calling Unlock. The kit therefore records
+// the holder of each mutex.
 
 // A holder identifies the goroutine that locked a mutex.
 type holder struct {

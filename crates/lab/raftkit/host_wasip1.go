@@ -7,7 +7,7 @@ import (
 )
 
 // hostTrace passes a trace line to the host. The host adds the timestamp, because reading the clock
-// here would affect the run.
+// here would affect the timing of the program under test.
 //
 //go:wasmimport raftkit trace
 //go:noescape
@@ -29,7 +29,7 @@ func hostSave(bytes int32)
 //go:linkname runTests main.main
 func runTests()
 
-// startTests starts the tests in a goroutine. They make progress during each step.
+// startTests starts the tests in a goroutine. They run only while the host calls step.
 //
 //go:wasmexport raftkit_begin
 func startTests() { go runTests() }

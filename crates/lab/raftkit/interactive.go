@@ -12,8 +12,8 @@ import (
 // A Lab provides the operations that depend on the lab's types. The builder adds it to the tests.
 type Lab struct {
 	MakeNetwork func() any
-	// StartServer calls Make and adds the server to the network. Each of ends connects to the
-	// corresponding name in servers. If disk is nil, the server gets an empty persister.
+	// StartServer calls Make and adds the server to the network. The endpoint ends[i] connects to
+	// the server named servers[i]. If disk is nil, the server gets an empty persister.
 	StartServer func(network any, me int, ends, servers []any, disk any) (raft any)
 }
 
@@ -37,8 +37,8 @@ const (
 	leaderTimeout, leaderPollInterval = 10 * time.Second, 20 * time.Millisecond
 )
 
-// interactiveSession is the state of interactive mode. Links are directed and keyed by sender and
-// receiver.
+// interactiveSession is the state of interactive mode. Network links are one-way, so their maps are
+// keyed by the pair of sender and receiver.
 type interactiveSession struct {
 	network     network
 	servers     []*interactiveServer
@@ -83,14 +83,16 @@ func RunInteractive() {
 	select {}
 }
 
-// BlockIfTakenOver is called after the tester sleeps. It blocks forever if the user has taken over.
+// BlockIfTakenOver is called after the tester sleeps. It blocks the tester forever if the user has
+// taken control of the cluster.
 func BlockIfTakenOver() {
 	if session != nil || activeStoreSession != nil {
 		select {}
 	}
 }
 
-// takeOverServers hands the tester's servers over to the user, preserving the state of all links.
+// takeOverServers switches the running test to interactive mode, so that the user controls the
+// servers. Existing network partitions are preserved.
 func takeOverServers() {
 	kitLock.Lock()
 	var ends []*link
@@ -111,7 +113,8 @@ func takeOverServers() {
 		h.network, _ = l.network.(network)
 		h.servers[l.to].name = l.server
 		h.tracedLinks[pair] = l.isUp
-		// The tester also cuts the links of a crashed server. That is not a partition.
+		// The tester also disconnects crashed servers, so a disabled link counts as a partition
+		// only if both servers are up.
 		h.isCut[pair] = !l.isUp && h.servers[l.from].isUp && h.servers[l.to].isUp
 	}
 	session = h

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// On a busy machine, goroutines are scheduled late. This only exposes bugs at specific moments: a
-// reply arrives after its server is reelected, a request is sent after its entries have changed, or
-// a snapshot reaches the service after newer entries. Random delays rarely hit these moments, so
-// the kit waits for them.
+// On a busy machine, goroutines can be scheduled late. Such a delay exposes bugs only in specific
+// interleavings: a reply arrives after the requester is reelected, a request is sent after its
+// entries have changed, or a snapshot reaches the service after newer entries. Random delays rarely
+// produce these interleavings, so the kit holds messages until they occur.
 
 // A request is a server's RPC that is awaiting its reply.
 type request struct {
@@ -20,7 +20,8 @@ type request struct {
 	match         int // the sender's match index for the receiver; see MatchSet
 }
 
-// isOutdated reports whether the sender is a candidate or leader again, in a later term.
+// isOutdated reports whether the sender has moved to a later term and again has the role (candidate
+// or leader) in which it sent the request, so that it could mistake the reply for a current one.
 func (r *request) isOutdated() bool {
 	now := &r.sender.reported.numbers
 	if now[termPart] <= r.term {
@@ -102,11 +103,12 @@ func (s *Server) notifyRoleChange() {
 	}
 }
 
-// changePollInterval is the interval at which a held message polls for changes.
+// changePollInterval is the interval at which the kit checks whether to release a held message.
 const changePollInterval = 10 * time.Millisecond
 
-// delayRequest holds some requests whose entries alias the log until those entries are overwritten.
-// At most one request per server is held. It is held longer if the server loses leadership.
+// delayRequest randomly delays a request whose entries share memory with the sender's log, to
+// expose solutions that do not copy them. The delay ends early if the entries are overwritten, and
+// is extended if the sender loses leadership. At most one request per server is delayed at a time.
 func (s *Server) delayRequest(args any) {
 	if s.hasLateRequest {
 		return
@@ -186,8 +188,9 @@ func BeforeApplySend(applyCh any) {
 	}
 }
 
-// pickDelayedApplier returns the server that owns an apply channel if the sender should wait, or
-// nil. A sender that holds the server's lock cannot be overtaken, so it does not wait.
+// pickDelayedApplier decides whether to delay a send on applyCh. It returns the server that owns
+// the channel if so, and nil otherwise. A send under the server's lock is never delayed, because no
+// other send could overtake it.
 func pickDelayedApplier(applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()

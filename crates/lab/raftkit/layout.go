@@ -28,11 +28,12 @@ type layout struct {
 	knowsLeader bool         // the value for leader is known
 	log         *logLayout   // nil if no log was found
 	match       *field       // the leader's match indexes, or nil
-	// The initial values of the commit and applied indexes. Solutions with zero-based indexes start
-	// at -1.
+	// commitStart and appliedStart are the initial values of the commit and applied indexes. They
+	// are -1 in solutions with zero-based indexes.
 	commitStart, appliedStart int
-	// How much the commit and applied indexes decreased at the first snapshot, and the index of
-	// that snapshot.
+	// commitDrop and appliedDrop are the amounts by which the commit and applied indexes decreased
+	// at the first snapshot, in solutions that store them relative to the snapshot. firstSnapshot
+	// is the index of that snapshot.
 	commitDrop, appliedDrop, firstSnapshot int
 	isTraced                               bool
 }
@@ -46,7 +47,7 @@ func layoutOf(goType reflect.Type) *layout {
 	}
 	allFields := fieldsOf(goType)
 	all := slices.DeleteFunc(slices.Clone(allFields),
-		func(f *field) bool { return !f.isMutable(goType) })
+		func(f *field) bool { return !f.isAssignedAfterMake(goType) })
 	l = &layout{
 		goType:  goType,
 		term:    termName.findStateField(all, "currentTerm"),
@@ -81,8 +82,8 @@ func findRoleField(all []*field) (role *field) {
 	return role
 }
 
-// initialize records the initial values of the very first server, whose log is empty, and traces
-// the layout.
+// initialize records the initial field values of the first server that starts, whose log is still
+// empty, and traces the layout.
 func (l *layout) initialize(server unsafe.Pointer) {
 	if l.isTraced {
 		return
@@ -98,7 +99,7 @@ func (l *layout) initialize(server unsafe.Pointer) {
 	if l.role != nil {
 		l.leaders[l.readRole(server)] = false
 	}
-	l.initVote(server)
+	l.initVoteFields(server)
 	line := newLine()
 	line = append(line.key("kit"), '{')
 	for _, named := range l.namedFields() {
@@ -111,9 +112,10 @@ func (l *layout) initialize(server unsafe.Pointer) {
 	append(line, ',').write()
 }
 
-// adjustStartIndexes adjusts commitStart and appliedStart after the log's indexes are shifted. With
-// a dummy entry at index 0, a commit index of -1 precedes the dummy rather than entry 1.
-func (l *layout) adjustStartIndexes(shift int) {
+// adjustInitialIndexes adjusts commitStart and appliedStart after the log's indexes are shifted. If
+// the log has a dummy entry at index 0, an initial value of -1 does not mean that indexes are
+// zero-based, so it is reset to 0.
+func (l *layout) adjustInitialIndexes(shift int) {
 	for _, start := range []*int{&l.commitStart, &l.appliedStart} {
 		if shift == -1 && *start == -1 {
 			*start = 0
@@ -128,9 +130,9 @@ func initialIndex(f *field, server unsafe.Pointer) int {
 	return min(0, f.readInt(server))
 }
 
-// isMutable reports whether any assignment can change a field after Make. The course's skeleton
-// declares fields that many students never use.
-func (f *field) isMutable(server reflect.Type) bool {
+// isAssignedAfterMake reports whether any assignment can change a field after Make. The course's
+// skeleton declares fields that many students never use.
+func (f *field) isAssignedAfterMake(server reflect.Type) bool {
 	names := qualifiedFields(server, f.path)
 	if names == nil || len(Assignments) == 0 {
 		return true

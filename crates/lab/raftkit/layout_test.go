@@ -91,7 +91,7 @@ type voteRaft struct {
 	has_voted   bool
 }
 
-func TestVoteRequiresHasVotedFlag(t *testing.T) {
+func TestVoteIsIgnoredUntilHasVotedIsSet(t *testing.T) {
 	defer func() { Assignments, VoteField = nil, "" }()
 	VoteField = " voteRaft.choice "
 	Assignments = []Assignment{{"", " voteRaft.lastApplied ", true}, {"", " voteRaft. ", true},
@@ -148,7 +148,7 @@ func TestFunctionNameOmitsReceiver(t *testing.T) {
 	}
 }
 
-func TestIndexNamesMatchPtrAndCursor(t *testing.T) {
+func TestIndexPatternsMatchPtrAndCursorSuffixes(t *testing.T) {
 	for _, names := range [][2]string{{"commit_ptr", "apply_ptr"}, {"commitCursor", "applyCursor"}} {
 		if !commitName.matches(names[0]) || !appliedName.matches(names[1]) {
 			t.Errorf("%v should match the index name patterns", names)

@@ -25,13 +25,14 @@ type logLayout struct {
 	isLearned  bool // the effect of a snapshot on the log has been observed
 	// keepsLength is true if a snapshot does not shorten the slice. It may clear the elements.
 	keepsLength bool
-	// end is a field next to the log that may hold its last index, or nil. Some solutions keep
-	// stale entries beyond it.
+	// end is the field that may hold the log's last index, or nil. Some solutions truncate the log
+	// by lowering this field, and leave stale entries in the slice.
 	end                       *field
 	endMatches, endMismatches int // how often it did and did not match the last index
 	// fromZero is 1 if the indexes stored in entries are zero-based.
 	fromZero int
-	// hidesEntries is true if the service's indexes skip the no-op entries of new leaders.
+	// hidesEntries is true if the no-op entries of new leaders are hidden from the service, so that
+	// the indexes that the service sees differ from log indexes.
 	hidesEntries bool
 	// shift holds the offsets added to log indexes: shift[0] before the first snapshot, and
 	// shift[1] after it.
@@ -47,7 +48,8 @@ type baseCandidate struct {
 	start int
 }
 
-// maxIndexCorrections is the maximum number of index corrections. Beyond it, the log is no longer
+// maxIndexCorrections is the maximum number of times that the kit corrects the offset of log
+// indexes. If more corrections are needed, the log is considered unreadable and is no longer
 // traced.
 const maxIndexCorrections = 3
 
@@ -109,17 +111,18 @@ func (l *logLayout) initialize(server unsafe.Pointer) {
 	}
 }
 
-// dropChangedCandidates discards the candidates that changed before the first snapshot, because the
-// log's start index never does. Otherwise a request counter, say, could match the snapshot index by
-// coincidence.
+// dropChangedCandidates discards the candidates for the base field whose value changed before the
+// first snapshot, because the log's start index is constant until then. Otherwise an unrelated
+// field, such as a request counter, could match the snapshot index by coincidence.
 func (l *logLayout) dropChangedCandidates(server unsafe.Pointer) {
 	l.candidates = slices.DeleteFunc(l.candidates, func(c baseCandidate) bool {
 		return c.readInt(server) != c.start
 	})
 }
 
-// inferSnapshotLayout infers how snapshots affect the log from the first log that is compacted to
-// index. It reports whether this call inferred the layout.
+// inferSnapshotLayout infers how the solution represents a compacted log, by comparing the log
+// before and after the first snapshot, which ends at index. It reports whether this call inferred
+// the layout.
 func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before *logView) bool {
 	if l.isLearned || l.isMap {
 		return false
@@ -130,7 +133,7 @@ func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before
 	}
 	_, length := l.sliceHeader(server)
 	isCompacted := length < before.length
-	if !l.findBaseField(server, index, isCompacted) &&
+	if !l.inferBaseField(server, index, isCompacted) &&
 		!(isCompacted && l.dummyHasSnapshotIndex(server)) {
 		return false
 	}
@@ -158,9 +161,10 @@ func (l *logLayout) dummyHasSnapshotIndex(server unsafe.Pointer) bool {
 	return l.storedIndex(l.entry.entryAt(entries, 0)) > l.fromZero
 }
 
-// findBaseField looks for a field that has grown by the index of the first snapshot, or by one
-// more.
-func (l *logLayout) findBaseField(server unsafe.Pointer, index int, isCompacted bool) bool {
+// inferBaseField sets l.base to the field that holds the log's start index, and reports whether it
+// found one. The value of that field must have increased by index or index+1, where index is the
+// index of the first snapshot.
+func (l *logLayout) inferBaseField(server unsafe.Pointer, index int, isCompacted bool) bool {
 	isBase := func(f *field, start, ahead int) bool {
 		if f == nil || f.readInt(server)-start != index+ahead {
 			return false
@@ -244,19 +248,19 @@ func (s *Server) calibrateLogIndexes(command any, index, term int) {
 			shift := index - (s.log.start + i)
 			l.shift[snapshots] += shift
 			if snapshots == 0 {
-				s.layout.adjustStartIndexes(shift)
+				s.layout.adjustInitialIndexes(shift)
 			}
 			newLine().number("shift", shift).number("snapshots", snapshots).write()
 			s.traceState()
 			return
 		}
 	}
-	// Some solutions append asynchronously, so there may be nothing to compare.
+	// The command is not in the log yet, which is normal for solutions that append asynchronously.
 }
 
-// isServiceIndex reports whether the service receives the entry at this slice position with the
-// given index, which is lower than its log index. Some solutions hide the leader's no-op entries,
-// which are recognized by a command type that differs from the test's.
+// isServiceIndex reports whether index is the index that the service sees for the entry at the
+// given slice position. That index is lower than the log index in solutions that hide no-op entries
+// from the service. No-op entries are recognized by their different command type.
 func (s *Server) isServiceIndex(position, index int) bool {
 	l := s.layout.log
 	entries, _ := l.sliceHeader(s.raft)

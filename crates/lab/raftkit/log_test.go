@@ -126,7 +126,7 @@ func TestNonIndexEntryFieldIsIgnored(t *testing.T) {
 	}
 }
 
-// A new leader appends a no-op entry. Here the first one has index 0.
+// Each new leader appends a no-op entry. In this test, the first such entry has index 0.
 func TestFirstEntryMayHaveIndexZero(t *testing.T) {
 	type entry struct {
 		Index, Term int

@@ -56,9 +56,9 @@ type sentMessage struct {
 	isHeartbeat bool
 }
 
-// A peer sleeps for burstPause microseconds after every burstSize messages between two ticks.
-// Otherwise a message flood would stop the clock. After the first burst, heartbeats are also
-// traced.
+// A peer that sends many messages between two ticks sleeps for burstPause microseconds after every
+// burstSize messages. Otherwise a message flood would keep virtual time from advancing. After the
+// first burst, heartbeats are also traced.
 const burstSize, burstPause = 500, 2_000
 
 // maxInFlight bounds the number of tracked messages, since some never arrive.
@@ -108,7 +108,7 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 			err = send()
 		}
 		if err != nil {
-			recordLoss(m)
+			traceLostMessage(m)
 		}
 		return err
 	}
@@ -123,8 +123,8 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	return nil
 }
 
-// A delayedMessage arrives at a given time, but never before earlier messages, because each pair of
-// stores shares one connection.
+// A delayedMessage is a message that is scheduled to arrive at a given time. It never overtakes
+// earlier messages, because each pair of stores shares one connection.
 type delayedMessage struct {
 	arrival time.Time
 	deliver func() error
@@ -250,7 +250,7 @@ func (m Message) entryRuns(termOf func(nth int) uint64) (all [][2]int) {
 	return all
 }
 
-func recordLoss(m Message) {
+func traceLostMessage(m Message) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if sent, ok := popMessage(inFlight, m); ok {
@@ -312,7 +312,8 @@ func (p *Peer) traceHeartbeat() {
 	}
 }
 
-// matchResponse finds the response to the handled message among those that the peer has queued.
+// matchResponse pairs the request that the peer just handled with the response that it queued. If
+// there is no response, the request is traced as lost.
 func (p *Peer) matchResponse(messages int) {
 	h := p.handled
 	p.handled = handledMessage{}

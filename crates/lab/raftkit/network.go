@@ -69,8 +69,8 @@ func NetworkSet(setting string, isOn bool) {
 	newLine().text("net", setting).boolean("on", isOn).appendTestLine().write()
 }
 
-// BeforeRequest is called before a request is encoded. On a busy machine, the sender's log may have
-// changed by then.
+// BeforeRequest is called before a request is encoded. It throttles clients, and may delay a server
+// to simulate a busy machine, on which the log can change before the request is encoded.
 func BeforeRequest(end, args any) {
 	sender := endpointOwner(end)
 	if sender == nil {
@@ -107,7 +107,7 @@ func CallStarted(end any, method string, args any) int {
 		return 0
 	}
 	l.owner.traceStateIfUnlocked()
-	clearOutdatedRequest()
+	untrackOutdatedReply()
 	lastCall++
 	method = method[strings.LastIndexByte(method, '.')+1:]
 	now := &l.owner.reported.numbers
@@ -177,7 +177,7 @@ func CallFinished(call int, hasReply bool, reply any) {
 	case r.sender.isKilled:
 	case hasReply:
 		newLine().number("rpc", call).text("is", "back").value("reply", reply).write()
-		r.trackIfOutdated()
+		r.trackOutdatedReply()
 	default:
 		newLine().number("rpc", call).text("is", "lost").write()
 	}

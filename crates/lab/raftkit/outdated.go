@@ -6,8 +6,9 @@ import "reflect"
 // later term, keyed by the goroutine that handles the reply. The sender must ignore such a reply.
 var outdatedRequests = map[uint64]*request{}
 
-// trackIfOutdated records the current goroutine if it is handling a stale reply.
-func (r *request) trackIfOutdated() {
+// trackOutdatedReply adds r to outdatedRequests if the current goroutine is about to handle a reply
+// to a request from an earlier term.
+func (r *request) trackOutdatedReply() {
 	l := r.sender.layout
 	if goroutineID != nil && !r.isVoteRequest && l != nil && l.match != nil && r.isOutdated() {
 		r.match = r.sender.matchIndex(r.to)
@@ -15,15 +16,16 @@ func (r *request) trackIfOutdated() {
 	}
 }
 
-// clearOutdatedRequest stops tracking the current goroutine's stale reply. It is called when the
+// untrackOutdatedReply removes the current goroutine from outdatedRequests. It is called when the
 // goroutine sends its next request.
-func clearOutdatedRequest() {
+func untrackOutdatedReply() {
 	if len(outdatedRequests) > 0 {
 		delete(outdatedRequests, goroutineID())
 	}
 }
 
-// MatchSet is called after a leader updates a follower's match index.
+// MatchSet is called after a leader updates a follower's match index. It traces the update if it
+// was based on the reply to a request from an earlier term.
 func MatchSet() {
 	if len(outdatedRequests) == 0 || isInspecting {
 		return
@@ -55,7 +57,7 @@ func (s *Server) matchIndex(follower int) int {
 	return toInt(match.Index(follower))
 }
 
-// findMatchField finds the slice of match indexes.
+// findMatchField returns the field that holds the followers' match indexes, or nil.
 func findMatchField(all []*field) *field {
 	for _, f := range all {
 		if f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind()) && matchName.matches(f.name) {

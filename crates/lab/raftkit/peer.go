@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// A Peer observes a TinyKV Raft instance, which belongs to a region. The builder adds it as a field
-// to the student's struct. Its function fields are set on entry to the first hooked function. They
-// look up entries the way the course's tests do, because some solutions store them elsewhere.
+// A Peer observes the Raft instance of one TinyKV peer. The builder adds it as a field to the
+// student's struct. The accessor functions are set on entry to the first hooked function. They read
+// log entries the same way as the course's tests, because solutions differ in where they store
+// entries.
 type Peer struct {
 	Read          func() PeerState
 	First         func() uint64 // calls the student's storage, which may block or read from disk
@@ -31,7 +32,8 @@ type Peer struct {
 	changed        peerChanges
 }
 
-// PeerState holds the peer state that the course's own tests rely on.
+// PeerState holds the parts of a peer's state that the course's tests read, and that every solution
+// therefore has.
 type PeerState struct {
 	ID, Term, Vote, Commit, Applied uint64
 	IsLeader                        bool
@@ -120,7 +122,7 @@ func (p *Peer) traceState(now PeerState) {
 	p.traceHeartbeat()
 	full := p.replica.newTraceLine("id").number("life", p.incarnation)
 	full = append(full, l...)
-	// Skip Leave and the hook to reach the student's function.
+	// Skip the stack frames of Leave and the hook, so that the location is in the student's code.
 	if pcs := captureStack(3).pcs; len(pcs) > 0 {
 		code := resolveCaller(pcs[0])
 		peerPackagePrefix = code.pkgPrefix
@@ -159,8 +161,8 @@ func (l line) appendMembers(ids []uint64) line {
 }
 
 // termBoundaries returns the first index of each term, paired with the term. If there is a
-// snapshot, its last index comes first, with term 0 so that it is not compared. Terms never
-// decrease, so a binary search finds the boundaries.
+// snapshot, the first pair is the snapshot's last index and term 0, which excludes it from log
+// comparisons. Terms never decrease, so the boundaries are found by binary search.
 func (p *Peer) termBoundaries(now PeerState) (all [][2]int) {
 	at := now.First
 	if at == 0 {

@@ -9,14 +9,15 @@ var activePeers []*Peer
 // peerPackagePrefix is the path of the student's Raft package, followed by a dot.
 var peerPackagePrefix string
 
-// peerFields maps field names, which the course prescribes, to state parts.
+// peerFields maps the field names in TinyKV's skeleton code to the parts of the state that they
+// hold.
 var peerFields = map[string]part{
 	"Raft.Term": termPart, "Raft.Vote": votePart, "Raft.State": leaderPart,
 	"RaftLog.committed": commitPart, "RaftLog.applied": appliedPart,
 }
 
-// computePeerAssignmentParts computes assignmentParts for TinyKV. Students may store entries in any
-// field of RaftLog.
+// computePeerAssignmentParts determines which parts of a TinyKV peer's state each assignment can
+// change. An unknown field of RaftLog counts as part of the log, because it may hold entries.
 func computePeerAssignmentParts() {
 	assignmentParts = make([]uint8, len(Assignments))
 	for i, assignment := range Assignments {

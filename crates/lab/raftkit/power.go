@@ -13,10 +13,12 @@ const maxWritesBeforeFailure = 6
 // writesLeft holds the number of remaining writes for each store whose power is failing.
 var writesLeft = map[int]int{}
 
-// isDown is the set of stores that clients must not contact, because TinyKV's tester would abort.
+// isDown is the set of stores that have lost power and not restarted yet. Clients must not contact
+// them, because TinyKV's tester would abort.
 var isDown = map[int]bool{}
 
-// CutPower cuts the power of a store between two writes, or after 100 ms if the store is idle.
+// CutPower simulates a power failure of a store after a random number of writes, or after 100 ms at
+// the latest. It blocks until the power has failed.
 func CutPower(store uint64) {
 	isDown[int(store)] = true
 	writesLeft[int(store)] = 1 + randomBelow(maxWritesBeforeFailure)
@@ -35,7 +37,8 @@ func RestorePower(store uint64) { delete(writesLeft, int(store)) }
 // MarkStoreUp is called after a store has restarted.
 func MarkStoreUp(store uint64) { delete(isDown, int(store)) }
 
-// IsDown reports whether a store is down. If it is, the call first sleeps briefly.
+// IsDown reports whether a store is down. If so, it sleeps briefly to keep the client from retrying
+// in a busy loop.
 func IsDown(store uint64) bool {
 	if isDown[int(store)] {
 		time.Sleep(20 * time.Millisecond)
@@ -58,16 +61,16 @@ func ExitIfPoweredOff(database any) {
 	}
 }
 
-// isApplyingSnapshot reports whether a store is applying a snapshot. In TinyKV's design, a store
-// cannot recover from a partially applied snapshot. Its worker also waits for another goroutine to
-// write the data, so the store could never stop if that goroutine exited.
+// isApplyingSnapshot reports whether a store is applying a snapshot. Power failures are deferred
+// during that time, because TinyKV cannot recover from a partially applied snapshot. Also, the Raft
+// worker would wait forever for the goroutine that writes the snapshot data.
 func isApplyingSnapshot(store int) bool {
 	return slices.ContainsFunc(allReplicas, func(r *replica) bool {
 		return r.store == store && r.peer != nil && r.peer.awaitsSnapshot
 	})
 }
 
-// hasPower reports whether a peer's store can send and receive messages.
+// hasPower reports whether a peer's store still has power, and so can send and receive messages.
 func hasPower(peer uint64) bool {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -2,7 +2,7 @@ package raftkit
 
 import "testing"
 
-func TestPowerFailureWaitsForSnapshot(t *testing.T) {
+func TestPowerFailureIsDeferredWhileApplyingSnapshot(t *testing.T) {
 	disk := new(int)
 	RegisterDatabases(5, disk, new(string))
 	PeerCreated(50, 5, 51, 1, encodeRegion(50, "", "", 1))

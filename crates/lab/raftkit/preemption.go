@@ -13,7 +13,7 @@ import (
 //go:linkname wakeYieldPercent runtime.raftkitWake
 var wakeYieldPercent uint32
 
-// preemptionDisabled is 1 while no other goroutine may run.
+// preemptionDisabled is 1 while the scheduler must not preempt the current goroutine.
 //
 //go:linkname preemptionDisabled runtime.raftkitKept
 var preemptionDisabled uint32

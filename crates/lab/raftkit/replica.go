@@ -1,6 +1,6 @@
 package raftkit
 
-// maxStores is the number of stores that the trace can distinguish. The page recovers the store as
+// maxStores is the number of stores that the trace can distinguish. The UI computes the store ID as
 // replica.number modulo maxStores.
 const maxStores = 16
 
@@ -52,8 +52,8 @@ func addReplica(region, store, peer uint64) {
 	allReplicas = append(allReplicas, r)
 }
 
-// PeerCreated is called when a store creates a peer. saved is the encoded region. members is 0 for
-// an uninitialized peer.
+// PeerCreated is called when a store creates a peer. saved is the encoded region metadata. members
+// is the number of peers in the region, or 0 if the peer is uninitialized.
 func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -61,9 +61,9 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 		// Some tests re-add a peer with its old ID.
 		addReplica(region, store, peer)
 	} else if r.store != int(store) {
-		// TestBasicConfChange3B even reuses the ID on another store while the old peer may still be
-		// running. If the new peer has members, however, it comes from a split. A duplicate ID then
-		// means that the stores disagree, so it is not traced as shared.
+		// TestBasicConfChange3B reuses a peer ID on another store while the old peer may still be
+		// running, so trace the ID as shared. This only applies to uninitialized peers. An
+		// initialized peer comes from a split, where a duplicate ID means that the stores disagree.
 		if members == 0 {
 			newLine().number("group", int(region)).number("shared", int(peer)).write()
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestPeerIDOnTwoStoresIsTraced(t *testing.T) {
+func TestPeerIDOnTwoStoresIsTracedAsShared(t *testing.T) {
 	for _, store := range []uint64{13, 13, 14} {
 		hostLines = nil
 		PeerCreated(90, store, 901, 0, nil)

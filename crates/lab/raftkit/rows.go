@@ -20,7 +20,8 @@ func RowsChanged(database any, rows []Row) {
 	}
 }
 
-// traceDatabase traces all rows, because the tests populate a database before any store owns it.
+// traceDatabase traces all rows of a database. This captures the rows that a test wrote before the
+// database was assigned to a store.
 func traceDatabase(database any) {
 	if whole, ok := database.(interface{ RaftkitRows() []Row }); ok {
 		newRowsLine(database, whole.RaftkitRows()).boolean("whole", true).write()

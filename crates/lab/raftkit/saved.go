@@ -26,7 +26,7 @@ func (s *Server) tracePersistedState() {
 		return
 	}
 	term, _, _ := s.readRole()
-	s.checkVoteTerm(term)
+	s.validateVoteTermField(term)
 	line := newLine().number("saved", s.id).number("life", s.incarnation).number("term", term)
 	if l.vote != nil || l.votes != nil {
 		line = line.number("vote", l.voteInTerm(term, s.raft))

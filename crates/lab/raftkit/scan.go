@@ -58,7 +58,7 @@ func ScanStarted(start, end []byte) (finish func(values [][]byte)) {
 	}
 }
 
-// findMissingKey finds a key in the range whose value is missing from a scan's result. It ignores
+// findMissingKey finds a key in [from, to) whose value is missing from a scan's result. It ignores
 // keys that have been written since the scan started.
 func findMissingKey(from, to string, before int, values [][]byte) (key string, isMissing bool) {
 	kitLock.Lock()

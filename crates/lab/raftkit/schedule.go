@@ -11,18 +11,18 @@ import (
 // Schedule parameters, which the host passes as environment variables.
 var (
 	// maxLatency is the maximum normal message latency, in microseconds. One in eight messages
-	// takes 12 times as long, which reorders messages. With a delay of 0, the lab's reliable
+	// takes 12 times as long, which reorders messages. If maxLatency is 0, the lab's reliable
 	// network delivers instantly.
 	maxLatency = envInt("RAFTKIT_DELAY", 0)
-	// maxExtraDelay is the maximum extra delay of one in eight replies, in microseconds. One in
-	// eight requests is also delayed, by up to an eighth of this time. Both simulate a busy
-	// machine.
+	// maxExtraDelay is the maximum extra delay of a reply, in microseconds, which simulates a busy
+	// machine. One in eight messages is delayed. For requests, the maximum is an eighth of this
+	// value.
 	maxExtraDelay = envInt("RAFTKIT_LATE", 0)
-	// yieldPercent is the probability, in percent, of yielding at a lock or request. Without it,
+	// yieldPercent is the probability, in percent, of yielding at a lock or request. If it is 0,
 	// goroutines run in nearly the same order every time.
 	yieldPercent = envInt("RAFTKIT_SHUFFLE", 0)
-	// maxPause is the maximum time that a goroutine sleeps when it yields, in microseconds. Without
-	// it, no time passes between two critical sections.
+	// maxPause is the maximum time that a goroutine sleeps when it yields, in microseconds. If it
+	// is 0, no time passes between two critical sections.
 	maxPause = envInt("RAFTKIT_PAUSE", 0)
 
 	rngState = rand.Uint64()
@@ -37,15 +37,15 @@ func envInt(name string, fallback int) int {
 	return fallback
 }
 
-// randomBelow returns a random number in [0, limit), from a generator that the student's code does
-// not share.
+// randomBelow returns a random number in [0, limit), using a generator that is independent of the
+// student's code.
 func randomBelow(limit int) int {
 	rngState = rngState*6364136223846793005 + 1442695040888963407
 	return int(rngState>>33) % limit
 }
 
-// simulateLatency sleeps for the latency of one message of this call. In interactive mode, it also
-// traces the latency so that the UI can animate the message.
+// simulateLatency sleeps for a random network latency on behalf of the given RPC. In interactive
+// mode, it also traces the latency so that the UI can animate the message.
 func simulateLatency(call int) {
 	if maxLatency <= 0 {
 		return
@@ -68,7 +68,7 @@ func randomLatency() time.Duration {
 	return time.Duration(latency) * time.Microsecond
 }
 
-// maybeSleep sleeps for up to the given time in one out of eight calls.
+// maybeSleep sleeps with a probability of 1/8, for a random duration of up to the given time.
 func maybeSleep(microseconds int) {
 	if microseconds > 0 && randomBelow(8) == 0 {
 		sleepMicros(randomBelow(microseconds))
@@ -94,8 +94,8 @@ func MaybeYield() {
 const longCommandLen, commandBytesPerMicrosecond = 1000, 100
 
 // StartCalled is called before Start. It simulates the time that a test needs to build a long
-// command, so that servers whose timers expired along with the test's sleep run first. Otherwise
-// each of those timers would find the new entry and send it again.
+// command. This lets timers that expired at the same time as the test's sleep fire before the entry
+// is appended. Otherwise each of those timers would send the new entry again.
 func StartCalled(command any) {
 	if text, ok := command.(string); ok && len(text) >= longCommandLen {
 		sleepMicros(len(text) / commandBytesPerMicrosecond)

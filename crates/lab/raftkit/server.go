@@ -62,7 +62,8 @@ var (
 	ballast []byte
 )
 
-// ballastSize is the size of the ballast, and so the minimum allocation between collections.
+// ballastSize is the size of the ballast, and therefore the minimum number of bytes allocated
+// between two garbage collections.
 const ballastSize = 16 << 20
 
 // MakeCalled is called before Make. It registers a new incarnation of the server.
@@ -98,8 +99,8 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	return s
 }
 
-// findEndpoints finds the slice of a server's RPC endpoints. Some solutions pass Make a transport
-// that wraps them. It returns an empty slice if there are none within depth levels of nesting.
+// findEndpoints finds the slice of a server's RPC endpoints. Some solutions wrap the endpoints in a
+// transport struct. The result is empty if no endpoints are found within depth levels of nesting.
 func findEndpoints(peers reflect.Value, depth int) reflect.Value {
 	for peers.Kind() == reflect.Pointer || peers.Kind() == reflect.Interface {
 		peers = peers.Elem()
@@ -146,7 +147,7 @@ func (s *Server) MakeReturned(raft any) {
 	}); ok {
 		s.getState, s.getLockedState = impl.RaftkitGetState, impl.RaftkitGetLockedState
 	}
-	findImplementations(value)
+	recordLogImplementations(value)
 	s.layout = layoutOf(value.Type().Elem())
 	s.recordServerName()
 	s.layout.initialize(s.raft)
@@ -229,7 +230,8 @@ func (m *MutexHook) ShouldSkip() bool {
 	return isInspecting
 }
 
-// BeforeUnlock is called before a mutex is unlocked, which is when changes become visible.
+// BeforeUnlock is called before a mutex is unlocked, which makes the server's changes visible to
+// other goroutines. It traces the server's state.
 func (m *MutexHook) BeforeUnlock() {
 	s := m.server
 	if s == nil || s.isKilled || s.main != nil && s.main != m && s.main.IsHeld {
@@ -293,8 +295,8 @@ func StartReturned(raft, command any, index, term int, isLeader bool) {
 	line.value("is", command).appendTestLine().write()
 }
 
-// GetStateReturned is called after GetState. It records whether the current role value means
-// leader.
+// GetStateReturned is called after GetState. It records whether the current value of the server's
+// role field represents the leader role.
 func GetStateReturned(raft any, isLeader bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -303,8 +305,8 @@ func GetStateReturned(raft any, isLeader bool) {
 	}
 }
 
-// recordRoleValue records whether the current role value means leader, for servers whose GetState
-// the kit cannot call.
+// recordRoleValue records whether the current value of the server's role field represents the
+// leader role. This is only needed if the kit cannot call the server's GetState.
 func (s *Server) recordRoleValue(isLeader bool) {
 	if s.getState == nil && s.layout.role != nil {
 		s.layout.leaders[s.layout.readRole(s.raft)] = isLeader
@@ -365,8 +367,8 @@ func applyMsgIndex(message any) (index int) {
 	return index
 }
 
-// OnEventLoopIteration is called in each iteration of an event loop. If the loop, rather than a
-// mutex, owns a server's state, that state is consistent at this point.
+// OnEventLoopIteration is called in each iteration of an event loop. It traces the state of servers
+// that use an event loop instead of a mutex, because their state is consistent at this point.
 func OnEventLoopIteration() {
 	for _, s := range running {
 		if s.isDirty && s.main == nil && !s.isKilled {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// newTestServer returns the kit's view of a new server.
+// newTestServer returns a Server that observes the given Raft struct.
 func newTestServer(id int, raft any) *Server {
 	s := &Server{id: id}
 	s.MakeReturned(raft)
@@ -19,7 +19,7 @@ func newTestServer(id int, raft any) *Server {
 	return s
 }
 
-func expectState(t *testing.T, s *Server, want string) {
+func expectStateContains(t *testing.T, s *Server, want string) {
 	t.Helper()
 	s.traceState()
 	if got := string(s.reported.line); !strings.Contains(got, want) {
@@ -27,7 +27,7 @@ func expectState(t *testing.T, s *Server, want string) {
 	}
 }
 
-func TestEntriesMayBeTuplesOrMaps(t *testing.T) {
+func TestReadsEntriesStoredAsTuplesOrMaps(t *testing.T) {
 	defer func() { EntryElements = nil }()
 	EntryElements = []string{"command", "rf.currentTerm"}
 	arrays := &struct{ log [][2]any }{}
@@ -41,11 +41,11 @@ func TestEntriesMayBeTuplesOrMaps(t *testing.T) {
 	}
 	for _, s := range all {
 		s.calibrateLogIndexes(9, 3, 3)
-		expectState(t, s, `"last":3,"log":[[1,1],[3,3]]`)
+		expectStateContains(t, s, `"last":3,"log":[[1,1],[3,3]]`)
 	}
 }
 
-func TestSnapshotTermIsNotEntryTerm(t *testing.T) {
+func TestSnapshotTermIsNotMistakenForEntryTerm(t *testing.T) {
 	type message struct {
 		Command                   any
 		SnapshotTerm, CommandTerm int
@@ -53,7 +53,7 @@ func TestSnapshotTermIsNotEntryTerm(t *testing.T) {
 	raft := &struct{ pendingLogs, logs []message }{}
 	s := newTestServer(0, raft)
 	raft.logs = []message{{CommandTerm: 2}}
-	expectState(t, s, `"last":1,"log":[[1,2]]`)
+	expectStateContains(t, s, `"last":1,"log":[[1,2]]`)
 }
 
 func TestFindsLogBehindInterfaceField(t *testing.T) {
@@ -71,7 +71,7 @@ func TestFindsLogBehindInterfaceField(t *testing.T) {
 		log   fmt.Stringer
 	}{log: log})
 	log.entries = []testEntry{{Epoch: 4}}
-	expectState(t, s, `"last":1,"log":[[1,4]]`)
+	expectStateContains(t, s, `"last":1,"log":[[1,4]]`)
 }
 
 func TestReadsIntegersStoredInInterfaces(t *testing.T) {
@@ -80,27 +80,27 @@ func TestReadsIntegersStoredInInterfaces(t *testing.T) {
 		commitIndex atomic.Value
 	}{}
 	s := newTestServer(0, raft)
-	expectState(t, s, `"vote":-1,"commit":0`)
+	expectStateContains(t, s, `"vote":-1,"commit":0`)
 	raft.votedFor = 2
 	raft.commitIndex.Store(5)
-	expectState(t, s, `"vote":2,"commit":5`)
+	expectStateContains(t, s, `"vote":2,"commit":5`)
 }
 
-func TestPrefersFieldNameFromPaper(t *testing.T) {
+func TestPrefersFieldNameFromRaftPaper(t *testing.T) {
 	raft := &struct{ leaderCommitIndex, commitIndex int }{}
 	s := newTestServer(0, raft)
 	raft.leaderCommitIndex, raft.commitIndex = 9, 5
-	expectState(t, s, `"commit":5`)
+	expectStateContains(t, s, `"commit":5`)
 }
 
-func TestVoteMayBeStringOrOption(t *testing.T) {
+func TestReadsVoteStoredAsStringOrOption(t *testing.T) {
 	type namedRaft struct{ id, votedFor string }
 	voter := &namedRaft{id: "A"}
 	s := newTestServer(0, voter)
 	newTestServer(1, &namedRaft{id: "B"})
-	expectState(t, s, `"vote":-1`)
+	expectStateContains(t, s, `"vote":-1`)
 	voter.votedFor = "B"
-	expectState(t, s, `"vote":1`)
+	expectStateContains(t, s, `"vote":1`)
 
 	type option = struct {
 		Value int
@@ -108,9 +108,9 @@ func TestVoteMayBeStringOrOption(t *testing.T) {
 	}
 	raft := &struct{ votedFor option }{}
 	s = newTestServer(0, raft)
-	expectState(t, s, `"vote":-1`)
+	expectStateContains(t, s, `"vote":-1`)
 	raft.votedFor = option{0, true}
-	expectState(t, s, `"vote":0`)
+	expectStateContains(t, s, `"vote":0`)
 }
 
 func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
@@ -118,9 +118,9 @@ func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	raft := &termRaft{votedFor: -1}
 	s := newTestServer(0, raft)
 	*raft = termRaft{1, 2, 1}
-	expectState(t, s, `"term":1,"vote":2`)
+	expectStateContains(t, s, `"term":1,"vote":2`)
 	raft.currentTerm = 2
-	expectState(t, s, `"term":2,"vote":-1`)
+	expectStateContains(t, s, `"term":2,"vote":-1`)
 
 	// In this variant, only candidates write votedForTerm, so it must be ignored.
 	delete(layouts, reflect.TypeFor[termRaft]())
@@ -129,15 +129,16 @@ func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	*raft = termRaft{1, 0, 1}
 	s.traceState()
 	*raft = termRaft{2, 2, 1}
-	expectState(t, s, `"term":2,"vote":2`)
+	expectStateContains(t, s, `"term":2,"vote":2`)
 
 	// In this variant, votedForTerm is not persisted, so it is 0 after a restart.
 	delete(layouts, reflect.TypeFor[termRaft]())
 	newTestServer(0, &termRaft{votedFor: -1})
-	expectState(t, newTestServer(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
+	expectStateContains(t, newTestServer(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
 }
 
-// The service does not receive no-op entries, and the commit index is relative to the slice.
+// In this solution, no-op entries are not delivered to the service, and the commit index is
+// relative to the start of the log slice.
 func TestReadsCompactedLogWithoutBaseField(t *testing.T) {
 	type entry struct{ CommandIndex, LogIndex, Term int }
 	raft := &struct {
@@ -154,11 +155,12 @@ func TestReadsCompactedLogWithoutBaseField(t *testing.T) {
 		raft.log = raft.log[cut:]
 		raft.commitIndex, raft.lastApplied = raft.commitIndex-cut, raft.lastApplied-cut
 		s.snapshot = raft.log[0].CommandIndex
-		expectState(t, s, `"commit":8,"applied":7,"last":9`)
+		expectStateContains(t, s, `"commit":8,"applied":7,"last":9`)
 	}
 }
 
-// Only the results of Start reveal that the service skips the first entry of each term.
+// In this solution, each term starts with a no-op entry that is hidden from the service. The kit
+// can only detect this from the indexes that Start returns.
 func TestHiddenNoOpEntriesDoNotShiftIndexes(t *testing.T) {
 	type entry struct {
 		Index, Term int
@@ -174,9 +176,9 @@ func TestHiddenNoOpEntriesDoNotShiftIndexes(t *testing.T) {
 		s.traceState()
 		s.calibrateLogIndexes(10*term, term, term)
 	}
-	expectState(t, s, `"last":6,"log":[[1,1],[3,2],[5,3]]`)
+	expectStateContains(t, s, `"last":6,"log":[[1,1],[3,2],[5,3]]`)
 	raft.log, raft.snapshotIndex, s.snapshot = raft.log[4:], 2, 2
-	expectState(t, s, `"last":6,"log":[[5,3]]`)
+	expectStateContains(t, s, `"last":6,"log":[[5,3]]`)
 }
 
 func TestStartWithLongCommandIsDelayed(t *testing.T) {
@@ -234,10 +236,11 @@ func TestCounterIsNotMistakenForSnapshotIndex(t *testing.T) {
 	raft.log, raft.lastAppliedIndex, s.snapshot = raft.log[5:], 5, 5
 	s.traceState()
 	raft.requestID = 6
-	expectState(t, s, `"commit":7,"applied":6,"last":7,"log":[[6,0]]`)
+	expectStateContains(t, s, `"commit":7,"applied":6,"last":7,"log":[[6,0]]`)
 }
 
-// No-op entries repeat the index of the previous entry, but the commit index counts them.
+// In this solution, a no-op entry has the same index as the previous entry, but the commit index
+// still counts it as a separate entry.
 func TestInfersNoOpIndexingFromCommitIndex(t *testing.T) {
 	type entry struct{ Index, Term int }
 	raft := &struct {
@@ -246,12 +249,12 @@ func TestInfersNoOpIndexingFromCommitIndex(t *testing.T) {
 	}{}
 	s := newTestServer(0, raft)
 	raft.log, raft.commitIndex = []entry{{1, 1}, {1, 2}, {2, 2}}, 2
-	expectState(t, s, `"last":2`)
+	expectStateContains(t, s, `"last":2`)
 	raft.commitIndex = 3
-	expectState(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
+	expectStateContains(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
 }
 
-func TestRoleMayBeEncodedAsDynamicType(t *testing.T) {
+func TestReadsRoleEncodedAsDynamicType(t *testing.T) {
 	type follower struct{ ticks int }
 	type leader struct{ ticks int }
 	raft := &struct{ role any }{&follower{}}
@@ -259,9 +262,9 @@ func TestRoleMayBeEncodedAsDynamicType(t *testing.T) {
 	raft.role = &leader{}
 	s.recordRoleValue(true)
 	raft.role = &leader{ticks: 1}
-	expectState(t, s, `"leads":true`)
+	expectStateContains(t, s, `"leads":true`)
 	raft.role = &follower{}
-	expectState(t, s, `"leads":false`)
+	expectStateContains(t, s, `"leads":false`)
 }
 
 func TestRestartKillsPreviousIncarnation(t *testing.T) {
@@ -274,7 +277,7 @@ func TestRestartKillsPreviousIncarnation(t *testing.T) {
 	}
 }
 
-func TestLastIndexMayBeRelativeToSnapshot(t *testing.T) {
+func TestReadsLastIndexRelativeToSnapshot(t *testing.T) {
 	raft := &struct {
 		log                         []testEntry
 		lastLogIndex, snapshotIndex int
@@ -284,5 +287,5 @@ func TestLastIndexMayBeRelativeToSnapshot(t *testing.T) {
 	s.traceState()
 	s.calibrateLogIndexes(nil, 7, 0)
 	raft.log, raft.lastLogIndex, raft.snapshotIndex, s.snapshot = raft.log[5:], 2, 5, 5
-	expectState(t, s, `"last":7,"log":[[6,0]]`)
+	expectStateContains(t, s, `"last":7,"log":[[6,0]]`)
 }

@@ -26,8 +26,8 @@ var stackHash func() uint64
 // same few hundred stacks.
 var knownStacks = map[uint64]*callStack{}
 
-// captureStack returns the current stack without its innermost frames. If skip is 1, it starts at
-// the caller's caller. The caller must hold kitLock.
+// captureStack returns the current stack without its innermost skip frames. If skip is 1, the stack
+// starts at the caller's caller. The caller must hold kitLock.
 func captureStack(skip int) *callStack {
 	var hash uint64
 	if stackHash != nil {

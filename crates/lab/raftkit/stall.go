@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// A worker is the goroutine of a store that drives its peers. It counts as stalled if it makes no
-// progress for stallTimeout, since it should at least be ticking.
+// A worker is the goroutine that drives a store's peers. A healthy worker ticks regularly, so it is
+// considered stalled if it makes no progress for stallTimeout.
 type worker struct {
 	goroutine int
 	steps     int // a progress counter

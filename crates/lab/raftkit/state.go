@@ -21,7 +21,8 @@ const (
 	partCount
 )
 
-// numericPartCount is the number of parts that are a single integer. They come first.
+// numericPartCount is the number of parts whose value is a single integer. These parts are declared
+// before logPart.
 const numericPartCount = int(logPart)
 
 var partNames = [partCount]string{
@@ -38,7 +39,8 @@ type reportedState struct {
 	numbers numbers
 }
 
-// stateLine is a reusable buffer. The state is read at every unlock but rarely changes.
+// stateLine is a buffer that traceState reuses to avoid allocations, because the state is formatted
+// at every unlock but rarely changes.
 var stateLine line
 
 // traceState writes a state line if the state has changed.
@@ -59,7 +61,7 @@ func (s *Server) traceState() {
 	term, isLeader, isKnown := s.readRole()
 	now[termPart] = term
 	line = line.number("term", term)
-	s.checkVoteTerm(term)
+	s.validateVoteTermField(term)
 	if l.vote != nil || l.votes != nil {
 		now[votePart] = l.voteInTerm(term, s.raft)
 		line = line.number("vote", now[votePart])
@@ -108,7 +110,8 @@ func (s *Server) readRole() (term int, isLeader, isKnown bool) {
 	return term, isLeader, isKnown
 }
 
-// readCommit returns the commit index. Some solutions have no such field and apply immediately.
+// readCommit returns the commit index. Some solutions apply entries immediately and have no commit
+// index field. In that case, it returns the last index that the service received.
 func (s *Server) readCommit() int {
 	if s.layout.commit == nil {
 		return s.lastDeliveredIndex()
@@ -139,8 +142,9 @@ func (s *Server) inferSnapshotLayout() {
 	}
 }
 
-// detectRelativeIndexes detects whether the commit and applied indexes dropped by the index of the
-// first snapshot, give or take one. Some solutions store both relative to the start of the log.
+// detectRelativeIndexes detects solutions that store the commit and applied indexes relative to the
+// start of the log. In those, the first snapshot decreases both indexes by the snapshot index, give
+// or take one.
 func (s *Server) detectRelativeIndexes() {
 	s.tookFirstSnapshot = false
 	l, old := s.layout, &s.reported.numbers
@@ -213,8 +217,9 @@ func (l *layout) logFingerprint(server unsafe.Pointer) (shape logFingerprint) {
 	return shape
 }
 
-// isShorterThan reports whether the log is shorter than old. Without an end field, this includes
-// compaction by a snapshot as well as truncation.
+// isShorterThan reports whether the log is shorter than old. If hasStaleEntries is true, it
+// compares the end indexes. Otherwise it compares the lengths, so log compaction also counts as
+// shortening.
 func (s logFingerprint) isShorterThan(old logFingerprint, hasStaleEntries bool) bool {
 	if hasStaleEntries {
 		return s.end < old.end

@@ -9,14 +9,14 @@ import (
 
 // Simulated durations, in microseconds.
 const (
-	// requestLatency is the duration of a client request. Without it, a rejected client would retry
-	// a thousand times per millisecond.
+	// requestLatency is the duration of a client request. Without it, a client would retry a
+	// rejected request a thousand times per millisecond.
 	requestLatency = 1_000
-	// staleEpochBackoff is a client's backoff after EpochNotMatch. The course's client retries the
-	// same request for five seconds, although it cannot succeed.
+	// staleEpochBackoff is a client's backoff after EpochNotMatch. A backoff is needed because the
+	// course's client retries the same request for five seconds, although it cannot succeed.
 	staleEpochBackoff = 100_000
-	// maxStartupDelay is the maximum startup time of a store. Stores that started simultaneously
-	// would tick in the same order forever.
+	// maxStartupDelay is the maximum startup time of a store. Without a random delay, the stores
+	// would start simultaneously and always tick in the same order.
 	maxStartupDelay = 50_000
 )
 
@@ -40,8 +40,9 @@ func InitStores() {
 	computePeerAssignmentParts()
 }
 
-// noopWriteLatency is the duration of a write that changes nothing. Some solutions persist all
-// state repeatedly, and with many regions they would have no time for anything else.
+// noopWriteLatency is the duration of a write that changes nothing. It is short because some
+// solutions repeatedly persist unchanged state. With many regions, full-length writes would
+// saturate the store.
 const noopWriteLatency = 100
 
 // SimulateDiskWrite sleeps for the duration of a disk write. isNew is false if the write changes
@@ -63,10 +64,11 @@ func BeforeStoreRequest() {
 	BlockIfTakenOver()
 }
 
-// Random returns a random number in [0, limit), for the kit's own tests.
+// Random returns a random number in [0, limit), for use by the tests that the kit adds to TinyKV.
 func Random(limit int) int { return randomBelow(limit) }
 
-// StoreStarting is called before a store starts. The returned function must be called afterward.
+// StoreStarting is called before a store starts. The returned function must be called once the
+// store has started.
 func StoreStarting(store uint64) (started func()) {
 	startedByTester := activeStoreSession == nil
 	isChanging[int(store)] = true
@@ -98,7 +100,7 @@ func Partition(left, right []uint64) {
 	traceCutLinks(false)
 }
 
-// FilterAdded is called when any filter other than a partition is added.
+// FilterAdded is called when a test adds a network filter other than a partition.
 func FilterAdded(filter any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -106,7 +108,7 @@ func FilterAdded(filter any) {
 	newLine().text("net", filterType.Name()).boolean("on", true).appendTestLine().write()
 }
 
-// FiltersCleared is called when all filters are removed.
+// FiltersCleared is called when a test removes all network filters.
 func FiltersCleared() {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -30,7 +30,8 @@ type Cluster interface {
 var WrapCluster func(cluster any) Cluster
 
 const (
-	// stopTimeout is how long a crash waits for a store's goroutines, which may be stalled.
+	// stopTimeout is how long crashStore waits for a store's goroutines to exit. They may be
+	// stalled and never exit.
 	stopTimeout = 500 * time.Millisecond
 	// snapshotLatency is the latency of a snapshot in interactive mode, long enough to be visible.
 	snapshotLatency = 200 * time.Millisecond
@@ -81,7 +82,8 @@ func takeOverStores(isAfterTest bool) {
 	h.cluster.ReplaceFilters()
 	activeStoreSession = h
 	for store := range maxStores {
-		// Finish any power failure that is in progress, because the tester is now blocked.
+		// The tester is now blocked and cannot complete a power failure. Crash the stores that have
+		// already lost power, and cancel pending failures.
 		if left, fails := writesLeft[store]; fails && left == 0 {
 			h.crashStore(store)
 		} else {
@@ -177,8 +179,8 @@ func (h *storeSession) takeDropFlag(call int) bool {
 	return true
 }
 
-// deferIfDelayed reports whether a message is held or postponed and, if so, delivers it later.
-// Subsequent messages overtake it.
+// deferIfDelayed schedules a message for later delivery if the user has held or delayed it, and
+// reports whether it did so. Subsequent messages overtake the deferred one.
 func (h *storeSession) deferIfDelayed(m Message, sent sentMessage, deliver func() error) bool {
 	if h == nil || !h.isDelayed(sent.call) {
 		return false
@@ -203,7 +205,8 @@ func (sent sentMessage) traceArrival(m Message, arrival time.Time) {
 	}
 }
 
-// deliverSnapshot sends a snapshot over a separate connection, as real stores do.
+// deliverSnapshot delivers a snapshot after snapshotLatency without blocking other messages. This
+// simulates the separate connection that real stores use for snapshots.
 func deliverSnapshot(m Message, sent sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -38,7 +38,7 @@ type StoreReply struct {
 	End     []byte // the end key of the scanned region
 }
 
-// The outcomes of a request or operation. The page displays a localized message for each outcome.
+// The outcomes of a request or operation. The UI displays a localized message for each outcome.
 const (
 	Done      = "done"
 	Refused   = "refused"
@@ -173,7 +173,8 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		}
 	}
 	o.traceProgress(line{}.number("sent", int(r.Store)))
-	// A test may have written this key without the write being traced.
+	// A test may have written this key without tracing the write. Reads of such a key are omitted
+	// from the client history, because the checker could not explain their result.
 	_, isTraced := tracedValues[historyKey(r.Family, r.Key)]
 	call := historyCallNames[r.Verb]
 	if call == "" || call == "Get" && o.isAfterTest && !isTraced {

@@ -14,8 +14,8 @@ var (
 	electionTimers = map[string]bool{}
 )
 
-// framesBelowHandler is the minimum number of frames below a handler, which labrpc calls through
-// reflection.
+// framesBelowHandler is the minimum number of stack frames below an RPC handler. They exist because
+// labrpc calls handlers through reflection.
 const framesBelowHandler = 3
 
 // TimerRestarted is called after a server resets a timer or records the current time. Resets in the
@@ -41,8 +41,8 @@ func TimerRestarted(to any, timer string) {
 		return
 	}
 	var stack [16 + framesBelowHandler]uintptr
-	// Skip the outermost frames. A goroutine started by a handler is named after it, and can run
-	// while another request is being handled.
+	// Skip the outermost frames so that a goroutine started by a handler is not mistaken for the
+	// handler. Such a goroutine has the handler's name, but can run during a different request.
 	for _, pc := range stack[:max(0, runtime.Callers(2, stack[:])-framesBelowHandler)] {
 		code := resolvePC(s.packagePrefix(), pc)
 		isVoteRequest, isHandler := handlers[code.function]

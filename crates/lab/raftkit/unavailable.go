@@ -92,8 +92,8 @@ func (o *outage) recordFailure(store int, name string, now time.Time) (worst *fa
 	return worst
 }
 
-// errorName returns the name of the error's populated field, such as "NotLeader", or else its
-// message.
+// errorName returns the name of the field that is set in a TinyKV error, such as "NotLeader". If no
+// such field is set, it returns the error message.
 func errorName(storeErr any) string {
 	v := reflect.Indirect(reflect.ValueOf(storeErr))
 	if v.Kind() != reflect.Struct {

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// findVoteFields finds the vote fields among the mutable fields. The server's name is immutable, so
-// it is looked up among all fields.
+// findVoteFields finds the fields that store the server's vote among the mutable fields. It also
+// searches allFields for the server's own name, because some solutions store votes as names.
 func (l *layout) findVoteFields(mutable, allFields []*field) {
 	l.vote, l.voteTerm = voteName.findStateField(mutable,
 		"votedFor"), voteTermName.findInteger(mutable)
@@ -18,7 +18,8 @@ func (l *layout) findVoteFields(mutable, allFields []*field) {
 		}
 	}
 	for _, f := range mutable {
-		// The field may be nested in the vote, as in "votedFor struct{ Value int; Valid bool }".
+		// The vote may be a struct with nested fields, as in "votedFor struct{ Value int; Valid
+		// bool }".
 		isInVote := voteName.matches(strings.TrimSuffix(f.nameWithParent(), f.name))
 		isAssigned := slices.Contains(qualifiedFields(l.goType, f.path), VoteField)
 		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
@@ -39,8 +40,9 @@ func (l *layout) findVoteFields(mutable, allFields []*field) {
 	}
 }
 
-// initVote records the initial values of the very first server, which has not voted yet.
-func (l *layout) initVote(server unsafe.Pointer) {
+// initVoteFields infers how the solution represents the absence of a vote. It reads the initial
+// state of the first server, which has not voted yet.
+func (l *layout) initVoteFields(server unsafe.Pointer) {
 	if l.vote == nil {
 		l.hasVoted, l.voteTerm = nil, nil
 	} else if l.mayClearVote = l.readVote(server) < 0; l.mayClearVote {
@@ -79,10 +81,10 @@ type voteFields struct {
 	isRead     bool
 }
 
-// checkVoteTerm stops using the vote term field if it turns out to mean something else, such as the
-// term of the server's own candidacy. This is detected when the vote changes while the field stays
-// at an earlier term.
-func (s *Server) checkVoteTerm(term int) {
+// validateVoteTermField stops using the vote term field if it turns out to mean something else,
+// such as the term of the server's own candidacy. This is detected when the vote changes while the
+// field stays at an earlier term.
+func (s *Server) validateVoteTermField(term int) {
 	l, old := s.layout, s.voteFields
 	if l.voteTerm == nil || !l.mayClearVote {
 		return

@@ -3,7 +3,7 @@
 mod source_hash;
 
 fn main() -> std::io::Result<()> {
-    source_hash::set_env(
+    source_hash::export_hash_as_env(
         "RAFT_PLAYGROUND_BUILD",
         &["teach/symptoms", "core/types", "web/port", "web/protocol"],
     )

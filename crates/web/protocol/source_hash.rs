@@ -38,7 +38,7 @@ fn collect_sources(dir: &Path, paths: &mut Vec<PathBuf>) -> std::io::Result<()> 
 
 /// Sets the compile-time environment variable `variable` to the source hash of `crates`, which are
 /// paths under `crates/`.
-pub(crate) fn set_env(variable: &str, crates: &[&str]) -> std::io::Result<()> {
+pub(crate) fn export_hash_as_env(variable: &str, crates: &[&str]) -> std::io::Result<()> {
     let mut paths = Vec::new();
     for name in crates {
         let dir = Path::new("../..").join(name);

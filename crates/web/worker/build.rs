@@ -18,5 +18,5 @@ fn main() -> std::io::Result<()> {
         "web/protocol",
         "web/worker",
     ];
-    source_hash::set_env("RAFT_PLAYGROUND_ENGINE", &crates)
+    source_hash::export_hash_as_env("RAFT_PLAYGROUND_ENGINE", &crates)
 }

@@ -3,7 +3,7 @@
 /// A benchmark case: a number of passes of the same workload.
 #[derive(Debug, Clone, Copy)]
 pub struct Case {
-    /// The name that `xtask` uses.
+    /// The name by which `cargo xtask bench` selects the case.
     pub name: &'static str,
     /// Number of Raft groups that share the event loop.
     pub groups: usize,
@@ -15,7 +15,8 @@ pub struct Case {
     pub passes: usize,
 }
 
-/// The work that a group does per pass. A pass ends when all peers are idle.
+/// The work that a group does in one pass (benchmark iteration). A pass ends when all peers are
+/// idle.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Work {
     /// The leader receives a batch of this many proposals.

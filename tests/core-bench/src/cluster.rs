@@ -12,19 +12,19 @@ const COMPACTION_INTERVAL: usize = 1_024;
 /// Number of entries retained after a compaction.
 const RETAINED_ENTRIES: u64 = 64;
 
-/// All peers of a case, group by group. The first peer of a group is its leader.
+/// The peers of a benchmark case, ordered by Raft group. The first peer of a group is its leader.
 pub struct Cluster<C: Core> {
     case: &'static Case,
     peers: Vec<C>,
     applied: Vec<Applied>,
-    /// The run queue. Each peer appears at most once.
+    /// Indexes of the peers that have pending work. Each peer appears at most once.
     run_queue: VecDeque<usize>,
     is_queued: Vec<bool>,
     /// Outgoing message buffer, reused to avoid an allocation per peer.
     out: Vec<C::Message>,
     host: C::Host,
     proposed: u64,
-    /// The number of entries in each group since the last compaction.
+    /// The number of entries proposed per group since the last compaction.
     uncompacted: usize,
 }
 

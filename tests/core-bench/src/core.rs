@@ -37,7 +37,7 @@ pub trait Core {
     fn compact(&mut self, keep: u64);
 }
 
-/// Moves messages to `out`. If `out` is empty, the whole list is swapped, which is faster.
+/// Moves all messages to the end of `out`. If `out` is empty, swaps the vectors to avoid a copy.
 pub(crate) fn move_messages<T>(messages: &mut Vec<T>, out: &mut Vec<T>) {
     if out.is_empty() {
         std::mem::swap(messages, out);
@@ -46,7 +46,7 @@ pub(crate) fn move_messages<T>(messages: &mut Vec<T>, out: &mut Vec<T>) {
     }
 }
 
-/// A state machine that records the number and the order of its commands.
+/// A state machine that counts the applied commands and hashes them in order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Applied {
     /// The number of commands.
@@ -56,8 +56,8 @@ pub struct Applied {
 }
 
 impl Applied {
-    /// Applies one command. The hash is cheap both natively and in WebAssembly, because a slower
-    /// one would mask the difference between the implementations.
+    /// Counts one command and adds it to the hash. The hash is cheap both natively and in
+    /// WebAssembly, because a slower one would mask the difference between the implementations.
     pub fn apply(&mut self, index: u64, data: &[u8]) {
         self.count += 1;
         let mut lanes = [self.hash, index, data.len() as u64, 0];
@@ -75,8 +75,8 @@ impl Applied {
     }
 }
 
-/// One step of the hash. Multiplying by an odd factor loses no information, and the rotation moves
-/// high bits down.
+/// Mixes `word` into `hash`. Multiplying by an odd factor loses no information, and the rotation
+/// moves high bits down.
 fn mix(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

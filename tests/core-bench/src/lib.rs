@@ -16,7 +16,7 @@
 //! documented `Ready` loop, and one `propose` call per command. `raft_rs_lean` is the fastest setup
 //! that we found ([`raft_rs::lean`]). Both use the `prost` codec, whose messages are plain structs.
 //!
-//! The caller provides the clock.
+//! The caller provides the clock, because `std::time::Instant` is unavailable in WebAssembly.
 
 pub mod cases;
 pub mod cluster;

@@ -12,40 +12,40 @@ use crate::core::{
     move_messages,
 };
 
-/// In-memory storage for the hard state and the log. The log is kept as runs: the batches of
-/// entries that `Ready` provides.
+/// In-memory storage for the hard state and the log. The log is kept in the batches of entries that
+/// `Ready` provides.
 #[derive(Debug, Default)]
 struct Disk {
-    runs: VecDeque<Entries>,
-    /// The number of entries in all runs.
+    batches: VecDeque<Entries>,
+    /// The total number of entries in all batches.
     count: usize,
     truncated: u64,
     state: HardState,
 }
 
 impl Disk {
-    /// Appends a run, first truncating any entries at or after its first index.
-    fn write(&mut self, run: Entries) {
-        let first = run[0].index;
+    /// Appends a batch, first truncating any entries at or after its first index.
+    fn write(&mut self, batch: Entries) {
+        let first = batch[0].index;
         while let Some(last) = self
-            .runs
+            .batches
             .pop_back_if(|last| last[last.len() - 1].index >= first)
         {
             self.count -= last.len();
             let kept = last.iter().take_while(|entry| entry.index < first).count();
             if kept > 0 {
                 self.count += kept;
-                self.runs.push_back(last.slice(0..kept));
+                self.batches.push_back(last.slice(0..kept));
                 break;
             }
         }
-        self.count += run.len();
-        self.runs.push_back(run);
+        self.count += batch.len();
+        self.batches.push_back(batch);
     }
 
     /// Removes all except the last `keep` entries.
     fn compact(&mut self, keep: u64) {
-        while let Some(first) = self.runs.front_mut() {
+        while let Some(first) = self.batches.front_mut() {
             let excess = self.count.saturating_sub(keep as usize);
             if excess == 0 {
                 break;
@@ -54,7 +54,7 @@ impl Disk {
             self.truncated = first[removed - 1].index.get();
             self.count -= removed;
             if removed == first.len() {
-                self.runs.pop_front();
+                self.batches.pop_front();
             } else {
                 *first = first.slice(removed..first.len());
             }

@@ -19,12 +19,12 @@ const WARM_UP_DIVISOR: usize = 8;
 pub enum Setup {
     /// `crates/core/raft` without instrumentation.
     Ours,
-    /// `crates/core/raft` with instrumentation, which checks at run time for replaced rules and
-    /// requested facts.
+    /// `crates/core/raft` with instrumentation, which checks at run time whether a Raft rule is
+    /// overridden and whether tracing is enabled.
     Instrumented,
     /// raft-rs, used as documented.
     RaftRs,
-    /// raft-rs with the fastest host that we found.
+    /// raft-rs with the fastest storage and `Ready` loop that we found.
     RaftRsLean,
 }
 
@@ -45,7 +45,7 @@ impl Setup {
     }
 }
 
-/// One measured run.
+/// The result of measuring one benchmark case once with one implementation.
 #[derive(Debug, Clone, Serialize)]
 pub struct Sample {
     /// The implementation that was measured.
@@ -53,14 +53,14 @@ pub struct Sample {
     pub setup: Setup,
     /// The number of measured operations.
     pub operations: u64,
-    /// The duration of the measured part.
+    /// The elapsed time, excluding setup and warm-up.
     pub seconds: f64,
-    /// The number of allocations and reallocations in the measured part, or `None` without the
-    /// `count` feature.
+    /// The number of allocations and reallocations after the warm-up, or `None` without the `count`
+    /// feature.
     pub allocations: Option<u64>,
     /// The number of applied commands, counted once per group and including the warm-up passes.
     pub applied: u64,
-    /// The hash of these commands, in hexadecimal.
+    /// The hash of the applied commands, in hexadecimal.
     pub hash: String,
 }
 

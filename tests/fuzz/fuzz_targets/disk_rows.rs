@@ -17,7 +17,7 @@ use types::{
 };
 
 const EVENT: EventId = EventId { segment: 1, seq: 1 };
-/// Maximum number of inputs per store, which is enough to reach an election timeout.
+/// Maximum number of inputs to process after the store boots. Enough to reach an election timeout.
 const MAX_INPUTS: usize = 50;
 
 fn boot_config(store: StoreId) -> BootConfig {
@@ -46,7 +46,7 @@ fuzz_target!(|bytes: &[u8]| {
     let Ok((store, mut image)) = codec::decode::<(StoreId, DiskImage)>(bytes) else {
         return;
     };
-    // A database returns its rows in key order, and each key once.
+    // Sort and deduplicate the rows, because a real database returns unique keys in order.
     image.rows.sort_by(|a, b| a.key.cmp(&b.key));
     image.rows.dedup_by(|a, b| a.key == b.key);
     // Recompute the checksums. Otherwise, nearly every mutation would fail the checksum test.

@@ -7,7 +7,7 @@ use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
 
 const MAX_LINES: usize = 30;
-/// Replaces every wait, which could otherwise take an hour of virtual time.
+/// The short delay that replaces each wait in a script, which could take an hour of virtual time.
 const SHORT_WAIT: Line = Line::Run(fuzz::MAX_RUN_US / MAX_LINES as u64);
 
 fuzz_target!(|text: &str| {

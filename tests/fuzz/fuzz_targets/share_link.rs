@@ -1,4 +1,4 @@
-//! Opens the URL fragment of a share link.
+//! Decodes arbitrary input as the URL fragment of a share link.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Checks a student's log or trace, and plays it on the stage.
+//! Fuzzes the code that checks and visualizes a student's log or trace.
 
 #![no_main]
 

@@ -125,7 +125,7 @@ func (r *Raft) Snapshot(index int, snapshot []byte) {
 	}
 }
 
-// discard compacts the first count entries, including those that are already compacted.
+// discard compacts the log so that count entries in total have been discarded.
 func (r *Raft) discard(count int) {
 	r.lastTerm = r.termAt(count - 1)
 	r.logs = append([]*Log(nil), r.logs[count-r.discarded:]...)

@@ -99,7 +99,7 @@ func (r *Raft) startElection() {
 	}
 }
 
-// AppendArgs carries either entries or a snapshot. Size is the number of entries before them.
+// AppendArgs carries entries or a snapshot. Size is the log length before the first entry in Logs.
 type AppendArgs struct {
 	Term, SizeTerm int64
 	Size, Commit   int
@@ -185,7 +185,7 @@ func (r *Raft) sendHeartbeats() {
 	}
 }
 
-// replicate sends a request to one peer each time its sender is notified.
+// replicate sends a request to peer after each call to notifySenders, while this server is leader.
 func (r *Raft) replicate(peer int) {
 	r.lock.Lock()
 	defer r.lock.Unlock()

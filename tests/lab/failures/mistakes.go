@@ -17,7 +17,7 @@ func (rf *Raft) applyUnderLock() {
 	applied <- rf.commitIndex
 }
 
-// returnLocked can return without unlocking.
+// returnLocked leaks the mutex: on a leader, it returns without unlocking.
 func (rf *Raft) returnLocked() {
 	rf.mu.Lock() // never unlocked
 	if rf.state == leader {

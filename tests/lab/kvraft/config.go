@@ -77,7 +77,7 @@ func (cfg *config) crash(i int) {
 	}
 }
 
-// split partitions the servers. Clients can still reach all of them.
+// split separates the servers in part from the others. Clients can still reach every server.
 func (cfg *config) split(part ...int) {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()

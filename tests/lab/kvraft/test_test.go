@@ -10,8 +10,8 @@ import (
 
 const workloadDuration = 3 * time.Second
 
-// run has clients append to and read one key while injectFaults runs. At the end, the value must
-// contain each client's last append.
+// run starts clients that append to and read one key, and calls injectFaults meanwhile. It then
+// checks that the value contains each client's last append.
 func (cfg *config) run(clients int, injectFaults func()) {
 	defer cfg.cleanup()
 	counts := make([]int, clients)

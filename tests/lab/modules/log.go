@@ -18,7 +18,7 @@ func (l *raftLog) lastTerm() int  { return l.term(l.lastIndex()) }
 // after returns all entries that follow index.
 func (l *raftLog) after(index int) []logEntry { return l.entries[index-l.snapshotIndex:] }
 
-// term returns the term of an entry, or none if the log does not contain it.
+// term returns the term of the entry at index, or the constant none if the log does not contain it.
 func (l *raftLog) term(index int) int {
 	switch {
 	case index == l.snapshotIndex:

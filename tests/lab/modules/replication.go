@@ -97,7 +97,7 @@ func (rf *Raft) replicate(to int) {
 	}
 }
 
-// send sends one request. If the follower accepts it, the logs are identical up to match.
+// send sends one RPC to a follower. On success, it advances the follower's match index to match.
 func (rf *Raft) send(to int, method string, request interface{}, term, match int) {
 	reply := AppendReply{}
 	if !rf.peers[to].Call(method, request, &reply) {
@@ -121,7 +121,7 @@ func (rf *Raft) send(to int, method string, request interface{}, term, match int
 	}
 }
 
-// countReplicas commits an entry of this term if a majority has it.
+// countReplicas commits the entry at index if it is from the current term and a majority has it.
 func (rf *Raft) countReplicas(index int) {
 	count := 1
 	for i := range rf.progress {

@@ -38,7 +38,7 @@ type config struct {
 	firstError string              // the first apply error, or empty
 }
 
-// A replica is a server and its service. It persists across restarts.
+// A replica holds a server and its service's state. The struct is reused when the server restarts.
 type replica struct {
 	raft        *Raft // nil after a crash
 	disk        *Persister
@@ -144,7 +144,7 @@ func (cfg *config) serve(i int, raft *Raft, applyCh chan ApplyMsg) {
 	}
 }
 
-// apply checks and records a message. It returns a snapshot if one is due.
+// apply validates an ApplyMsg from server i and records it. It returns a snapshot if one is due.
 func (cfg *config) apply(i int, raft *Raft, message ApplyMsg) (snapshot []byte) {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()
@@ -190,7 +190,7 @@ func decodeCommands(data []byte) []interface{} {
 	return append([]interface{}{nil}, commands...)
 }
 
-// checkOneLeader waits for a leader and returns the latest one. It fails if a term has two.
+// checkOneLeader waits for a leader and returns the newest. It fails on two leaders in one term.
 func (cfg *config) checkOneLeader() int {
 	for try := 0; try < 10; try++ {
 		time.Sleep(500 * time.Millisecond)

@@ -10,7 +10,7 @@ type Persister struct {
 
 func MakePersister() *Persister { return &Persister{} }
 
-// Copy returns a persister for a restarted server, which the old instance cannot modify.
+// Copy clones the persister for a restart, so that the old server cannot modify the new state.
 func (ps *Persister) Copy() *Persister {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()

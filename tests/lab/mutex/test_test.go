@@ -143,7 +143,7 @@ func TestShortLogs3B(t *testing.T) {
 	defer cfg.cleanup()
 	for round := 1; round <= 5; round++ {
 		leader := cfg.checkOneLeader()
-		// The followers, starting with those that miss entries.
+		// other returns the i-th follower. The first "short" followers will miss entries.
 		other := func(i int) int { return (leader + 1 + i) % servers }
 		for i := 0; i < short; i++ {
 			cfg.disconnect(other(i))

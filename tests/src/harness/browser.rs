@@ -37,7 +37,7 @@ const CHROMIUM_FLAGS: &[&str] = &[
     "--disable-dev-shm-usage",
     "--window-size=1440,900",
 ];
-/// Flags that disable background throttling, which only a few tests need.
+/// Flags that disable background throttling. Used unless [`Options::throttle_background`] is set.
 const CHROMIUM_NO_THROTTLING_FLAGS: &[&str] = &[
     "--disable-background-timer-throttling",
     "--disable-backgrounding-occluded-windows",
@@ -121,7 +121,7 @@ impl Kind {
         }
     }
 
-    /// Returns the name used in `E2E_BROWSER`.
+    /// Returns the value of `E2E_BROWSER` that selects this browser.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -195,7 +195,8 @@ impl Session {
     ///
     /// # Errors
     ///
-    /// Fails if either is missing or does not start. The driver's output is written to `log`.
+    /// Fails if the driver or the browser is missing or does not start. The driver's output is
+    /// written to `log`.
     pub(crate) async fn start(
         kind: Kind,
         options: &Options,
@@ -262,8 +263,8 @@ impl Session {
         Ok(())
     }
 
-    /// Closes all tabs but one and navigates that to `about:blank`. Reusing a tab avoids starting a
-    /// new process.
+    /// Closes all tabs except one, and navigates the remaining tab to `about:blank`. Reusing a tab
+    /// avoids starting a new process.
     ///
     /// # Errors
     ///
@@ -402,7 +403,7 @@ impl Session {
         Ok(entries.iter().map(|entry| format!("{entry:?}\n")).collect())
     }
 
-    /// Returns the last rendered frame as JSON.
+    /// Returns the latest `Frame` (the cluster state that the page displays) as JSON.
     ///
     /// # Errors
     ///
@@ -465,7 +466,8 @@ async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
     Ok((child, port))
 }
 
-/// Parses the port that follows `prefix`. Returns `None` until it has been fully written.
+/// Parses the port number that follows `prefix` in the driver's output. Returns `None` if the
+/// driver has not printed the complete number yet.
 fn parse_port(text: &str, prefix: &str) -> Option<u16> {
     let rest = text.split_once(prefix)?.1;
     let end = rest.find(|c: char| !c.is_ascii_digit())?;
@@ -527,7 +529,7 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
         ("captivedetect.canonicalURL", json!("")),
         ("network.captive-portal-service.enabled", json!(false)),
         ("network.connectivity-service.enabled", json!(false)),
-        // Start normally after being killed.
+        // Skip crash recovery when Firefox restarts after a test has killed it.
         ("browser.sessionstore.resume_from_crash", json!(false)),
         ("toolkit.startup.max_resumed_crashes", json!(-1)),
         // Write console output to the driver's log.

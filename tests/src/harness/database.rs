@@ -8,7 +8,7 @@ use types::id::StoreId;
 
 use super::page::Page;
 
-/// One store's database.
+/// A handle to the IndexedDB database of one store.
 #[derive(Debug, Clone)]
 pub struct Database {
     name: String,
@@ -17,7 +17,7 @@ pub struct Database {
 /// A record in IndexedDB.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct StoredRow {
-    /// The object store.
+    /// The name of the IndexedDB object store that contains the record.
     pub table: String,
     /// The key as JSON. Binary keys are arrays of bytes.
     pub key: Value,
@@ -29,7 +29,7 @@ pub struct StoredRow {
     pub fields: Vec<(String, String)>,
 }
 
-/// Reads all records in all object stores in one transaction. `a[0]` is the name of the database.
+/// Script that reads all object stores of the database named `a[0]` in one transaction.
 const READ_ALL: &str = r"
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
@@ -110,7 +110,8 @@ impl Database {
     }
 }
 
-/// Returns the name of a cluster's database and Web Lock. Its stores use this name as a prefix.
+/// Returns the name of a cluster's database and Web Lock. The database names of the cluster's
+/// stores start with this name.
 #[must_use]
 pub fn storage_name(cluster: &str) -> String {
     format!("rp-e{}/{cluster}", cluster::ENGINE_VERSION)

@@ -19,17 +19,17 @@ use super::target_dir;
 /// Query parameters used by most tests: a single region with a replica on every store.
 pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
 /// Query parameter that runs the whole cluster in one worker, with in-memory disks.
-pub const SIMULATED: &str = "&disks=simulated";
+pub const SIMULATED_DISKS: &str = "&disks=simulated";
 
 /// Limits the number of concurrent tests on a two-core machine. Running more is slower, because
 /// every open page keeps rendering while it waits.
-static SLOTS: Semaphore = Semaphore::const_new(2);
+static TEST_SLOTS: Semaphore = Semaphore::const_new(2);
 /// Most tests take a read lock. Tests that need the whole machine take the write lock.
 static MACHINE_LOCK: RwLock<()> = RwLock::const_new(());
 /// How long an exclusive test waits, so that the concurrent tests can queue up first.
 const EXCLUSIVE_START_DELAY: Duration = Duration::from_secs(1);
 
-/// The per-test fixture.
+/// The resources of one end-to-end test: its HTTP server and its browser sessions.
 #[derive(Debug)]
 pub struct Fixture {
     /// The browser under test.
@@ -77,20 +77,23 @@ where
     .await
 }
 
-/// A type-erased test body, so that the surrounding code is compiled only once.
+/// A type-erased test body, so that the setup and teardown code is not monomorphized per test.
 type Body<'a> = Box<dyn FnOnce(Arc<Fixture>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
 
 async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
     let waiting = WaitingGuard::new();
-    // Concurrent tests take the lock immediately, so exclusive tests run last and wait only once
-    // for the machine to become free.
+    // Exclusive tests sleep first so that all concurrent tests take the lock before them. This way,
+    // the running tests have to drain only once.
     let (_shared, _exclusive) = if exclusive {
         tokio::time::sleep(EXCLUSIVE_START_DELAY).await;
         (None, Some(MACHINE_LOCK.write().await))
     } else {
         (Some(MACHINE_LOCK.read().await), None)
     };
-    let _permit = SLOTS.acquire().await.context("the semaphore is closed")?;
+    let _permit = TEST_SLOTS
+        .acquire()
+        .await
+        .context("the semaphore is closed")?;
     drop(waiting);
     in_shared_runtime(run_with_fixture(exclusive, body)).await
 }
@@ -176,7 +179,7 @@ impl Fixture {
 
     /// Builds a cluster name from `purpose` and the test's name, truncated to 60 bytes.
     #[must_use]
-    pub fn cluster(&self, purpose: &str) -> String {
+    pub fn cluster_name(&self, purpose: &str) -> String {
         let name: String = self
             .name
             .chars()
@@ -236,7 +239,7 @@ impl Fixture {
     ///
     /// Fails if the page does not open.
     pub async fn page(&self, params: &str) -> Result<Page> {
-        self.live_page(&format!("{SIMULATED}{params}")).await
+        self.live_page(&format!("{SIMULATED_DISKS}{params}")).await
     }
 
     /// Like [`Fixture::page`], but each store has its own worker and database, as in production.
@@ -258,7 +261,7 @@ impl Fixture {
     pub fn page_url(&self, params: &str) -> String {
         self.server.url(&format!(
             "/?hooks=1&cluster={}{ONE_REGION}{params}",
-            self.cluster("c")
+            self.cluster_name("c")
         ))
     }
 

@@ -46,7 +46,8 @@ pub async fn build_patched_lab(
     run_kit(&lab, &format!("./{solution}")).await
 }
 
-/// Runs the kit as a student would, and returns the path of its output.
+/// Runs `raftkit.go` on the package `solution`, as a student would, and returns the path of the
+/// resulting WebAssembly module.
 pub async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let kit = Path::new(&page).join("raftkit.go");

@@ -129,7 +129,7 @@ impl Page {
         serde_json::from_str(&answer).with_context(|| format!("{method}({text}) returned {answer}"))
     }
 
-    async fn send_to_hook<Q: Serialize>(&self, method: &str, message: &Q) -> Result<()> {
+    async fn notify_hook<Q: Serialize>(&self, method: &str, message: &Q) -> Result<()> {
         let text = serde_json::to_string(message).context("failed to serialize the message")?;
         let body = "await window.playground[a[0]](a[1]);";
         let _: Value = self.eval_async(body, &[json!(method), json!(text)]).await?;
@@ -160,7 +160,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the store is already running.
-    pub async fn start(&self, store: StoreId) -> Result<()> {
+    pub async fn start_store(&self, store: StoreId) -> Result<()> {
         self.act(Action::Start { store }).await.map(drop)
     }
 
@@ -277,8 +277,8 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page rejects the command.
-    pub async fn run(&self, run: Run) -> Result<()> {
-        self.send_to_hook("run", &run).await
+    pub async fn control_playback(&self, run: Run) -> Result<()> {
+        self.notify_hook("run", &run).await
     }
 
     /// Pauses virtual time and waits for a frame that confirms it. Returns that frame.
@@ -287,7 +287,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn pause(&self) -> Result<Frame> {
-        self.run(Run::Pause).await?;
+        self.control_playback(Run::Pause).await?;
         self.wait_for_frame("the cluster is paused", |frame| {
             (!frame.pace.running).then(|| frame.clone())
         })
@@ -300,7 +300,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn play(&self) -> Result<()> {
-        self.run(Run::Play).await?;
+        self.control_playback(Run::Play).await?;
         self.wait_for_frame("the cluster is running", |frame| {
             frame.pace.running.then_some(())
         })
@@ -311,9 +311,9 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// Fails if the page rejects the hook.
+    /// Fails if the page rejects the request.
     pub async fn inject_fault(&self, hook: Hook) -> Result<()> {
-        self.send_to_hook("hook", &hook).await
+        self.notify_hook("hook", &hook).await
     }
 
     async fn query(&self, query: Query) -> Result<Answer> {
@@ -363,10 +363,11 @@ impl Page {
     ///
     /// Fails if the page rejects the request.
     pub async fn stop_replay_worker(&self) -> Result<()> {
-        self.send_to_hook("endReplay", &()).await
+        self.notify_hook("endReplay", &()).await
     }
 
-    /// Returns the state hashes of the conductor and all running stores.
+    /// Returns the state hashes of the conductor (the worker that coordinates the cluster) and of
+    /// all running stores.
     ///
     /// # Errors
     ///
@@ -435,7 +436,7 @@ impl Page {
         serde_json::from_str(&text).with_context(|| format!("invalid frame: {text}"))
     }
 
-    /// Returns the latest frame.
+    /// Returns the latest [`Frame`], which is the cluster state that the page displays.
     ///
     /// # Errors
     ///
@@ -475,13 +476,13 @@ impl Page {
         .await
     }
 
-    /// Waits for a running leader that a majority of the stores follow.
+    /// Waits until a majority of the stores recognize the same running leader, and returns it.
     ///
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn leader(&self) -> Result<StoreFrame> {
-        self.wait_for_frame("a majority follows one leader", followed_leader)
+    pub async fn wait_for_leader(&self) -> Result<StoreFrame> {
+        self.wait_for_frame("a majority follows one leader", majority_leader)
             .await
     }
 
@@ -513,7 +514,7 @@ impl Page {
     /// Fails on timeout.
     pub async fn wait_for_convergence(&self) -> Result<Frame> {
         self.wait_for_frame("all stores have flushed the same log", |frame| {
-            let leader = followed_leader(frame)?;
+            let leader = majority_leader(frame)?;
             let is_caught_up = |store: &StoreFrame| {
                 store.life == ProcessStatus::Up
                     && store.last == leader.last
@@ -528,7 +529,7 @@ impl Page {
 }
 
 /// Returns the running leader with the highest term if a majority of the stores follow it.
-fn followed_leader(frame: &Frame) -> Option<StoreFrame> {
+fn majority_leader(frame: &Frame) -> Option<StoreFrame> {
     let is_leader =
         |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
     let newest = frame

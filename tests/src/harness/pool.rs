@@ -14,10 +14,10 @@ use tokio::runtime::Runtime;
 use super::browser::Session;
 
 /// Browsers that are not in use.
-static IDLE: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
+static IDLE_SESSIONS: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
 /// Number of tests that have not started yet.
-static WAITING: AtomicUsize = AtomicUsize::new(0);
-/// Owns the browser connections, which must outlive each test's own runtime.
+static WAITING_TESTS: AtomicUsize = AtomicUsize::new(0);
+/// The Tokio runtime for browser connections, which must outlive each test's own runtime.
 static RUNTIME: LazyLock<Runtime> =
     LazyLock::new(|| Runtime::new().expect("failed to create the Tokio runtime"));
 
@@ -27,14 +27,14 @@ pub(crate) struct WaitingGuard;
 
 impl WaitingGuard {
     pub(crate) fn new() -> Self {
-        WAITING.fetch_add(1, Ordering::SeqCst);
+        WAITING_TESTS.fetch_add(1, Ordering::SeqCst);
         Self
     }
 }
 
 impl Drop for WaitingGuard {
     fn drop(&mut self) {
-        WAITING.fetch_sub(1, Ordering::SeqCst);
+        WAITING_TESTS.fetch_sub(1, Ordering::SeqCst);
     }
 }
 
@@ -64,9 +64,9 @@ pub(crate) async fn release(session: &Arc<Session>) -> Result<()> {
     Ok(())
 }
 
-/// Shuts down all idle browsers if no tests are waiting.
+/// Shuts down all idle browsers if no tests are waiting to start.
 pub(crate) async fn shut_down_if_unused() {
-    if WAITING.load(Ordering::SeqCst) == 0 {
+    if WAITING_TESTS.load(Ordering::SeqCst) == 0 {
         shut_down_idle(|_| true).await;
     }
 }
@@ -82,5 +82,5 @@ pub(crate) async fn shut_down_idle(predicate: impl Fn(&Session) -> bool) {
 }
 
 fn idle_sessions() -> MutexGuard<'static, Vec<Arc<Session>>> {
-    IDLE.lock().unwrap_or_else(PoisonError::into_inner)
+    IDLE_SESSIONS.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,4 @@
-//! Measures and kills browser processes.
+//! Measures the CPU and memory usage of browser processes, and kills them.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -42,7 +42,7 @@ pub(crate) fn renderer_memory_mb(ancestor: u32) -> Option<f64> {
     private_mb.into_values().flatten().max_by(f64::total_cmp)
 }
 
-/// Calls `f` for each descendant of `ancestor`.
+/// Calls `f` for each descendant of the process `ancestor`, and returns the results by PID.
 fn map_descendants<T>(ancestor: u32, f: impl Fn(&Process) -> T) -> BTreeMap<Pid, T> {
     let Ok(mut system) = System::new() else {
         return BTreeMap::new();

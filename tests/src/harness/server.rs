@@ -211,7 +211,7 @@ impl Site {
         };
         let file = format!("{file}{index}");
         let path = match file.rsplit('/').next() {
-            // The page loads this test-only program for `?hooks=1`.
+            // The page loads this test-only module when its URL has `?hooks=1`.
             Some(name @ ("hooks.js" | "hooks_bg.wasm")) => {
                 super::repo_root().join(HOOKS_DIR).join(name)
             }

@@ -17,28 +17,28 @@ use super::wait::{TIMEOUT, until};
 #[derive(Debug, Clone)]
 pub struct Selector(String);
 
-/// Selects the element with this test ID.
+/// Returns a selector for the elements whose `data-testid` is `id`.
 #[must_use]
 pub fn by(id: &str) -> Selector {
     Selector(format!("[data-testid=\"{id}\"]"))
 }
 
 impl Selector {
-    /// Narrows the selector to elements with this data attribute value.
+    /// Narrows the selector to elements whose `data-{attribute}` equals `value`.
     #[must_use]
     pub fn with(mut self, attribute: &str, value: &str) -> Self {
         self.0.push_str(&format!("[data-{attribute}=\"{value}\"]"));
         self
     }
 
-    /// Selects the descendants that have this data attribute.
+    /// Selects the descendants that have a `data-{attribute}` attribute.
     #[must_use]
     pub fn descendants(mut self, attribute: &str) -> Self {
         self.0.push_str(&format!(" [data-{attribute}]"));
         self
     }
 
-    /// Selects the descendant with this test ID.
+    /// Selects the descendants whose `data-testid` is `id`.
     #[must_use]
     pub fn inside(mut self, id: &str) -> Self {
         self.0.push_str(&format!(" [data-testid=\"{id}\"]"));
@@ -52,7 +52,7 @@ impl fmt::Display for Selector {
     }
 }
 
-/// A message rendered on the stage.
+/// The data attributes of a dot that represents an in-flight message in the cluster diagram.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Dot {
@@ -103,14 +103,15 @@ impl Page {
     pub async fn click(&self, selector: &Selector) -> Result<()> {
         let last_error = RefCell::new(String::from("element not found"));
         let clicked = until(format!("{selector} can be clicked"), TIMEOUT, || async {
-            let Some((element, _)) = self.expand_details(selector).await? else {
+            let Some((element, _)) = self.expand_one_ancestor(selector).await? else {
                 return Ok(None);
             };
-            // The driver does not scroll to an element hidden under a bar at the edge of a panel.
+            // Scroll explicitly after an intercepted click: the driver does not scroll to an
+            // element that is covered by a bar at the edge of a panel.
             if last_error.borrow().contains("intercepted") {
                 element.scroll_into_view().await.ok();
             }
-            // The page may replace the element between two commands.
+            // Retry on any error, because the page may re-render the element before the click.
             Ok(element
                 .click()
                 .await
@@ -152,16 +153,16 @@ impl Page {
     /// Fails on timeout.
     pub async fn expand(&self, selector: &Selector) -> Result<()> {
         until(format!("{selector} is expanded"), TIMEOUT, || async {
-            let found = self.expand_details(selector).await?;
+            let found = self.expand_one_ancestor(selector).await?;
             let was_closed = found.is_some_and(|(_, was_closed)| was_closed);
             Ok((!was_closed).then_some(()))
         })
         .await
     }
 
-    /// Expands a collapsed `<details>` ancestor of an element. Returns the element and whether
-    /// there was such an ancestor, or `None` if the element does not exist.
-    async fn expand_details(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
+    /// Expands one collapsed `<details>` ancestor of an element. Returns the element and whether it
+    /// had a collapsed ancestor, or `None` if the element does not exist.
+    async fn expand_one_ancestor(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
         let script = "const found = document.querySelector(arguments[0]);
             const fold = 'ancestor::details[not(@open)]/summary';
             const first = XPathResult.FIRST_ORDERED_NODE_TYPE;
@@ -219,13 +220,13 @@ impl Page {
     /// # Errors
     ///
     /// Fails if an element lacks an attribute that `T` requires.
-    pub async fn data<T: DeserializeOwned>(&self, selector: &Selector) -> Result<Vec<T>> {
+    pub async fn datasets<T: DeserializeOwned>(&self, selector: &Selector) -> Result<Vec<T>> {
         let script = "return Array.from(document.querySelectorAll(arguments[0]), \
             (element) => Object.assign({}, element.dataset))";
         self.eval(script, &[json!(selector.0)]).await
     }
 
-    /// Waits until an element's data attribute has this value.
+    /// Waits until the element's `dataset[name]` equals `expected`.
     ///
     /// # Errors
     ///
@@ -289,6 +290,6 @@ impl Page {
     ///
     /// Fails if a message element lacks an attribute.
     pub async fn message_dots(&self) -> Result<Vec<Dot>> {
-        self.data(&by("message")).await
+        self.datasets(&by("message")).await
     }
 }

@@ -1,4 +1,4 @@
-// Package log is the subset of the course's log package that the kit instruments.
+// Package log is the subset of TinyKV's log package that raftkit instruments.
 package log
 
 import "fmt"

@@ -38,7 +38,7 @@ func (l *RaftLog) matches(index, term uint64) bool {
 	return err == nil && own == term
 }
 
-// after copies the entries after an index.
+// after returns copies of the entries that follow index.
 func (l *RaftLog) after(index uint64) (all []*pb.Entry) {
 	for _, entry := range l.entries[index:] {
 		entry := entry

@@ -1,4 +1,4 @@
-// Package raft is a minimal Raft with the course's names, used to test the kit.
+// Package raft is a minimal Raft with the same identifiers as TinyKV, used to test raftkit.
 package raft
 
 import (

@@ -18,7 +18,7 @@ type Ready struct {
 
 type RawNode struct{ Raft *Raft }
 
-// NewRawNode creates a node that resumes after the applied index.
+// NewRawNode creates a node from storage. Entries up to index applied are not applied again.
 func NewRawNode(id uint64, peers []uint64, storage Storage, applied uint64) *RawNode {
 	node := &RawNode{Raft: newRaft(id, peers, storage)}
 	node.Raft.RaftLog.committed, node.Raft.RaftLog.applied = applied, applied
@@ -63,7 +63,7 @@ func (rn *RawNode) Advance(ready Ready) {
 	log.applied += uint64(len(ready.Committed))
 }
 
-// nodes lists the members, in order.
+// nodes returns the IDs of all members in ascending order.
 func nodes(r *Raft) (all []uint64) {
 	for id := range r.Prs {
 		all = append(all, id)

@@ -33,8 +33,8 @@ pub struct ConvergenceInput<'a> {
 #[derive(Debug, Clone, Default)]
 pub struct Checker {
     groups: SortedMap<RegionId, Group>,
-    /// The event in which each running store started. A peer that starts in a later event was
-    /// created at runtime.
+    /// For each running store, the event in which its process started. A peer that starts in a
+    /// later event was created while the store was running.
     booted: SortedMap<StoreId, EventId>,
     /// The most recently removed peer. A peer that starts in the same region, store and event is
     /// its replacement, and the disk write that creates the replacement is still pending.
@@ -98,9 +98,9 @@ impl Checker {
             && self.has_full_history
             && !self.groups.contains_key(&region)
         {
-            // A new region inherits its membership from the split. This requires the full history.
-            // Without it, other stores may have applied the split and later membership changes
-            // before the checker started.
+            // A new region inherits its membership from the split. This is reliable only if the
+            // checker has observed the whole run. Otherwise, other stores may have applied the
+            // split and later membership changes before the checker started.
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();
@@ -127,8 +127,8 @@ impl Checker {
         Ok(())
     }
 
-    /// Discards the recorded state of a store whose disk has unreported changes. The store's next
-    /// `Started` must follow immediately.
+    /// Discards the recorded state of a store whose disk changed without being reported to the
+    /// checker. The caller must report the store's `Started` fact immediately afterward.
     pub fn discard_store(&mut self, store: StoreId) {
         self.regions.discard_store(store);
         self.booted.remove(&store);
@@ -150,7 +150,7 @@ impl Checker {
         peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
         if let Some((peer, failure)) = views::find_removed_peer(peers) {
-            return Err(self.build_store_violation(moment, (peer.store, peer.region), failure));
+            return Err(self.build_region_violation(moment, (peer.store, peer.region), failure));
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for reported in peers {
@@ -163,14 +163,14 @@ impl Checker {
         match views::find_gap_or_overlap(newest.values().map(|reported| &reported.shape)) {
             None => Ok(()),
             Some(failure) => {
-                Err(self.build_store_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
+                Err(self.build_region_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
             }
         }
     }
 
     /// Builds a violation for a failed multi-region check. It includes the trace of `region`, if
     /// the checker knows that region.
-    fn build_store_violation(
+    fn build_region_violation(
         &self,
         moment: Moment,
         (store, region): (StoreId, RegionId),
@@ -188,8 +188,9 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         let check_result = self.regions.observe(moment.event, store, observation);
-        check_result
-            .map_err(|failure| self.build_store_violation(moment, (store, RegionId::ZERO), failure))
+        check_result.map_err(|failure| {
+            self.build_region_violation(moment, (store, RegionId::ZERO), failure)
+        })
     }
 
     /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
@@ -351,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn transfer_is_incomplete_if_other_peer_wins() {
+    fn transfer_is_not_completed_if_other_peer_is_elected() {
         let mut cluster = TestCluster::settled();
         report_transfer(&mut cluster, None);
         report_transfer(&mut cluster, Some(TransferEnd::Deposed));
@@ -412,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn replacement_peer_may_be_lost_before_first_write() {
+    fn unpersisted_replacement_peer_may_lose_state_in_crash() {
         let mut checker = Checker::new();
         let store = StoreId::new(7);
         let mut observe = |seq, observation: Observation<'_>| {

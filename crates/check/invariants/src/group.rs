@@ -124,8 +124,9 @@ impl Group {
         }
     }
 
-    /// Marks a peer as created at runtime. Until its first disk write completes, reported disk
-    /// writes belong to the previous peer of this region on the same store.
+    /// Records that the peer on `store` was created while the store was running and is not on disk
+    /// yet. Until the write that creates it completes, reported disk writes belong to the previous
+    /// peer of this region on the same store.
     pub(crate) fn mark_creation_pending(&mut self, store: StoreId) {
         if let Some(replica) = self.replicas.get_mut(&store) {
             replica.awaits_creation = true;
@@ -189,13 +190,13 @@ impl Group {
         replica.on_disk_write();
         if let Some(truncated) = change.truncated {
             committed_immutable::check_committed(replica, truncated, &self.ledger)?;
-            self.discard_compacted();
+            self.discard_compacted_entries();
         }
         Ok(())
     }
 
     /// Discards entries that every peer has compacted, both in memory and on disk.
-    fn discard_compacted(&mut self) {
+    fn discard_compacted_entries(&mut self) {
         let dropped = |replica: &Replica| {
             let log = replica.log.truncated().index;
             log.min(replica.disk.log.truncated().index)
@@ -263,7 +264,7 @@ impl Group {
                     applied: *applied,
                 },
             ),
-            // Ignore the facts of a store until it reports `Started` for this group.
+            // Ignore facts from a store until it has reported `Started` for this group.
             _ if !self.replicas.contains_key(&store) => Ok(()),
             FactBody::Raft(fact) => self.on_raft_fact(store, fact),
             FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
@@ -286,8 +287,8 @@ impl Group {
         let before = self.replicas.get(&store);
         let is_same = |before: &&Replica| before.peer == start.peer && !before.awaits_creation;
         match before.filter(is_same) {
-            // This is not a restart: a split has initialized a peer that a Raft message had created
-            // earlier.
+            // This is not a restart. The peer was created uninitialized in response to a Raft
+            // message, and a split has now initialized it.
             Some(before)
                 if before.incarnation == start.incarnation && before.is_uninitialized() =>
             {
@@ -647,7 +648,7 @@ impl Group {
             } => {
                 let leader = &self.replicas[&store];
                 self.reads.check_read_index(leader, (*from, *id), *index)?;
-                reads::check_evidence(leader, *index, evidence, self.leaders.newest_leader())?;
+                reads::check_read_evidence(leader, *index, evidence, self.leaders.newest_leader())?;
                 match evidence {
                     ReadEvidence::Round { .. } => self.counts.reads_by_round += 1,
                     ReadEvidence::Lease { now_us, until_us } => {
@@ -693,8 +694,8 @@ impl Group {
         }
     }
 
-    /// A transfer is complete when the old leader has stepped down and the transferee has won.
-    /// These can be observed in any order.
+    /// Counts the leadership transfer to peer `to` as completed once the old leader has stepped
+    /// down and `to` has been elected. The two events can be observed in either order.
     fn maybe_complete_transfer(&mut self, to: PeerId) {
         let is_complete = |transfer: &Transfer| transfer.is_deposed && transfer.is_won;
         if self.transfers.get(&to).is_some_and(is_complete) {

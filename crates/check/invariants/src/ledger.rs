@@ -13,8 +13,8 @@ const MAX_TRACKED_TERMS: usize = 4_096;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct KnownEntry {
     term: Term,
-    /// The term of the previous entry, and the entry's own kind. `None` if only its position is
-    /// known.
+    /// The term of the preceding entry and the kind of this entry, or `None` if only this entry's
+    /// position is known.
     summary: Option<(Term, EntryKind)>,
     /// The hash of the log up to this entry, or zero if no peer has reported it.
     prefix_hash: u64,
@@ -25,7 +25,7 @@ struct KnownEntry {
 struct Slot {
     /// The entries that were seen at this index, one for each term. Usually there is only one.
     known: Vec<KnownEntry>,
-    /// The term of the committed entry.
+    /// The term of the entry committed at this index, or `None` if no commit has been observed.
     committed: Option<Term>,
 }
 

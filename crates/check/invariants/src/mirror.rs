@@ -71,8 +71,8 @@ impl LogMirror {
         self.entries.truncate(self.offset(from).unwrap_or(0));
     }
 
-    /// Compacts the log up to `to`. If the log does not have this entry, a snapshot has replaced
-    /// the whole log.
+    /// Compacts the log up to `to`. If the log does not contain that entry, discards all entries,
+    /// as restoring a snapshot does.
     pub(crate) fn compact_to(&mut self, to: LogPosition) {
         if self.term(to.index) == Some(to.term) {
             let count = self.offset(to.index).map_or(0, |offset| offset + 1);

@@ -21,15 +21,17 @@ pub enum Observation<'a> {
     /// A leader reported its followers' replication progress at the end of an event.
     Progress(ProgressReport<'a>),
     /// The keys that a disk transaction deleted and wrote. Report this after the transaction's
-    /// other changes. M10 is checked only if these are reported.
+    /// other changes. Without these reports, the checker cannot detect keys outside a store's
+    /// regions (M10).
     Data(&'a DataChange),
     /// The store received a client request.
     Request(&'a Request),
-    /// The store replied to a client. Report this after the facts of the same output.
+    /// The store replied to a client. Report this after the facts that the store emitted together
+    /// with the reply.
     Reply(&'a Reply),
     /// The scheduler replied to a client's region lookup.
     RouteReply(&'a RouteReply),
-    /// The process exited, losing its memory but not its disk.
+    /// The store's process exited. Its in-memory state is lost, but its disk is intact.
     Down,
 }
 
@@ -40,8 +42,8 @@ pub struct DiskChange {
     pub region: RegionId,
     /// The hard state that is now on disk.
     pub hard_state: Option<HardState>,
-    /// The last compacted entry. If the log did not have this entry, a snapshot has replaced the
-    /// whole log.
+    /// The position of the last compacted entry. If the log did not contain this entry, the
+    /// transaction replaced the whole log with a snapshot.
     pub truncated: Option<LogPosition>,
     pub log: Option<LogChange>,
     /// The persisted applied index after a snapshot or a flush. Report it no later than
@@ -49,15 +51,15 @@ pub struct DiskChange {
     pub applied: Option<LogIndex>,
     /// The peer's persisted state. Always `None` for groups without regions.
     pub peer: Option<PeerOnDisk>,
-    /// Whether the whole log was deleted first, because of a snapshot or because the peer was
-    /// removed.
+    /// Whether the transaction deleted the whole log before making its other changes, either to
+    /// install a snapshot or to remove the peer.
     pub replaces_log: bool,
 }
 
 impl DiskChange {
-    /// Whether this transaction created the peer `replica`. An empty peer with the same ID may
-    /// already have been on disk, so the written region must list peers unless `replica` is also
-    /// empty.
+    /// Whether this transaction is the one that creates `replica` on disk. If `replica` is
+    /// initialized, the written region must list its peers. Otherwise the write belongs to an
+    /// earlier, uninitialized peer with the same ID.
     pub(crate) fn creates_peer(&self, replica: &Replica) -> bool {
         match &self.peer {
             Some(PeerOnDisk::Present { peer, region }) => {
@@ -68,7 +70,7 @@ impl DiskChange {
     }
 }
 
-/// A region's peer on disk (TinyKV: `RegionLocalState`).
+/// The persisted state of a region's peer (TinyKV: `RegionLocalState`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PeerOnDisk {
     Present {

@@ -18,11 +18,12 @@ pub(crate) struct Disk {
     pub(crate) applied: LogIndex,
 }
 
-/// What a leader last reported about a follower.
+/// The replication progress that a leader last reported for a follower.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FollowerView {
     pub(crate) kind: ProgressKind,
-    /// Number of non-empty appends sent since that report.
+    /// Number of non-empty appends sent to the follower since the leader last reported its
+    /// progress.
     pub(crate) appends: u64,
 }
 
@@ -33,7 +34,7 @@ pub(crate) struct Replica {
     pub(crate) peer: PeerId,
     pub(crate) incarnation: Incarnation,
     pub(crate) term: Term,
-    /// The candidate voted for in `term`. The vote may not be persisted yet.
+    /// The candidate that this peer voted for in `term`. The vote may not be persisted yet.
     pub(crate) vote: Option<PeerId>,
     pub(crate) role: Role,
     pub(crate) leader: Option<PeerId>,
@@ -53,7 +54,7 @@ pub(crate) struct Replica {
     pub(crate) follower_views: SortedMap<PeerId, FollowerView>,
 }
 
-/// What a store reports about a peer when it starts.
+/// The state that a peer loaded from disk at startup, as reported by its store.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Start<'a> {
     pub(crate) incarnation: Incarnation,
@@ -133,8 +134,9 @@ impl Replica {
         self.cut = Some(self.cut.map_or(from, |cut| cut.min(from)));
     }
 
-    /// Clears `cut` once the disk has caught up with memory. By log matching, the two logs are
-    /// equal if they have the same last entry.
+    /// Clears the pending truncation index `cut` once the on-disk log has caught up with the
+    /// in-memory log. By the log matching property, the two are equal if they have the same last
+    /// entry.
     pub(crate) fn on_disk_write(&mut self) {
         if self.disk.log.last() == self.log.last() {
             self.cut = None;

@@ -92,7 +92,7 @@ fn prefix_hash(log: &[EntryBrief], to: u64) -> u64 {
 // Helpers that report a single observation, which may be invalid.
 
 impl TestCluster {
-    /// Starts voters 1 to `peers`, each on the store with the same ID.
+    /// Creates a cluster of voters with IDs from 1 to `peers`, each on the store with the same ID.
     pub(crate) fn new(peers: u64) -> Self {
         let ids: Vec<u64> = (1..=peers).collect();
         let mut cluster = Self {
@@ -524,7 +524,7 @@ impl TestCluster {
         self.report_commit(id, to, evidence)
     }
 
-    pub(crate) fn advance_commit(&mut self, id: u64, to: u64) {
+    pub(crate) fn advance_follower_commit(&mut self, id: u64, to: u64) {
         self.report_follower_commit(id, to)
             .expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
@@ -544,8 +544,8 @@ impl TestCluster {
         self.peer_mut(id).applied = to;
     }
 
-    /// Appends an entry and replicates, commits and applies it on `id` and `others`. Returns its
-    /// index.
+    /// Appends an entry on leader `id`, replicates it to `others`, and commits and applies it on
+    /// all of them. Returns the index of the entry.
     pub(crate) fn write_entry(&mut self, id: u64, others: &[u64], kind: EntryKind) -> u64 {
         let to = self.append(id, kind);
         self.persist(id);
@@ -555,7 +555,7 @@ impl TestCluster {
         self.commit_all(id);
         self.apply(id);
         for &other in others {
-            self.advance_commit(other, to);
+            self.advance_follower_commit(other, to);
             self.apply(other);
         }
         to
@@ -566,8 +566,8 @@ impl TestCluster {
         self.report_raft_fact(id, RaftFact::ConfChanged { conf_state })
     }
 
-    /// Commits and applies a membership change to `conf` on `id` and `others`. Returns the index of
-    /// its entry.
+    /// Commits a change to the membership `conf`, and applies it on leader `id` and on `others`.
+    /// Returns the index of its entry.
     pub(crate) fn change_membership(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
         let to = self.write_entry(id, others, EntryKind::ConfChange);
         for each in [&[id], others].concat() {
@@ -598,7 +598,8 @@ impl TestCluster {
             .expect("unexpected violation");
     }
 
-    /// Returns a three-peer group in which peer 1 leads term 1 and all have applied three entries.
+    /// Returns a three-peer group in which peer 1 leads term 1 and every peer has applied three
+    /// entries.
     pub(crate) fn settled() -> Self {
         let mut cluster = Self::new(3);
         cluster.elect(1, 1, &[2, 3]);

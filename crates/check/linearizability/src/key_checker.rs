@@ -51,18 +51,18 @@ pub(crate) struct KeyChecker<'a> {
 impl KeyChecker<'_> {
     pub(crate) fn check_key(&mut self) -> KeyResult {
         let returns = Problem::return_order(self.history, self.operations);
-        match self.search_cut(&returns, returns.len()) {
+        match self.search_prefix(&returns, returns.len()) {
             SearchResult::Order(order) => KeyResult::Ordered(order),
             SearchResult::NoOrder { failing_cut, best } => {
                 self.find_first_violation(&returns, failing_cut, best)
             }
-            SearchResult::OutOfBudget { best } => self.search_prefixes(&returns, best),
+            SearchResult::OutOfBudget { best } => self.search_growing_prefixes(&returns, best),
         }
     }
 
-    /// Searches for an order of the first `cut` returns, using at most half of the remaining steps
-    /// so that prefixes of other lengths can still be tried.
-    fn search_cut(&mut self, returns: &[usize], cut: usize) -> SearchResult {
+    /// Searches for a linearization of the history up to its first `cut` returns. Uses at most half
+    /// of the remaining steps, so that prefixes of other lengths can still be tried.
+    fn search_prefix(&mut self, returns: &[usize], cut: usize) -> SearchResult {
         let problem = Problem::new(self.history, self.operations, returns, cut);
         let remaining = self.limits.steps.saturating_sub(self.usage.steps);
         let limits = Budget {
@@ -75,11 +75,11 @@ impl KeyChecker<'_> {
     /// Checks increasingly long prefixes of the history, starting just past `best`, until one is
     /// not linearizable. This is the fallback when the search of the full history exceeds its
     /// budget.
-    fn search_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
+    fn search_growing_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
         let mut step = 1;
         while best.returns + step < returns.len() {
             let cut = best.returns + step;
-            match self.search_cut(returns, cut) {
+            match self.search_prefix(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
                 SearchResult::NoOrder {
                     failing_cut,
@@ -109,7 +109,7 @@ impl KeyChecker<'_> {
                 failing_cut - 1
             };
             bisect = !bisect;
-            match self.search_cut(returns, cut) {
+            match self.search_prefix(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
                 SearchResult::NoOrder {
                     failing_cut: earlier,

@@ -26,9 +26,11 @@ use serde::{Deserialize, Serialize};
 
 use super::Action;
 
-/// Maximum number of pending operations per key, excluding parked puts.
+/// Maximum number of pending operations per key. Abandoned puts do not count while they are parked
+/// (set aside until a response could depend on them).
 pub const MAX_PENDING: usize = 12;
-/// Maximum number of parked puts per key.
+/// Maximum number of abandoned puts per key that are parked, that is, set aside until a response
+/// could depend on them.
 const MAX_PARKED: usize = 4_096;
 /// Maximum number of configurations examined per response.
 const MAX_CONFIGURATIONS: usize = 20_000;
@@ -59,11 +61,12 @@ struct PendingOp {
     seq: u64,
 }
 
-/// A put or delete that took effect, hiding any put placed just before it.
+/// A put or delete that took effect. A put ordered just before it leaves no trace in the key's
+/// value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Overwrite {
     id: u64,
-    /// Number of operations invoked on the key when it took effect.
+    /// Number of operations that had been invoked on the key when this write took effect.
     invoked: u64,
 }
 
@@ -79,7 +82,7 @@ struct Configuration {
     overwrite: Option<Overwrite>,
 }
 
-/// The most recent operations of an order that leads to a configuration.
+/// The most recent operations of a linearization that produces a given configuration.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Order {
     newest: VecDeque<u64>,
@@ -240,7 +243,7 @@ impl LiveHistory {
         if key_state.unpark_puts(|put| put.id == id).is_none() {
             return self.stop_checking(key);
         }
-        // An abandoned operation may already have been removed by `retire_abandoned`.
+        // An abandoned operation may already have been removed by `retire_abandoned_operations`.
         let Some(slot) = key_state.slot_of(id) else {
             return;
         };
@@ -390,7 +393,7 @@ impl Key {
         let before = std::mem::replace(&mut self.configurations, surviving);
         self.pending[slot] = None;
         if !self.configurations.is_empty() {
-            self.retire_abandoned();
+            self.retire_abandoned_operations();
             return CheckResult::Consistent;
         }
         let order = before.into_values().next();
@@ -399,7 +402,7 @@ impl Key {
 
     /// Removes from `pending` each abandoned operation that has taken effect in every
     /// configuration.
-    fn retire_abandoned(&mut self) {
+    fn retire_abandoned_operations(&mut self) {
         let all = self
             .configurations
             .keys()
@@ -438,7 +441,7 @@ impl Key {
         self.update_configurations(|configuration| {
             configuration.seen.remove(&slot);
         });
-        self.retire_abandoned();
+        self.retire_abandoned_operations();
     }
 }
 
@@ -489,7 +492,8 @@ impl Configuration {
         if is_done {
             return None;
         }
-        // `abandon` discarded the states this read could observe, so any response is valid.
+        // The read was abandoned and the values that it could have observed were discarded, so any
+        // response is accepted.
         let Some(seen) = self.seen.get(&slot) else {
             return Some(certain());
         };

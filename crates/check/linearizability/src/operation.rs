@@ -54,8 +54,9 @@ pub struct Operation {
 }
 
 impl Operation {
-    /// The sort key for one client's operations. If several were invoked at the same instant, all
-    /// but the last had zero duration or no response, and their order is unknown.
+    /// Returns the key that sorts one client's operations in the order they were issued. If several
+    /// were invoked at the same instant, all but the last had zero duration or no response, and the
+    /// order among those is unknown.
     pub(crate) fn sort_key(&self) -> (u64, Option<u64>) {
         (self.invoked, self.returned)
     }
@@ -123,8 +124,8 @@ impl History {
         }
         let mut order: Vec<usize> = (0..operations.len()).collect();
         order.sort_by_key(|&position| operations[position].sort_key());
-        check_times(&operations)?;
-        check_clients(&operations, &order)?;
+        check_timestamps(&operations)?;
+        check_clients_are_sequential(&operations, &order)?;
         let mut by_key: BTreeMap<Vec<u8>, Vec<usize>> = BTreeMap::new();
         for position in order {
             let key = &operations[position].key;
@@ -174,7 +175,7 @@ impl History {
     }
 }
 
-fn check_times(operations: &[Operation]) -> Result<(), HistoryError> {
+fn check_timestamps(operations: &[Operation]) -> Result<(), HistoryError> {
     for (position, operation) in operations.iter().enumerate() {
         if let Some(returned) = operation.returned
             && returned < operation.invoked
@@ -189,7 +190,10 @@ fn check_times(operations: &[Operation]) -> Result<(), HistoryError> {
     Ok(())
 }
 
-fn check_clients(operations: &[Operation], order: &[usize]) -> Result<(), HistoryError> {
+fn check_clients_are_sequential(
+    operations: &[Operation],
+    order: &[usize],
+) -> Result<(), HistoryError> {
     let mut busy_until: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
     for &position in order {
         let operation = &operations[position];

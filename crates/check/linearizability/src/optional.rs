@@ -18,8 +18,8 @@ struct Node {
 #[derive(Debug)]
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
-    /// The optional calls in the current order. Each is paired with the node for the set of calls
-    /// up to it, if `save` has stored that set.
+    /// The optional calls in the current order. Each is paired with the index of the node that
+    /// represents it and all calls before it, or `None` if `save` has not stored that set yet.
     used: Vec<(u32, Option<u32>)>,
 }
 

@@ -3,8 +3,8 @@
 use crate::problem::{Call, Effect, Precondition};
 use crate::value::ValueId;
 
-/// The earliest-returning write among some calls, and the earliest-returning reads of two distinct
-/// values.
+/// Tracks, for a set of calls, the write that returns first and the two earliest-returning reads
+/// with distinct values.
 #[derive(Debug, Clone, Copy, Default)]
 struct EarliestCalls {
     first_write: Option<usize>,
@@ -46,8 +46,8 @@ impl EarliestCalls {
     }
 }
 
-/// For each required write, returns the call after which its value can no longer be read. For
-/// example, in `put 1, put 2, get`, that call for the first put is the second put.
+/// For each write that returned, finds the call after which the written value can no longer be
+/// read. For example, in `put 1, put 2, get`, the value 1 cannot be read after `put 2`.
 pub(crate) fn overwriters(calls: &[Call]) -> Vec<Option<usize>> {
     let mut overwriters = vec![None; calls.len()];
     let mut writes: Vec<(usize, ValueId)> = Vec::new();

@@ -43,17 +43,19 @@ pub(crate) struct Call<'a> {
     /// Calls by the same client that returned at the instant this one was invoked, and so must
     /// precede it.
     pub(crate) after: Vec<usize>,
-    /// Whether this call appears in another call's `after`.
+    /// Whether another call by the same client must follow this one, that is, lists it in `after`.
     pub(crate) precedes: bool,
 }
 
 impl Call<'_> {
-    /// Whether every order must contain this call.
+    /// Whether this call returned within the prefix being checked, so that every linearization must
+    /// contain it.
     pub(crate) const fn is_mandatory(&self) -> bool {
         self.returned.is_some()
     }
 
-    /// Whether this call is required, either by every order or as another call's predecessor.
+    /// Whether the search must place this call, either because it is mandatory or because another
+    /// call by the same client must follow it.
     pub(crate) const fn is_required(&self) -> bool {
         self.is_mandatory() || self.precedes
     }

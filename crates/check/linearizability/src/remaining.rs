@@ -11,13 +11,14 @@ use crate::value::ValueId;
 pub(crate) struct Remaining {
     /// All calls in invocation order, in two queues: required and optional.
     all: Queues,
-    /// Calls that must precede others, in return order.
+    /// Calls with a return time, in return order. Each must precede all calls invoked after it
+    /// returned.
     returns: Queues,
-    /// Required calls that need a specific value, in return order.
+    /// Mandatory calls whose response requires the key to hold a specific value, in return order.
     readers: Queues,
     /// The calls in `readers`, with one queue per value.
     readers_of: Queues,
-    /// For each value, the calls that need it, in invocation order.
+    /// For each value, the calls whose response requires the key to hold it, in invocation order.
     calls_needing: Queues,
     /// Failed compare-and-sets (`Precondition::IsNot`), in invocation order.
     failed_cas: Queues,
@@ -27,7 +28,7 @@ pub(crate) struct Remaining {
     equivalents: Queues,
     /// For each call, the index of its queue in `equivalents`.
     group: Vec<usize>,
-    /// The number of required calls that read the key.
+    /// The number of remaining mandatory calls that read the key.
     pub(crate) required_reads: usize,
 }
 
@@ -63,7 +64,7 @@ impl Remaining {
             Effect::Set(id) => Some(id.index()),
             _ => None,
         });
-        let (group, groups) = group_equivalents(calls);
+        let (group, groups) = group_equivalent_calls(calls);
         indices.sort_by_key(|&call| {
             (
                 calls[call].until,
@@ -151,11 +152,11 @@ impl Remaining {
         self.all.iter(OPTIONAL_QUEUE)
     }
 
-    pub(crate) fn first_return(&self) -> Option<usize> {
+    pub(crate) fn first_to_return(&self) -> Option<usize> {
         self.returns.first(MAIN_QUEUE)
     }
 
-    pub(crate) fn return_after(&self, call: usize) -> Option<usize> {
+    pub(crate) fn next_in_return_order(&self, call: usize) -> Option<usize> {
         self.returns.successor(call)
     }
 
@@ -163,17 +164,18 @@ impl Remaining {
         self.returns.iter(MAIN_QUEUE)
     }
 
-    /// Returns the earliest-returning required call that needs a specific value.
+    /// Returns the earliest-returning mandatory call that requires the key to hold a specific
+    /// value.
     pub(crate) fn first_reader(&self) -> Option<usize> {
         self.readers.first(MAIN_QUEUE)
     }
 
-    /// Returns the earliest-returning required call that needs the value `id`.
+    /// Returns the earliest-returning mandatory call that requires the key to hold the value `id`.
     pub(crate) fn first_reader_of(&self, id: ValueId) -> Option<usize> {
         self.readers_of.first(id.index())
     }
 
-    /// Iterates over the calls that need the value `id`, in invocation order.
+    /// Iterates over the calls that require the key to hold the value `id`, in invocation order.
     pub(crate) fn calls_needing(&self, id: ValueId) -> impl Iterator<Item = usize> {
         self.calls_needing.iter(id.index())
     }
@@ -188,7 +190,8 @@ impl Remaining {
         self.writers_of.first(id.index())
     }
 
-    /// Iterates over the calls that are equivalent to `call` and precede it in return order.
+    /// Iterates over the calls that have the same precondition and effect as `call` and precede it
+    /// in return order.
     pub(crate) fn earlier_equivalents(&self, call: usize) -> impl Iterator<Item = usize> {
         let equivalents = self.equivalents.iter(self.group[call]);
         equivalents.take_while(move |&other| other != call)
@@ -213,7 +216,7 @@ fn is_failed_cas(call: &Call) -> bool {
 }
 
 /// Groups calls by precondition and effect. Returns each call's group and the number of groups.
-fn group_equivalents(calls: &[Call]) -> (Vec<usize>, usize) {
+fn group_equivalent_calls(calls: &[Call]) -> (Vec<usize>, usize) {
     let mut indices = BTreeMap::new();
     let groups = calls.iter().map(|call| {
         let next = indices.len();

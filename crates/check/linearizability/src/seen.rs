@@ -27,12 +27,12 @@ pub(crate) struct Seen {
     limit: usize,
 }
 
-/// Marks an empty slot. [`key_bits`] never returns it.
+/// Marks an empty slot. [`fingerprint`] never returns it.
 const EMPTY_SLOT: u128 = 0;
 const MIN_SLOTS: usize = 64;
 const SET_BITS: u32 = 32;
 /// Maximum number of sets stored per configuration.
-const MAX_SETS: usize = 64;
+const MAX_SETS_PER_CONFIGURATION: usize = 64;
 
 impl Seen {
     /// Creates a table that holds at most `limit` configurations.
@@ -58,24 +58,25 @@ impl Seen {
     }
 
     /// Records that `configuration` was visited with the optional calls in `set`. Does nothing if
-    /// the table is full or the configuration already has `MAX_SETS` sets.
+    /// the table is full or the configuration already has `MAX_SETS_PER_CONFIGURATION` sets.
     pub(crate) fn insert(&mut self, configuration: u128, set: Set) {
-        if self.is_full() || self.optional_sets(configuration).count() >= MAX_SETS {
+        if self.is_full() || self.optional_sets(configuration).count() >= MAX_SETS_PER_CONFIGURATION
+        {
             return;
         }
-        self.insert_slot(key_bits(configuration) | u128::from(set.0));
+        self.insert_into_free_slot(fingerprint(configuration) | u128::from(set.0));
         self.len += 1;
         if self.len * 4 > self.slots.len() * 3 {
             let slots = vec![EMPTY_SLOT; self.slots.len() * 2];
             for slot in std::mem::replace(&mut self.slots, slots) {
                 if slot != EMPTY_SLOT {
-                    self.insert_slot(slot);
+                    self.insert_into_free_slot(slot);
                 }
             }
         }
     }
 
-    fn insert_slot(&mut self, content: u128) {
+    fn insert_into_free_slot(&mut self, content: u128) {
         let slot = self
             .probe_sequence(content)
             .find(|&slot| self.slots[slot] == EMPTY_SLOT);
@@ -84,7 +85,7 @@ impl Seen {
 
     /// Iterates over the sets of optional calls with which `configuration` was visited.
     pub(crate) fn optional_sets(&self, configuration: u128) -> impl Iterator<Item = Set> {
-        let bits = key_bits(configuration);
+        let bits = fingerprint(configuration);
         let contents = self.probe_sequence(bits).map(|slot| self.slots[slot]);
         let chain = contents.take_while(|&content| content != EMPTY_SLOT);
         let same = chain.filter(move |content| content >> SET_BITS == bits >> SET_BITS);
@@ -99,8 +100,9 @@ impl Seen {
     }
 }
 
-/// The bits that identify a configuration in a slot.
-fn key_bits(configuration: u128) -> u128 {
+/// Returns the upper 96 bits of a configuration's hash, which identify it in the table. The result
+/// is never `EMPTY_SLOT`.
+fn fingerprint(configuration: u128) -> u128 {
     let bits = configuration >> SET_BITS << SET_BITS;
     if bits == EMPTY_SLOT {
         1 << SET_BITS
@@ -130,7 +132,7 @@ mod tests {
         }
     }
 
-    fn table_with(limit: usize, configurations: impl Iterator<Item = u128>) -> Seen {
+    fn table_with_configurations(limit: usize, configurations: impl Iterator<Item = u128>) -> Seen {
         let mut seen = Seen::new(limit);
         for configuration in configurations {
             seen.insert(configuration, Set(7));
@@ -141,7 +143,7 @@ mod tests {
     #[test]
     fn lookup_works_after_table_grows() {
         let configurations = |from: u128| (from..from + 5_000).map(|number| number << 40);
-        let seen = table_with(10_000, configurations(0));
+        let seen = table_with_configurations(10_000, configurations(0));
         let contains = |configuration| seen.optional_sets(configuration).eq([Set(7)]);
         assert!(configurations(0).all(contains));
         assert!(!configurations(5_000).any(contains));
@@ -150,7 +152,7 @@ mod tests {
 
     #[test]
     fn full_table_ignores_inserts_and_keeps_entries() {
-        let seen = table_with(3, (1..=5).map(|number| number << 40));
+        let seen = table_with_configurations(3, (1..=5).map(|number| number << 40));
         assert_eq!((seen.len(), seen.slots.len()), (3, MIN_SLOTS));
         let known = (1..=5).filter(|number| seen.optional_sets(number << 40).next().is_some());
         assert!(known.eq(1..=3));

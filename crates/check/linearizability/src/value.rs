@@ -16,9 +16,9 @@ impl ValueId {
     }
 }
 
-/// The abstract value of a key. Values that no read can distinguish, even after further appends,
-/// are equal. All values that cannot become a named value therefore collapse into
-/// [`KeyState::Other`].
+/// The abstract value of a key. Two values have the same state if no operation can tell them apart,
+/// even after further appends. Values that cannot become a named value (see [`Values`]) therefore
+/// all map to [`KeyState::Other`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum KeyState {
     /// The key does not exist.
@@ -39,8 +39,8 @@ pub(crate) enum KeyState {
 pub(crate) struct Values<'a> {
     /// The named values in sorted order, without duplicates.
     named: Vec<&'a [u8]>,
-    /// For each value, the end of the range of values that appends can extend it to. The range
-    /// starts at the value itself.
+    /// For each index `i`, `named[i..ends[i]]` holds `named[i]` and the longer values that appends
+    /// may turn it into.
     ends: Vec<usize>,
     pieces: Pieces<'a>,
 }
@@ -175,7 +175,8 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// Whether the value must come from a put, because it ends with no appended piece.
+    /// Whether the value `id` cannot be the result of an append, because it does not end with any
+    /// byte string that an operation appends.
     pub(crate) fn requires_put(&self, id: ValueId) -> bool {
         match id.0.checked_sub(1) {
             None => true,
@@ -183,8 +184,8 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// For each value, returns its longest proper prefix that satisfies `writes` and that appends
-    /// can extend to it.
+    /// Returns the origin of each value, indexed by value ID. The origin is the longest proper
+    /// prefix for which `writes` returns `true` and from which appends can produce the value.
     pub(crate) fn origins(&self, writes: impl Fn(ValueId) -> bool) -> Vec<Option<ValueId>> {
         let mut origins = vec![None];
         let mut open: Vec<usize> = Vec::new();

@@ -8,8 +8,8 @@ pub struct Budget {
     /// Maximum steps for the whole history. One step examines one operation. A native build runs
     /// tens of millions of steps per second.
     pub steps: u64,
-    /// Maximum number of cached configurations, at up to 100 bytes each. Once the cache is full,
-    /// the search continues more slowly until it runs out of steps.
+    /// Maximum number of visited search states to cache, at up to 100 bytes each. Once the cache is
+    /// full, the search continues more slowly until it runs out of steps.
     pub cache_size: usize,
 }
 
@@ -29,19 +29,19 @@ pub struct KeyOrder {
     /// The key that the operations access.
     pub key: Vec<u8>,
     /// Positions of operations in the history, in the order in which they took effect. An operation
-    /// without a response is omitted unless another depends on its effect.
+    /// without a response is omitted unless another operation depends on its effect.
     pub order: Vec<usize>,
 }
 
 /// Whether a history is linearizable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
-    /// Some order is consistent with every response.
+    /// At least one order of the operations is consistent with every response.
     Linearizable {
         /// A valid order for each key.
         witness: Vec<KeyOrder>,
     },
-    /// No order is consistent with every response.
+    /// No order of the operations is consistent with every response.
     NotLinearizable {
         /// A key whose history is not linearizable.
         key: Vec<u8>,
@@ -70,6 +70,6 @@ pub struct Report {
     pub verdict: Verdict,
     /// Total search steps taken.
     pub steps: u64,
-    /// Peak number of configurations cached by a single search.
+    /// Peak number of visited states that a single search kept in its cache.
     pub cache_size: usize,
 }

@@ -45,9 +45,9 @@ macro_rules! bugs {
 // because links and recordings contain it.
 bugs! {
     stale_requests_unanswered = election::ignore_stale_requests:
-        responds_to_stale, ["R17"], Etcd;
+        should_respond_to_stale_message, ["R17"], Etcd;
     vote_cleared_in_the_same_term = election::clear_vote_in_same_term:
-        vote_in_term, ["R9" "R1"], TinyKv;
+        vote_after_entering_term, ["R9" "R1"], TinyKv;
     outsiders_campaign = election::allow_non_voter_campaign:
         may_campaign, ["R13"], TinyKv;
     campaigns_with_a_change_unapplied = election::campaign_with_unapplied_change:
@@ -61,17 +61,17 @@ bugs! {
     equal_log_loses = election::reject_equal_log:
         decide_vote, ["R17"], TinyKv;
     every_request_resets_the_timer = election::reset_timer_on_any_request:
-        vote_resets_timer, ["R17"], TinyKv;
-    half_is_a_majority = election::elect_with_half:
+        should_reset_election_timer, ["R17"], TinyKv;
+    half_is_a_majority = election::elect_with_half_of_votes:
         vote_result, ["R1"], TinyKv;
     more_yes_than_no_wins = election::elect_with_plurality:
         vote_result, ["R1"], TinyKv;
     one_half_of_a_joint_group_elects = election::elect_without_outgoing_voters:
         joint_vote_result, ["R1" "R4"], TinyKv;
     old_votes_count = election::count_stale_votes:
-        vote_counts, ["R1" "R12"], TinyKv;
+        is_vote_current, ["R1" "R12"], TinyKv;
     own_vote_counts_before_it_is_durable = election::count_unpersisted_own_vote:
-        own_vote_counts, ["R12"], TinyKv;
+        is_own_vote_durable, ["R12"], TinyKv;
     deposed_leader_sends = replication::send_after_step_down:
         may_send_entries, ["R12"], TinyKv;
     next_starts_at_zero = replication::start_next_index_at_zero:
@@ -79,9 +79,9 @@ bugs! {
     prev_not_checked = replication::skip_prev_term_check:
         check_prev, ["R3" "R12"], TinyKv;
     conflicts_kept = replication::keep_conflicting_entries:
-        splice, ["R12" "R10" "R7" "R6" "R3"], TinyKv;
+        decide_splice, ["R12" "R10" "R7" "R6" "R3"], TinyKv;
     truncates_always = replication::always_truncate:
-        splice, ["R7" "R6" "R12" "R10"], TinyKv;
+        decide_splice, ["R7" "R6" "R12" "R10"], TinyKv;
     acknowledges_its_last_index = replication::ack_last_index:
         acked_index, ["R6" "R12"], Mit6824;
     commits_to_its_last_index = replication::commit_to_last_index:
@@ -93,22 +93,22 @@ bugs! {
     snapshot_always_taken = replication::always_restore_snapshot:
         decide_snapshot, ["R12" "R7" "R8" "R10" "R6"], TinyKv;
     refusal_goes_nowhere = replication::retry_rejected_index:
-        next_after_rejection, ["R17" "R13"], TinyKv;
+        next_index_after_rejection, ["R17" "R13"], TinyKv;
     refusal_goes_below_the_match = replication::back_off_below_match_index:
-        next_after_rejection, ["R15"], TinyKv;
-    half_commits = replication::commit_with_half:
+        next_index_after_rejection, ["R15"], TinyKv;
+    half_commits = replication::commit_with_half_of_voters:
         quorum_index, ["R6" "R14"], TinyKv;
     one_half_of_a_joint_group_commits = replication::commit_without_outgoing_voters:
         joint_quorum_index, ["R6" "R14"], TinyKv;
     old_terms_are_counted = replication::commit_old_term_entries:
-        leader_commit, ["R11"], TinyKv;
+        decide_commit, ["R11"], TinyKv;
     nothing_commits = replication::never_commit:
-        leader_commit, ["R17"], TinyKv;
+        decide_commit, ["R17"], TinyKv;
     heartbeat_tells_the_raw_commit = replication::send_unclamped_commit_index:
         heartbeat_commit,
         ["R7" "R17" "R13" "R5" "R3"], TinyKv;
     lost_news_not_repaired = replication::never_resend_commit_index:
-        needs_repair, ["R17" "R13"], TinyKv;
+        needs_retransmission, ["R17" "R13"], TinyKv;
     transfer_never_ends = replication::never_abort_transfer:
         should_abort_transfer, ["R17" "R13"], TinyKv;
     learners_count = membership::count_learners:
@@ -132,11 +132,11 @@ bugs! {
     voters_forget_the_lease = reads::vote_during_lease:
         in_lease, ["R14"], Etcd;
     vote_given_before_it_is_durable = persistence::vote_before_persist:
-        release, ["R12"], TinyKv;
+        decide_release, ["R12"], TinyKv;
     vote_asked_before_it_is_durable = persistence::request_vote_before_persist:
-        release, ["R12"], TinyKv;
+        decide_release, ["R12"], TinyKv;
     entries_accepted_before_they_are_durable = persistence::ack_before_persist:
-        release, ["R12" "R6"], TinyKv;
+        decide_release, ["R12" "R6"], TinyKv;
     own_entries_count_before_they_are_durable = persistence::count_unpersisted_own_entries:
         leader_match_index, ["R6" "R12"], TinyKv;
     late_write_marks_newer_entries = persistence::trust_stale_write_completion:

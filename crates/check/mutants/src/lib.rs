@@ -20,7 +20,7 @@ mod scheduling;
 mod stores;
 
 pub use broken::CATALOG;
-pub use scheduling::SCHEDULING;
+pub use scheduling::SCHEDULER_BUGS;
 pub use stores::STORES;
 
 /// An injected bug in the Raft core.
@@ -82,7 +82,7 @@ pub fn store_rules(name: &str) -> Option<&'static raftstore::Rules> {
 /// Returns the scheduler rules for the named bug, or `None` if there is no such bug.
 #[must_use]
 pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
-    let bug = SCHEDULING.iter().find(|bug| bug.name == name);
+    let bug = SCHEDULER_BUGS.iter().find(|bug| bug.name == name);
     bug.map(|bug| bug.rules)
 }
 
@@ -91,7 +91,7 @@ pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
 pub fn static_bug_name(name: &str) -> Option<&'static str> {
     let raft_names = CATALOG.iter().map(|bug| bug.name);
     let store_names = STORES.iter().map(|bug| bug.name);
-    let scheduler_names = SCHEDULING.iter().map(|bug| bug.name);
+    let scheduler_names = SCHEDULER_BUGS.iter().map(|bug| bug.name);
     let mut names = raft_names.chain(store_names).chain(scheduler_names);
     names.find(|known| *known == name)
 }
@@ -106,7 +106,7 @@ mod tests {
     fn bug_names_are_unique_and_resolvable() {
         let raft_names = CATALOG.iter().map(|bug| bug.name);
         let store_names = STORES.iter().map(|bug| bug.name);
-        let scheduler_names = SCHEDULING.iter().map(|bug| bug.name);
+        let scheduler_names = SCHEDULER_BUGS.iter().map(|bug| bug.name);
         let names: Vec<&str> = raft_names
             .chain(store_names)
             .chain(scheduler_names)

@@ -7,7 +7,7 @@ use crate::SchedulerBug;
 macro_rules! bugs {
     ($($name:ident: $of:ident = $wrong:expr;)*) => {
         /// All injected scheduler bugs.
-        pub static SCHEDULING: &[SchedulerBug] = &[$(SchedulerBug {
+        pub static SCHEDULER_BUGS: &[SchedulerBug] = &[$(SchedulerBug {
             name: stringify!($name),
             replaces: stringify!($of),
             rules: {

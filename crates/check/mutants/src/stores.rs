@@ -30,37 +30,44 @@ macro_rules! bugs {
 }
 
 bugs! {
-    keys_not_checked_again: "recheck" { recheck: |_| Ok(()) }
+    keys_not_checked_again: "enforce_apply_time_check" { enforce_apply_time_check: |_| Ok(()) }
     every_operation_is_new: "check_session" { check_session: |_| SessionVerdict::New }
-    operations_forgotten: "records_result" { records_result: |_| false }
-    snapshot_without_sessions: "copies_sessions" {
-        copies_sessions: |by| by != CopyReason::Snapshot,
+    operations_forgotten: "should_record_result" { should_record_result: |_| false }
+    snapshot_without_sessions: "should_copy_sessions" {
+        should_copy_sessions: |by| by != CopyReason::Snapshot,
     }
-    snapshot_without_data: "installs_pairs" { installs_pairs: |_| false }
-    split_without_sessions: "copies_sessions" { copies_sessions: |by| by != CopyReason::Split }
-    applies_out_of_order: "next_to_apply" {
-        next_to_apply: |nth, count| (nth ^ 1).min(count - 1),
+    snapshot_without_data: "should_install_snapshot_data" {
+        should_install_snapshot_data: |_| false,
+    }
+    split_without_sessions: "should_copy_sessions" {
+        should_copy_sessions: |by| by != CopyReason::Split,
+    }
+    applies_out_of_order: "next_apply_offset" {
+        next_apply_offset: |nth, count| (nth ^ 1).min(count - 1),
     }
     answers_by_index_alone: "decide_reply" { decide_reply: match_by_index_only }
     answers_whoever_is_first: "decide_reply" { decide_reply: reply_to_oldest_waiter }
     results_not_told: "decide_reply" { decide_reply: drop_results }
     losses_not_told: "decide_reply" { decide_reply: drop_stale_errors }
-    leaves_without_a_word: "final_reply" { final_reply: |_| None }
+    leaves_without_a_word: "unknown_result_reply" { unknown_result_reply: |_| None }
     leader_not_named: "leader_hint" { leader_hint: |_| None }
-    vote_requests_not_sent: "is_sent" { is_sent: |kind| kind != MessageKind::RequestVote }
-    changes_counted_twice: "needs_proposal, is_current, raises_conf_ver" {
+    vote_requests_not_sent: "should_send_message" {
+        should_send_message: |kind| kind != MessageKind::RequestVote,
+    }
+    changes_counted_twice: "needs_proposal, is_conf_change_current, should_increment_conf_ver" {
         needs_proposal: |_| true,
-        is_current: |_, _| true,
-        raises_conf_ver: |_| true,
+        is_conf_change_current: |_, _| true,
+        should_increment_conf_ver: |_| true,
     }
-    changes_replayed: "writes_applied_index, is_current, raises_conf_ver" {
-        writes_applied_index: |by| by != Flush::Barrier,
-        is_current: |_, _| true,
-        raises_conf_ver: |_| true,
+    changes_replayed:
+        "should_write_applied_index, is_conf_change_current, should_increment_conf_ver" {
+        should_write_applied_index: |by| by != Flush::Barrier,
+        is_conf_change_current: |_, _| true,
+        should_increment_conf_ver: |_| true,
     }
-    only_leaders_change: "takes_effect" { takes_effect: |leads| leads }
-    leaves_the_other_alone: "transfers_before_removal, tombstone_commit" {
-        transfers_before_removal: |_, _| false,
+    only_leaders_change: "should_apply_conf_change" { should_apply_conf_change: |leads| leads }
+    leaves_the_other_alone: "must_transfer_leader_first, tombstone_commit" {
+        must_transfer_leader_first: |_, _| false,
         tombstone_commit: |_| None,
     }
     splits_at_the_start: "can_split_at" {
@@ -75,7 +82,7 @@ bugs! {
             raftstore::rules::peers_of_new_region(own, peers, &ids)
         },
     }
-    range_not_claimed: "updates_range_map" { updates_range_map: |is_first| !is_first }
+    range_not_claimed: "should_update_range_map" { should_update_range_map: |is_first| !is_first }
     clears_every_key: "data_to_clear" {
         data_to_clear: |is_initialized| {
             if is_initialized { ClearScope::OwnPairs } else { ClearScope::WholeRange }
@@ -84,23 +91,27 @@ bugs! {
     apply_state_outlives_its_peer: "is_deleted_with_peer" {
         is_deleted_with_peer: |row| row != PeerRow::ApplyState,
     }
-    compaction_not_carried_out: "may_compact" { may_compact: |_| false }
-    length_not_checked: "is_too_long" { is_too_long: |_, _| false }
-    no_limit_is_a_limit: "is_too_long" { is_too_long: |bytes, limit| bytes >= limit }
-    data_without_its_index: "writes_applied_index" { writes_applied_index: |by| by != Flush::Data }
-    old_tail_stays: "deletes_log_from" { deletes_log_from: |_, last| last.next() }
-    last_term_stays: "end_of_log" {
-        end_of_log: |old, new| LogPosition { term: old.term, ..new },
+    compaction_not_carried_out: "can_compact_log" { can_compact_log: |_| false }
+    length_not_checked: "is_log_too_large" { is_log_too_large: |_, _| false }
+    no_limit_is_a_limit: "is_log_too_large" { is_log_too_large: |bytes, limit| bytes >= limit }
+    data_without_its_index: "should_write_applied_index" {
+        should_write_applied_index: |by| by != Flush::Data,
     }
-    log_emptied_at_start: "log_end_at_start" { log_end_at_start: |truncated, _| truncated }
-    applies_once_more: "resumes_after" {
-        resumes_after: |truncated, applied| applied.prev().max(truncated),
+    old_tail_stays: "first_index_to_delete" { first_index_to_delete: |_, last| last.next() }
+    last_term_stays: "last_position_after_append" {
+        last_position_after_append: |old, new| LogPosition { term: old.term, ..new },
+    }
+    log_emptied_at_start: "last_index_on_restart" {
+        last_index_on_restart: |truncated, _| truncated,
+    }
+    applies_once_more: "applied_index_on_restart" {
+        applied_index_on_restart: |truncated, applied| applied.prev().max(truncated),
     }
     indexes_behind_its_log: "check_prev" { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
     subtracts_below_its_base: "check_prev" { raft: &crashes::PREV_OFFSET_UNDERFLOW }
     missing_term_is_fatal: "check_prev" { raft: &crashes::MISSING_TERM_IS_FATAL }
     members_not_read: "members_at_start" { raft: &crashes::MEMBERSHIP_NOT_LOADED }
-    next_below_its_base: "next_after_rejection" { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
+    next_below_its_base: "next_index_after_rejection" { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
 }
 
 /// Proposals are matched by index but not by term, so a client can receive the result of the entry

@@ -74,11 +74,11 @@ fn injected_bugs_are_detected_without_panics() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn injected_bugs_do_not_panic_on_more_seeds() {
+fn injected_bugs_do_not_panic_on_many_seeds() {
     assert_bugs_detected_without_panics(2..6);
 }
 
-fn check_correct_rules(seeds: Range<u64>) {
+fn assert_correct_rules_pass(seeds: Range<u64>) {
     map_on_two_threads(seeds.collect(), |seed| {
         let outcome = run_simulation(None, seed);
         assert_eq!(
@@ -90,12 +90,12 @@ fn check_correct_rules(seeds: Range<u64>) {
 }
 
 #[test]
-fn correct_rules_pass() {
-    check_correct_rules(0..10);
+fn correct_rules_cause_no_violation() {
+    assert_correct_rules_pass(0..10);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn correct_rules_pass_on_more_seeds() {
-    check_correct_rules(10..40);
+fn correct_rules_cause_no_violation_on_many_seeds() {
+    assert_correct_rules_pass(10..40);
 }

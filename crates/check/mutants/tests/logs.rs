@@ -44,7 +44,8 @@ fn check_log_files<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
     check.report(&mut |_| Vec::new())
 }
 
-/// Returns the false positive or the skipped check in a report on a correct run, if any.
+/// Describes the first reported violation or skipped check in `report`, if any. The report for a
+/// correct run must contain neither.
 fn find_false_positive(report: &Report) -> Option<String> {
     let found = report.proof.as_ref().map(|proof| format!("{proof:?}"));
     let skipped = report
@@ -119,7 +120,7 @@ fn interleave(left: &str, right: &str, seed: u64) -> String {
     text
 }
 
-fn check_correct_rules(first: u64, seeds: u64) {
+fn assert_no_false_positives(first: u64, seeds: u64) {
     let (first, seeds) = (env_u64("BUG_SEED", first), env_u64("LOG_SEEDS", seeds));
     let seed_list = (first..first + seeds).collect();
     let failures = map_on_two_threads(seed_list, |seed: u64| {
@@ -136,7 +137,8 @@ fn check_correct_rules(first: u64, seeds: u64) {
         let found = find_false_positive(&whole).or_else(|| find_false_positive(&split));
         // Missing fields may disable some checks, but must not cause a false positive.
         let found = found.or_else(|| gaps.proof.map(|proof| format!("with gaps: {proof:?}")));
-        // Concurrent tests share server names but have different incarnations.
+        // Simulate two tests that write to one log concurrently. Their servers have the same names
+        // but different incarnation numbers.
         let other = trial::state_lines(&Trial {
             messages: SHORT_RUN_MESSAGES,
             ..Trial::new(seed + 1_000_000, preset)
@@ -159,13 +161,13 @@ fn check_correct_rules(first: u64, seeds: u64) {
 
 #[test]
 fn correct_logs_have_no_violations() {
-    check_correct_rules(0, 150);
+    assert_no_false_positives(0, 150);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn correct_logs_have_no_violations_on_more_seeds() {
-    check_correct_rules(150, 1_850);
+fn correct_logs_have_no_violations_on_many_seeds() {
+    assert_no_false_positives(150, 1_850);
 }
 
 /// The injected bugs that are detectable from a log within a few seeds.
@@ -191,13 +193,14 @@ const DETECTABLE_BUGS: [&str; 18] = [
 ];
 /// Maximum number of seeds to try per bug.
 const MAX_SEEDS_PER_BUG: u64 = 60;
-/// A bug that few logs reveal, and a seed known to reveal it.
+/// The name of a bug that is rarely visible in a log, and a seed whose log is known to show it.
 const RARE_BUG_SEED: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
 
 /// Returns the invariants that the log checker may report first for this bug.
 fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {
     let mut rules = bug.caught_by.to_vec();
-    // Logs do not record disk contents, so R6 shows up only as a lost committed entry.
+    // Logs do not record disk contents, so a violation of R6 is visible only when a committed entry
+    // is lost (R4 or R7).
     if rules.contains(&"R6") {
         rules.extend(["R4", "R7"]);
     }
@@ -207,7 +210,8 @@ fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {
         // Two leaders of one term also write conflicting entries, which a log may show first.
         rules.push("R3");
     }
-    // If a follower loses acknowledged entries, their indexes can be committed twice.
+    // If a follower loses acknowledged entries, different entries can later be committed at the
+    // same indexes.
     if rules.contains(&"R12") {
         rules.push("R7");
     }

@@ -41,7 +41,7 @@ const RARE_BUG_SEEDS: [(&str, u64); 10] = [
     ("one_half_of_a_joint_group_elects", 6),
 ];
 
-fn known_seed(bug: &InjectedBug) -> u64 {
+fn first_seed_to_try(bug: &InjectedBug) -> u64 {
     let mut rare = RARE_BUG_SEEDS.iter();
     rare.find(|(name, _)| *name == bug.name)
         .map_or(1, |(_, seed)| *seed)
@@ -52,8 +52,8 @@ fn seed_from_env() -> Option<u64> {
     std::env::var("BUG_SEED").ok()?.parse().ok()
 }
 
-/// Derives a seed from the hash of the current commit.
-fn commit_seed() -> u64 {
+/// Derives a seed from the hash of the current Git commit.
+fn seed_from_git_hash() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
     let digits = hash
@@ -105,7 +105,7 @@ fn assert_all_bugs_caught(first: impl Fn(&InjectedBug) -> u64 + Sync) {
 
 #[test]
 fn every_bug_is_caught_within_300_seeds() {
-    assert_all_bugs_caught(known_seed);
+    assert_all_bugs_caught(first_seed_to_try);
 }
 
 #[test]
@@ -123,26 +123,27 @@ fn allowed_clock_drift_causes_no_stale_reads() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn every_bug_is_caught_with_commit_seeds() {
-    let first = commit_seed();
+fn every_bug_is_caught_with_seeds_from_git_hash() {
+    let first = seed_from_git_hash();
     assert_all_bugs_caught(|_| first);
 }
 
 #[test]
-fn correct_rules_pass() {
+fn correct_rules_pass_trials() {
     // The simulator's own tests cover hundreds more seeds.
     assert_correct_rules_pass(0..MAX_SEEDS_PER_BUG / 20);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn correct_rules_pass_on_more_seeds() {
+fn correct_rules_pass_trials_on_many_seeds() {
     assert_correct_rules_pass(MAX_SEEDS_PER_BUG / 20..MAX_SEEDS_PER_BUG);
 }
 
-/// Asserts that the correct rules pass on the given offsets from this commit's seed.
+/// Asserts that trials without an injected bug pass. `seeds` holds offsets from a base seed, which
+/// comes from `BUG_SEED` or the Git commit hash.
 fn assert_correct_rules_pass(seeds: Range<u64>) {
-    let first = seed_from_env().unwrap_or_else(commit_seed);
+    let first = seed_from_env().unwrap_or_else(seed_from_git_hash);
     let cases = seeds
         .flat_map(|nth| Preset::ALL.map(|preset| (nth, preset)))
         .collect();

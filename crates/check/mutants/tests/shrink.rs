@@ -15,14 +15,14 @@ use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
 use support::{map_on_two_threads, write_file};
 
-/// Maximum number of runs per shrink.
+/// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 1_500;
 /// Minimum number of events in a run that is worth shrinking.
 const MIN_EVENTS: u64 = 3_000;
 /// Maximum number of seeds to try when searching for a long failing run.
-const SEEDS: u64 = 100;
+const MAX_SEEDS_PER_BUG: u64 = 100;
 
-fn trial_for(bug: &InjectedBug, seed: u64) -> Trial {
+fn trial_with_bug(bug: &InjectedBug, seed: u64) -> Trial {
     Trial {
         rules: bug.rules,
         messages: 4_000,
@@ -33,7 +33,7 @@ fn trial_for(bug: &InjectedBug, seed: u64) -> Trial {
 
 /// Returns the first trial that violates an invariant after at least [`MIN_EVENTS`] events.
 fn find_long_failure(bug: &InjectedBug) -> Option<Trial> {
-    let mut trials = (1..=SEEDS).map(|seed| trial_for(bug, seed));
+    let mut trials = (1..=MAX_SEEDS_PER_BUG).map(|seed| trial_with_bug(bug, seed));
     trials.find(|trial| {
         let failure = trial::run(trial).err();
         failure.is_some_and(|failure| {
@@ -109,7 +109,7 @@ fn recorded_steps_reproduce_failure() {
         for seed in 1..=REPLAY_SEEDS {
             let trial = Trial {
                 messages: 1_000,
-                ..trial_for(bug, seed)
+                ..trial_with_bug(bug, seed)
             };
             if let Some((fixed, failure)) = trial::record_failing_trial(&trial) {
                 let again = trial::run_again(&trial, &fixed);
@@ -123,8 +123,9 @@ fn recorded_steps_reproduce_failure() {
     assert!(failures > 30, "only {failures} runs failed");
 }
 
-/// Shrinks runs of the selected bugs, or only of the one named in `BUG`.
-fn check_shrinking(is_default: impl Fn(usize, &InjectedBug) -> bool) {
+/// Shrinks a failing run of each bug that `is_default` selects, or only of the bug named in `BUG`.
+/// Asserts that the median run shrinks to at most a tenth of its events.
+fn assert_shrinks_tenfold(is_default: impl Fn(usize, &InjectedBug) -> bool) {
     let only = std::env::var("BUG").ok();
     let is_selected = |(nth, bug): &(usize, &InjectedBug)| match &only {
         Some(name) => name == bug.name,
@@ -150,11 +151,11 @@ fn check_shrinking(is_default: impl Fn(usize, &InjectedBug) -> bool) {
 #[test]
 fn long_failures_shrink_tenfold() {
     const QUICK_BUGS: [&str; 2] = ["vote_cleared_in_the_same_term", "next_starts_at_zero"];
-    check_shrinking(|_, bug| QUICK_BUGS.contains(&bug.name));
+    assert_shrinks_tenfold(|_, bug| QUICK_BUGS.contains(&bug.name));
 }
 
 #[test]
 #[ignore = "slow: more bugs"]
-fn long_failures_shrink_tenfold_for_more_bugs() {
-    check_shrinking(|nth, _| nth % 7 == 1);
+fn long_failures_shrink_tenfold_for_many_bugs() {
+    assert_shrinks_tenfold(|nth, _| nth % 7 == 1);
 }

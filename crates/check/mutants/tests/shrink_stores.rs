@@ -13,11 +13,11 @@ use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shri
 
 use support::{map_on_two_threads, write_file};
 
-/// Maximum number of runs per shrink.
+/// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 400;
 
 /// Maximum number of seeds to try. Some bugs are rarely triggered.
-const SEEDS: u64 = 200;
+const MAX_SEEDS_PER_BUG: u64 = 200;
 
 /// The name of each bug, its soak profile, and the first seed to try. These runs have thousands of
 /// events, because a short run leaves little to remove.
@@ -54,7 +54,7 @@ fn invariant_name(line: &str) -> &str {
 }
 
 fn shrink_failure((name, profile, seed): (&'static str, Profile, u64)) -> ShrunkFailure {
-    let mut seeds = seed..seed + SEEDS;
+    let mut seeds = seed..seed + MAX_SEEDS_PER_BUG;
     let small =
         seeds.find_map(|seed| shrink(seed, profile, Some(injected_bug(name)), MAX_SHRINK_RUNS));
     let small = small.unwrap_or_else(|| panic!("{name}: no shrinkable run from seed {seed}"));
@@ -89,7 +89,7 @@ fn write_table(rows: &[((&str, Profile, u64), ShrunkFailure)]) {
     write_file("shrunk-stores.md", &table);
 }
 
-fn check_shrinking(runs: &[(&'static str, Profile, u64)]) {
+fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
     let only = std::env::var("BUG").ok();
     let is_wanted = |(name, ..): &&(&str, _, _)| only.as_deref().is_none_or(|only| only == *name);
     let runs: Vec<_> = runs.iter().filter(is_wanted).copied().collect();
@@ -107,11 +107,11 @@ fn check_shrinking(runs: &[(&'static str, Profile, u64)]) {
 
 #[test]
 fn store_failures_shrink_tenfold() {
-    check_shrinking(&RUNS[..DEFAULT_RUN_COUNT]);
+    assert_shrinks_tenfold(&RUNS[..DEFAULT_RUN_COUNT]);
 }
 
 #[test]
 #[ignore = "slow: more bugs"]
-fn store_failures_shrink_tenfold_for_more_bugs() {
-    check_shrinking(&RUNS);
+fn store_failures_shrink_tenfold_for_many_bugs() {
+    assert_shrinks_tenfold(&RUNS);
 }

@@ -24,7 +24,7 @@ use harness::{R1, R2, TestEnv, b, config, peer, put};
 use support::map_on_two_threads;
 
 /// A soak must find a bug within this many seeds.
-const SEEDS: u64 = 20;
+const MAX_SEEDS_PER_BUG: u64 = 20;
 
 /// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut TestEnv) -> bool;
@@ -73,13 +73,13 @@ const CASES: [(&str, Option<u64>, Case); 6] = [
         cluster.read(R2, "x").as_deref() == Some("once")
     }),
     ("no_limit_is_a_limit", Some(0), |cluster| {
-        !is_compacted(cluster)
+        !writes_trigger_compaction(cluster)
     }),
-    ("length_not_checked", Some(500), is_compacted),
+    ("length_not_checked", Some(500), writes_trigger_compaction),
 ];
 
-/// Whether a store compacts its log within 50 writes.
-fn is_compacted(cluster: &mut TestEnv) -> bool {
+/// Performs 50 writes and returns whether store 1 compacted its log in the meantime.
+fn writes_trigger_compaction(cluster: &mut TestEnv) -> bool {
     let before = cluster.node(1).view().truncated;
     for nth in 0..50 {
         cluster.write(R1, "k", &format!("value {nth}"));
@@ -106,17 +106,17 @@ fn new_cluster(bug: Option<&'static str>, limit: Option<u64>) -> TestEnv {
 fn small_cluster_cases_fail_only_with_bug() {
     for (bug, limit, case) in CASES {
         assert!(case(&mut new_cluster(None, limit)), "without {bug}");
-        // An assertion in the harness may panic first.
+        // A panic in the test harness also counts as detecting the bug.
         let with_bug = std::panic::catch_unwind(|| case(&mut new_cluster(Some(bug), limit)));
         assert!(!with_bug.unwrap_or(false), "with {bug}");
     }
 }
 
 #[test]
-fn soak_detects_remaining_store_bugs() {
+fn soak_detects_store_bugs_without_dedicated_test() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let cases = CASES.iter().map(|(bug, ..)| *bug);
-    let covered: BTreeSet<&str> = library.demos().chain(cases).collect();
+    let covered: BTreeSet<&str> = library.bugs_with_demo().chain(cases).collect();
     let bugs = STORES.iter().map(|bug| bug.name);
     let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();
     let missed = map_on_two_threads(remaining, |name| {
@@ -130,7 +130,7 @@ fn soak_detects_remaining_store_bugs() {
             let report = soak::run(seed, Profile::MultiRaft, Some(bug));
             !report.failures.is_empty()
         };
-        (!(0..SEEDS).any(is_found)).then_some(name)
+        (!(0..MAX_SEEDS_PER_BUG).any(is_found)).then_some(name)
     });
     let missed: Vec<&str> = missed.into_iter().flatten().collect();
     assert!(

@@ -17,8 +17,8 @@ use cluster::{
 use linearizability::{Budget, Verdict};
 use types::{settings::Settings, time::VirtualTime};
 
-/// Runs per case, each with its own seed. The median is printed.
-const RUNS: u64 = 7;
+/// Number of runs per benchmark case, each with its own seed. The median speed is printed.
+const RUNS_PER_CASE: u64 = 7;
 
 const FIVE_CLIENTS: WorkloadPlan = WorkloadPlan {
     clients: 5,
@@ -40,17 +40,17 @@ fn main() {
     for (name, workload, seconds) in [("idle", None, 1_000), ("loaded", Some(FIVE_CLIENTS), 100)] {
         let speed = |seed| {
             let start = Instant::now();
-            run(seed, workload, seconds);
+            simulate_cluster(seed, workload, seconds);
             u128::from(seconds) * 1_000_000 / start.elapsed().as_micros()
         };
-        let mut speeds: Vec<u128> = (1..=RUNS).map(speed).collect();
+        let mut speeds: Vec<u128> = (1..=RUNS_PER_CASE).map(speed).collect();
         speeds.sort_unstable();
         let median = speeds[speeds.len() / 2];
         println!("{name}: {median} virtual seconds per second");
     }
 }
 
-fn run(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
+fn simulate_cluster(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
     let settings = Settings {
         seed,
         stores: 5,

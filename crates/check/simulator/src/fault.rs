@@ -68,7 +68,7 @@ pub enum FaultKind {
     StoreSnapshotCrash,
     /// A store crashes after applying a split but before the disk write is confirmed.
     SplitCrash,
-    /// Messages to or from the scheduler, or both, are dropped.
+    /// Messages between the stores and the scheduler are dropped in one or both directions.
     SchedulerUnreachable,
     /// The scheduler crashes and restarts, or is paused for a while.
     SchedulerRestart,
@@ -103,7 +103,8 @@ impl FaultKind {
         Self::DoubleMessage,
     ];
 
-    /// Faults for raw Raft groups, in addition to [`Self::BASIC`] and [`Self::HOST_FAULTS`].
+    /// Faults for raw Raft groups (peers without the store layer), in addition to [`Self::BASIC`]
+    /// and [`Self::HOST_FAULTS`].
     pub const GROUP_FAULTS: [Self; 10] = [
         Self::LinkPlan,
         Self::Bandwidth,

@@ -2,7 +2,7 @@
 //!
 //! * [`soak::run`] is the entry point. It runs and checks one seed (`docs/internals/soak.md`).
 //! * [`mod@shrink`] reduces a failing run to a few steps.
-//! * [`random_config`] and [`draw_plan`] derive a cluster and its faults from a seed.
+//! * [`random_config`] and [`random_script`] derive a cluster and its faults from a seed.
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
 //! * [`golden`] and [`fresh`] define runs whose hashes must be identical on every platform.
 //!
@@ -20,5 +20,5 @@ pub mod shrink;
 pub mod soak;
 
 pub use fault::FaultKind;
-pub use plan::{FaultTiming, draw_plan};
-pub use runs::{effective_faults, end_hashes, random_config, run, run_hash};
+pub use plan::{FaultTiming, random_script};
+pub use runs::{effective_faults, end_hashes, random_config, run_hash, run_hash_and_last_event};

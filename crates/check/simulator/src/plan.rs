@@ -48,7 +48,7 @@ const THREE_GROUPS_PERMILLE: u64 = 300;
 /// Every fault starts before `until` and is reverted, possibly after `until`. Only corrupted and
 /// wiped disks are permanent, and a quorum always keeps its disks.
 #[must_use]
-pub fn draw_plan(
+pub fn random_script(
     seed: u64,
     settings: &Settings,
     until: VirtualTime,
@@ -85,7 +85,8 @@ fn max_lost_stores(settings: &Settings) -> u64 {
 
 struct Planner<'a> {
     rng: Rng,
-    /// A separate RNG, so that three-way partitions do not change the rest of the plan.
+    /// The RNG for three-way partitions. It is separate so that they do not affect the other random
+    /// choices of the plan.
     third_group: Rng,
     settings: &'a Settings,
     timing: FaultTiming,
@@ -108,9 +109,9 @@ impl Planner<'_> {
                 self.schedule_action(at, Action::Partition { groups });
                 self.schedule_action(end, Action::Heal);
             }
-            FaultKind::Loss => self.set_temporarily("loss_permille", 300, at, end),
-            FaultKind::Duplicate => self.set_temporarily("duplicate_permille", 400, at, end),
-            FaultKind::Reorder => self.set_temporarily("reorder_permille", 400, at, end),
+            FaultKind::Loss => self.override_setting("loss_permille", 300, at, end),
+            FaultKind::Duplicate => self.override_setting("duplicate_permille", 400, at, end),
+            FaultKind::Reorder => self.override_setting("reorder_permille", 400, at, end),
             FaultKind::Latency => self.raise_max_latency("latency_ms", at, end),
             FaultKind::Disk => self.raise_max_latency("disk_ms", at, end),
             FaultKind::OneWay => {
@@ -129,8 +130,8 @@ impl Planner<'_> {
                     self.schedule_action(at, Action::FillDisk { store, full });
                 }
             }
-            FaultKind::CorruptRow => self.lose_disk(at, true),
-            FaultKind::Wipe => self.lose_disk(at, false),
+            FaultKind::CorruptRow => self.corrupt_or_wipe_disk(at, true),
+            FaultKind::Wipe => self.corrupt_or_wipe_disk(at, false),
             FaultKind::CrashBeforeWrite => self.crash_at_point(at, CrashPoint::BeforeWrite),
             FaultKind::CrashAfterWrite => self.crash_at_point(at, CrashPoint::AfterWrite),
             FaultKind::CrashAfterMessages => self.crash_at_point(at, CrashPoint::AfterMessages),
@@ -146,7 +147,7 @@ impl Planner<'_> {
                 };
                 self.override_link(plan, at, end);
             }
-            FaultKind::Bandwidth => self.set_temporarily("bytes_per_ms", 40, at, end),
+            FaultKind::Bandwidth => self.override_setting("bytes_per_ms", 40, at, end),
             FaultKind::StoreSnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
             FaultKind::SplitCrash => self.crash_at_point(at, CrashPoint::BetweenSplitSteps),
             FaultKind::SchedulerUnreachable => {
@@ -154,7 +155,8 @@ impl Planner<'_> {
                 self.block_links(ways, at, end);
             }
             FaultKind::SchedulerRestart => self.stop_scheduler(at, end),
-            // These faults are not scripted: they come from the host or target in-flight messages.
+            // These faults cannot be planned in advance. They are injected during the run, either
+            // by the simulated host or into individual in-flight messages.
             FaultKind::HoldMessage
             | FaultKind::DropMessage
             | FaultKind::DelayMessage
@@ -226,7 +228,7 @@ impl Planner<'_> {
 
     /// Corrupts or wipes a disk in the last third of the run. A wiped store rejoins with a new ID,
     /// so other planned faults do not target it.
-    fn lose_disk(&mut self, at: VirtualTime, is_corrupted: bool) {
+    fn corrupt_or_wipe_disk(&mut self, at: VirtualTime, is_corrupted: bool) {
         let at = self.until.get() - self.until.since(at) / 3;
         let at = VirtualTime::new(at / US_PER_MS * US_PER_MS);
         let (store, nth) = (self.random_store(), self.rng.below(1_000));
@@ -297,7 +299,7 @@ impl Planner<'_> {
         }
     }
 
-    /// Picks the links to the scheduler, from it, or both.
+    /// Picks the one-way links to block: those to the scheduler, those from it, or both.
     fn random_scheduler_links(&mut self) -> Vec<(StoreId, StoreId)> {
         let scheduler = StoreId::SCHEDULER;
         let (to_scheduler, from_scheduler) = match self.rng.below(3) {
@@ -325,7 +327,7 @@ impl Planner<'_> {
         }
     }
 
-    fn set_temporarily(&mut self, name: &str, max: u64, at: VirtualTime, end: VirtualTime) {
+    fn override_setting(&mut self, name: &str, max: u64, at: VirtualTime, end: VirtualTime) {
         let set = |value| Action::Set {
             name: name.to_owned(),
             value,
@@ -371,7 +373,7 @@ mod tests {
                 interval_ms: (20, 200),
                 ..FaultTiming::DEFAULT
             };
-            let plan = draw_plan(seed, &settings, until, FaultKind::VARIANTS, timing);
+            let plan = random_script(seed, &settings, until, FaultKind::VARIANTS, timing);
             (settings, plan)
         })
     }

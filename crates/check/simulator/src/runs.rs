@@ -13,7 +13,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{FaultKind, FaultTiming, draw_plan};
+use crate::{FaultKind, FaultTiming, random_script};
 
 /// Derives a configuration from a seed: cluster size, timing, clients, and faults until `until`.
 /// Each seed enables a random subset of the fault kinds (swarm testing).
@@ -48,7 +48,7 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
                 ..WorkloadPlan::default()
             }),
         },
-        script: draw_plan(seed, &settings, until, &kinds, FaultTiming::DEFAULT),
+        script: random_script(seed, &settings, until, &kinds, FaultTiming::DEFAULT),
         host: HostConfig::new(seed),
     }
 }
@@ -98,12 +98,12 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
 /// across builds and platforms.
 #[must_use]
 pub fn run_hash(seed: u64, virtual_seconds: u64) -> u64 {
-    run(seed, virtual_seconds).0
+    run_hash_and_last_event(seed, virtual_seconds).0
 }
 
-/// Like [`run_hash`], but also returns the ID of the last event.
+/// Runs a seed like [`run_hash`], and returns the run hash and the ID of the last event.
 #[must_use]
-pub fn run(seed: u64, virtual_seconds: u64) -> (u64, EventId) {
+pub fn run_hash_and_last_event(seed: u64, virtual_seconds: u64) -> (u64, EventId) {
     let simulation = simulate(seed, virtual_seconds);
     let conductor = simulation.conductor();
     (conductor.run_hash(), conductor.event())

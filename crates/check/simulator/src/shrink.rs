@@ -21,8 +21,8 @@ pub struct Reproduction {
     pub seed: u64,
     pub stores: u64,
     pub steps: Vec<Step>,
-    /// How long the run continues after the last step, in microseconds. With zero, the events that
-    /// are due at that instant are still handled; with `None`, they are not.
+    /// How long the run continues after the last step, in microseconds. `Some(0)` still handles the
+    /// events that are due at that instant, whereas `None` ends the run immediately.
     pub rest_us: Option<u64>,
 }
 
@@ -67,10 +67,12 @@ const ALTERNATE_SEEDS: u64 = 24;
 /// Maximum number of consecutive unsuccessful attempts to remove random steps.
 const MAX_FAILED_TRIES: u32 = 60;
 
-/// Shrinks `start`. `fails` runs a candidate and returns the number of events until the run
-/// failed in the expected way, or `None` if it did not. It is called at most `budget` times.
+/// Shrinks the failing run `start`. The callback `fails` runs a candidate and returns the number of
+/// events until the run failed in the expected way, or `None` if it did not. It is called at most
+/// `budget` times.
 ///
-/// Returns `None` if `start` fails neither with its own seed nor with any of the next few seeds.
+/// Returns `None` if the failure cannot be reproduced with the seed of `start` or the next few
+/// seeds.
 pub fn shrink(
     start: Reproduction,
     budget: u32,
@@ -288,7 +290,8 @@ fn uses_only_stores(step: &Step, stores: u64) -> bool {
             Action::Partition { groups } => groups.iter().flatten().all(exists),
             Action::Block { ways } => ways.iter().all(|(from, to)| exists(from) && exists(to)),
             Action::Submit { via, .. } => via.as_ref().is_none_or(exists),
-            // Other actions on a missing store are refused and change nothing.
+            // Other actions are safe to keep, because the cluster rejects them if their store does
+            // not exist.
             _ => true,
         },
     }
@@ -345,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn shrink_respects_budget_and_skips_passing_run() {
+    fn shrink_respects_budget_and_returns_none_for_passing_run() {
         let start = sample_run(100, &[13, 57, 90]);
         let mut tries = 0;
         let shrunk = shrink(start.clone(), 50, |run| {

@@ -1,5 +1,6 @@
-//! Tests that commit-derived seeds produce the same hashes in two native runs. The hashes are
-//! written to `target/fresh-seeds.txt` for the WebAssembly tests to compare against.
+//! Tests that seeds derived from the Git commit hash produce the same run hashes in two native
+//! runs. The hashes are written to `target/fresh-seeds.txt` for the WebAssembly tests to compare
+//! against.
 
 // Tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -8,7 +9,7 @@ use std::process::Command;
 
 use simulator::fresh;
 
-/// Derives a seed from the commit hash. Set `FRESH_SEED=n` to reproduce a run.
+/// Derives a seed from the Git commit hash. Set `FRESH_SEED=n` to reproduce a run.
 fn first_seed() -> u64 {
     let from_env = std::env::var("FRESH_SEED").ok();
     if let Some(seed) = from_env.and_then(|seed| seed.parse().ok()) {

@@ -14,11 +14,10 @@ use types::{action::Action, workload::Workload};
 #[global_allocator]
 static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
-/// Interval at which the replay catches up.
+/// How often the replay is advanced to the end of the live run, in virtual seconds.
 const REPLAY_INTERVAL_SECONDS: u64 = 5;
 
-/// Returns the number of bytes currently allocated.
-fn allocated() -> usize {
+fn allocated_bytes() -> usize {
     let stats = ALLOCATOR.stats();
     stats.bytes_allocated - stats.bytes_deallocated
 }
@@ -47,7 +46,7 @@ fn memory_is_bounded_under_sustained_writes() {
             ..=120 => &mut early,
             _ => &mut late,
         };
-        *peak = allocated().max(*peak);
+        *peak = allocated_bytes().max(*peak);
     }
     let done = sim.conductor_mut().frame().load.done;
     assert!((29_000..31_000).contains(&done), "{done}");

@@ -17,7 +17,7 @@ use types::{
 };
 
 /// The number of finished requests retained for display.
-const FINISHED_RETAINED: usize = 16;
+const MAX_FINISHED_REQUESTS: usize = 16;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AdminTracker {
@@ -54,7 +54,7 @@ impl AdminTracker {
             .iter()
             .filter(|request| is_finished(request))
             .count();
-        let mut surplus = finished.saturating_sub(FINISHED_RETAINED);
+        let mut surplus = finished.saturating_sub(MAX_FINISHED_REQUESTS);
         self.requests.retain(|request| {
             let is_dropped = surplus > 0 && is_finished(request);
             surplus -= usize::from(is_dropped);
@@ -103,7 +103,8 @@ impl AdminTracker {
         }
     }
 
-    /// Handles a response. `newest` looks up the newest known version of the request's region.
+    /// Handles the reply that accepts or rejects a request. `newest` looks up the newest known
+    /// version of the request's region.
     pub(crate) fn on_reply(
         &mut self,
         reply: AdminReply,
@@ -172,7 +173,8 @@ impl TrackedRequest {
 
     fn finish(&mut self, state: AdminState, now: VirtualTime) {
         let is_repeat = matches!(state, AdminState::Failed(_)) && now >= self.deadline();
-        // A request that was reported as timed out is not reported as failed a second time.
+        // After the deadline, the request has already been reported as timed out. Keep that error
+        // instead of reporting a second failure.
         (self.operation.state, self.operation.updated_at) = if is_repeat {
             (self.state(now), self.deadline())
         } else {
@@ -180,7 +182,8 @@ impl TrackedRequest {
         };
     }
 
-    /// Returns the outcome established by a fact from `store`, if any.
+    /// Returns the request's final state if `fact`, reported by `store`, shows that the request has
+    /// completed or failed.
     fn outcome(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
         let before = self.accepted_in.as_ref()?;
         if fact.region != before.id {
@@ -208,8 +211,8 @@ impl TrackedRequest {
     }
 }
 
-/// Whether `region` shows the result of a split or a membership change that was accepted in the
-/// epoch `before`.
+/// Whether `region` and `members` show that the split or membership change in `action` has taken
+/// effect. `before` is the region's epoch when the request was accepted.
 fn is_change_done(
     action: &Action,
     before: RegionEpoch,
@@ -221,8 +224,8 @@ fn is_change_done(
     };
     let command = match action {
         Action::Admin { request, .. } => &request.command,
-        // Detect the split from the region itself, because the scheduler may respond only after a
-        // peer move that continues past the split.
+        // Detect the split from the region's epoch and end key. The scheduler's reply may come much
+        // later, because it can wait for a peer move that continues after the split.
         Action::Operator {
             request: OperatorRequest::Split { key, .. },
         } => return is_split_at(key),
@@ -250,8 +253,9 @@ fn is_change_done(
     }
 }
 
-/// Returns the outcome of a leader transfer, compaction or snapshot that a fact from `store`
-/// establishes. `is_target` indicates whether that store received the command.
+/// Returns the final state of a leader transfer, compaction or snapshot command, or `None` if
+/// `fact` does not determine it. `store` reported the fact, and `is_target` is true if the command
+/// was sent to that store.
 fn raft_outcome(
     command: &AdminCommand,
     region: &Region,
@@ -276,7 +280,8 @@ fn raft_outcome(
         ) => transferee.is_some_and(is_on_store),
         (_, RaftFact::TransferEnded { to, end }) if transferee == Some(*to) => {
             return Some(AdminState::Failed(match end {
-                // The transferee's election normally deposes the leader.
+                // This is not a failure: the old leader steps down when the transferee starts its
+                // election.
                 TransferEnd::Deposed => return None,
                 TransferEnd::TimedOut => AdminError::TimedOut,
                 TransferEnd::Canceled => AdminError::Canceled,

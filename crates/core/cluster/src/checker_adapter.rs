@@ -63,10 +63,10 @@ pub fn disk_changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use
             RowOp::Put(row) => record_put(row, &mut changes),
             RowOp::DeleteRange { from, to } => record_range_delete(from, to, &mut changes),
             RowOp::Delete(RowKey::RaftState { region }) => {
-                change_for(*region, &mut changes).hard_state = None;
+                region_change_mut(*region, &mut changes).hard_state = None;
             }
             RowOp::Delete(RowKey::ApplyState { region }) => {
-                let change = change_for(*region, &mut changes);
+                let change = region_change_mut(*region, &mut changes);
                 (change.applied, change.truncated) = (None, None);
             }
             RowOp::Delete(_) => {}
@@ -84,15 +84,16 @@ pub fn disk_changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use
 
 type Changes = SortedMap<RegionId, DiskChange>;
 
-fn change_for(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
+fn region_change_mut(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
     changes.entry(region).or_insert_with(|| DiskChange {
         region,
         ..DiskChange::default()
     })
 }
 
-/// Handles a range deletion. A range that reaches the end of a region's log deletes the entries
-/// starting at `from`. Any other range is a compaction, which the checker sees in `truncated`.
+/// Records a range deletion in `changes`. A range that extends to the end of a region's log deletes
+/// all entries starting at `from`. Any other range is a log compaction. It is ignored here, because
+/// the checker learns of compactions from the `truncated` field.
 fn record_range_delete(from: &RowKey, to: &RowKey, changes: &mut Changes) {
     let (RowKey::RaftLog { region, first }, RowKey::RaftLog { region: end, .. }) = (from, to)
     else {
@@ -100,11 +101,11 @@ fn record_range_delete(from: &RowKey, to: &RowKey, changes: &mut Changes) {
     };
     if end > region {
         truncate_log(*region, *first, changes);
-        change_for(*region, changes).replaces_log |= *first == LogIndex::ZERO;
+        region_change_mut(*region, changes).replaces_log |= *first == LogIndex::ZERO;
     }
 }
 
-/// The keys that a store's write changes.
+/// Returns the user keys that a store's disk write puts or deletes.
 #[must_use]
 pub fn data_change(write: &DiskWrite) -> DataChange {
     let mut change = DataChange::default();
@@ -138,7 +139,7 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
 }
 
 fn truncate_log(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChange {
-    let log = &mut change_for(region, changes).log;
+    let log = &mut region_change_mut(region, changes).log;
     let entries = Vec::new();
     let log = log.get_or_insert(LogChange { from, entries });
     log.from = log.from.min(from);
@@ -158,11 +159,11 @@ fn record_put(row: &Row, changes: &mut Changes) {
         }
         RowKey::RaftState { region } => {
             let state: RaftState = decode_row(row);
-            change_for(*region, changes).hard_state = Some(state.hard_state);
+            region_change_mut(*region, changes).hard_state = Some(state.hard_state);
         }
         RowKey::ApplyState { region } => {
             let state: ApplyState = decode_row(row);
-            let change = change_for(*region, changes);
+            let change = region_change_mut(*region, changes);
             change.applied = Some(state.applied);
             change.truncated = Some(state.truncated);
         }
@@ -173,7 +174,7 @@ fn record_put(row: &Row, changes: &mut Changes) {
                 region: metadata,
                 ..
             } = decode_row(row);
-            change_for(*region, changes).peer = Some(match state {
+            region_change_mut(*region, changes).peer = Some(match state {
                 PeerState::Tombstone { .. } => PeerOnDisk::Tombstone {
                     peer,
                     conf_ver: metadata.epoch.conf_ver,

@@ -43,7 +43,7 @@ use self::{
     search::{LeaderSearch, has_replied_recently, may_have_moved},
 };
 use crate::{
-    network::draw_client_latency,
+    network::sample_client_latency,
     queue::{Event, Key, Queue, after_ms},
     rng::Rng,
     slot::Slot,
@@ -56,7 +56,8 @@ const BACKOFF_STEP_MS: u64 = 20;
 const MAX_BACKOFF_MS: u64 = 200;
 /// The number of rejections after which the client stops following hints and probes for the leader.
 const REJECTIONS_PER_SEARCH: u32 = 6;
-/// How long a scan retries each additional region, in milliseconds (TinyKV's request timeout).
+/// How long a multi-region scan keeps retrying each region after the first, in milliseconds. The
+/// value is TinyKV's request timeout.
 const SCAN_REGION_TIMEOUT_MS: u64 = 5_000;
 
 /// The parts of the conductor that a client uses.
@@ -69,17 +70,18 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
-    /// `Some` once an open operation has ended. The inner value is the store that received its last
-    /// attempt, if any.
+    /// Set to `Some` by the client when an operation ends. The inner value is the store that
+    /// received the operation's last attempt, or `None` if it was never sent.
     pub(crate) ended: Option<Option<StoreId>>,
     /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
 }
 
 impl ClientContext<'_> {
-    /// Returns a number that is unique across segments. `nth` restarts at 1 in each segment,
-    /// because the previous counter may not have been saved if the tab crashed.
-    fn unique_number(&self, nth: u64) -> u64 {
+    /// Combines the counter value `nth` with the segment number, so that the result is unique
+    /// across reloads. Counters restart at 1 in each segment, because their last values may not
+    /// have been saved if the browser tab crashed.
+    fn unique_sequence_number(&self, nth: u64) -> u64 {
         (u64::from(self.segment) << 32) | nth
     }
 }
@@ -93,11 +95,12 @@ pub(crate) struct Client {
     last_reply_at: SortedMap<StoreId, VirtualTime>,
     requests: u64,
     last_operation: u64,
-    /// The last saved operation number from earlier segments. The actual number may have been
-    /// higher.
+    /// The last operation number that was saved before this segment. Higher numbers may have been
+    /// used but not saved.
     earlier_operations: u64,
     operations: SortedMap<OperationId, Operation>,
-    /// Unanswered attempts, including those of abandoned operations.
+    /// Maps each request that has no reply yet to its operation, even if that operation has timed
+    /// out.
     pub(crate) unanswered: SortedMap<RequestId, OperationId>,
     /// Generates operations automatically. `None` if a user or a test submits them.
     generator: Option<OperationGenerator>,
@@ -124,7 +127,8 @@ struct Operation {
     deadline: Option<Key>,
     retry: Option<Key>,
     rejections: u32,
-    /// The number of rejections that do not count toward the next leader search.
+    /// The value of `rejections` at the last leader search, plus later rejections that reported a
+    /// newer epoch. Only rejections beyond this number count toward the next search.
     rejections_at_search: u32,
 }
 
@@ -151,11 +155,12 @@ impl Operation {
 /// The state of a scan that spans multiple regions.
 #[derive(Debug, Clone, Serialize)]
 struct Scan {
-    /// The pairs read from earlier regions.
+    /// The key-value pairs read from earlier regions.
     found: Vec<(Bytes, Bytes)>,
     /// The command for the remaining range.
     rest: Command,
-    /// The time until which timeouts on the current region are retried. Reads are safe to repeat.
+    /// Until this time, the client retries the current region after a timeout. Retrying is safe,
+    /// because a scan only reads.
     until: VirtualTime,
 }
 
@@ -175,7 +180,8 @@ impl Operation {
         scan.map_or(&self.frame.command, |scan| &scan.rest)
     }
 
-    /// Returns the complete result, or `None` if a scan must continue in the next region.
+    /// Adds the result of one attempt to the operation. Returns the complete result, or `None` if
+    /// the operation is a scan that must continue in the next region.
     fn add_result(&mut self, result: CommandResult, now: VirtualTime) -> Option<CommandResult> {
         let CommandResult::Scan { pairs } = result else {
             return Some(result);
@@ -236,7 +242,8 @@ impl Client {
     /// Whether this client belongs to the user's workload and has no open operation.
     pub(crate) fn is_finished(&self) -> bool {
         let generator = self.generator.as_ref();
-        generator.is_some_and(OperationGenerator::is_user_workload) && self.first_open().is_none()
+        generator.is_some_and(OperationGenerator::is_user_workload)
+            && self.oldest_open_operation().is_none()
     }
 
     /// Starts recording this client's operations in the history. Workload clients always record.
@@ -271,7 +278,7 @@ impl Client {
         self.operations.values().map(|operation| &operation.frame)
     }
 
-    /// Allows an operation to be sent to any store instead of only the one in `via`.
+    /// Allows the operation to be sent to any store, even if it was submitted for a specific one.
     pub(crate) fn allow_any_store(&mut self, operation: OperationId) {
         if let Some(operation) = self.operations.get_mut(&operation) {
             operation.frame.via = None;
@@ -283,8 +290,8 @@ impl Client {
         Some(&self.operations.get(&operation)?.frame.state)
     }
 
-    /// Starts an operation. In a session, it is queued until the previous operation ends; a
-    /// previous operation that is past its deadline is ended immediately.
+    /// Starts an operation. With sessions, the operation is queued until the previous one ends. If
+    /// the previous one is already past its deadline, it ends immediately with an unknown result.
     pub(crate) fn submit(
         &mut self,
         command: Command,
@@ -303,7 +310,7 @@ impl Client {
             state: OperationState::Open,
         });
         self.operations.insert(id, operation);
-        match self.first_open().filter(|_| has_session(ctx)) {
+        match self.oldest_open_operation().filter(|_| has_session(ctx)) {
             Some((earlier, is_overdue)) if earlier != id => {
                 if is_overdue {
                     self.finish(earlier, OperationState::Unknown { since: ctx.now }, ctx);
@@ -315,9 +322,9 @@ impl Client {
         id
     }
 
-    /// The first open operation, and whether its deadline has passed. A session sends only this
-    /// one.
-    fn first_open(&self) -> Option<(OperationId, bool)> {
+    /// Returns the oldest open operation, and whether its deadline has passed. With sessions, this
+    /// is the only operation that the client may send.
+    fn oldest_open_operation(&self) -> Option<(OperationId, bool)> {
         let mut all = self.operations.iter();
         let (id, first) = all.find(|(_, operation)| operation.is_open())?;
         Some((*id, first.is_overdue))
@@ -350,15 +357,15 @@ impl Client {
         let request = Request {
             id: RequestId {
                 client: self.id,
-                seq: ctx.unique_number(self.requests),
+                seq: ctx.unique_sequence_number(self.requests),
             },
             region: cached.region.id,
             epoch: cached.region.epoch,
             command: operation.command().clone(),
-            // Stores require increasing sequence numbers, but the saved number may be too low. Each
-            // segment therefore counts from 1 within its own range.
+            // Stores require increasing sequence numbers, but the last number used before a reload
+            // may not have been saved. Each segment therefore has its own range.
             session: has_session(ctx)
-                .then(|| ctx.unique_number(id.get() - self.earlier_operations)),
+                .then(|| ctx.unique_sequence_number(id.get() - self.earlier_operations)),
         };
         operation.frame.asked = Some(store);
         operation.frame.sendings += 1;
@@ -377,7 +384,7 @@ impl Client {
             self.unanswered.retain(|_, operation| *operation != id);
         }
         self.unanswered.insert(request.id, id);
-        let latency = draw_client_latency(ctx.settings, ctx.rng);
+        let latency = sample_client_latency(ctx.settings, ctx.rng);
         let due = after_ms(ctx.now, latency);
         let request = Box::new(request);
         ctx.queue.push(due, Event::Request { store, request });
@@ -415,8 +422,8 @@ impl Client {
         }
     }
 
-    /// Reads the next region of a scan with a fresh deadline. Does nothing if the scan was
-    /// abandoned.
+    /// Reads the next region of a scan with a fresh deadline. Does nothing if the scan has already
+    /// ended.
     fn continue_scan(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -517,7 +524,8 @@ impl Client {
         }
     }
 
-    /// Handles an operation's deadline. Scans and session operations may continue; others end.
+    /// Handles the expiry of an operation's deadline. A multi-region scan or a session operation
+    /// may get a new deadline. Any other operation ends as unknown or never sent.
     pub(crate) fn on_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -535,7 +543,8 @@ impl Client {
         let may_take_effect = is_undetermined || self.unanswered.values().any(|open| *open == id);
         let mut later = self.operations.range((Excluded(id), Unbounded));
         let has_queued_next = has_session(ctx) && later.any(|(_, operation)| operation.is_open());
-        // During a leader search, no store has rejected the operation yet.
+        // A leader search in progress also keeps a session operation open, because the operation
+        // may still succeed once the leader is found.
         let is_undecided = may_take_effect || is_searching;
         if (is_scanning || has_session(ctx) && is_undecided) && !has_queued_next {
             if let Some(operation) = self.operations.get_mut(&id) {
@@ -600,10 +609,10 @@ impl Client {
         self.requests += 1;
         let id = RequestId {
             client: self.id,
-            seq: ctx.unique_number(self.requests),
+            seq: ctx.unique_sequence_number(self.requests),
         };
         let request = RouteRequest { id, key };
-        let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
+        let due = after_ms(ctx.now, sample_client_latency(ctx.settings, ctx.rng));
         let request = Box::new(request);
         ctx.queue.push(due, Event::FindRoute { request });
     }
@@ -641,8 +650,8 @@ impl Client {
         }
     }
 
-    /// Sets an operation's result; an unknown result may still be resolved later. A session then
-    /// sends its next operation.
+    /// Ends an operation with `state`. A late reply may still replace an unknown result. With
+    /// sessions, the client then sends its next queued operation.
     fn finish(&mut self, id: OperationId, state: OperationState, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -671,11 +680,15 @@ impl Client {
                 state,
             });
         }
-        let is_closed_loop = |generator: &OperationGenerator| generator.max_open().is_none();
+        let is_closed_loop =
+            |generator: &OperationGenerator| generator.max_open_operations().is_none();
         if was_open && self.generator.as_ref().is_some_and(is_closed_loop) {
             self.schedule_next_operation(ctx);
         }
-        if let Some((next, _)) = self.first_open().filter(|_| was_open && has_session(ctx)) {
+        if let Some((next, _)) = self
+            .oldest_open_operation()
+            .filter(|_| was_open && has_session(ctx))
+        {
             self.send_with_deadline(next, ctx);
         }
         self.evict_finished();
@@ -684,7 +697,7 @@ impl Client {
     /// Schedules the next operation after a random delay, if the client belongs to a workload.
     pub(crate) fn schedule_next_operation(&mut self, ctx: &mut ClientContext<'_>) {
         if let Some(generator) = &mut self.generator {
-            let due = after_ms(ctx.now, generator.draw_think_time());
+            let due = after_ms(ctx.now, generator.next_think_time_ms());
             ctx.queue
                 .push(due, Event::NextOperation { client: self.id });
         }
@@ -696,8 +709,8 @@ impl Client {
         let Some(generator) = generator.filter(|generator| !generator.is_done(ctx.now)) else {
             return;
         };
-        let command = generator.draw_command(self.id, event);
-        if let Some(open_max) = generator.max_open() {
+        let command = generator.generate_command(self.id, event);
+        if let Some(open_max) = generator.max_open_operations() {
             self.schedule_next_operation(ctx);
             let states = self
                 .operations
@@ -734,8 +747,8 @@ impl Client {
     }
 }
 
-/// Returns the remainder of a scan after a region that ends at `region_end` returned `found` pairs,
-/// or `None` if the scan is complete.
+/// Returns the command that continues `scan` in the next region, or `None` if the scan is complete.
+/// The region just read ends at `region_end` and returned `found` key-value pairs.
 fn remaining_scan(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
     let Command::Scan { cf, end, limit, .. } = scan else {
         return None;

@@ -68,8 +68,10 @@ pub struct ClusterConfig {
     pub workload: Option<WorkloadPlan>,
 }
 
-/// Drives one cluster. [`Conductor::state_hash`] covers its serialized form, so every field that
-/// affects the run is serialized and all others are skipped.
+/// The event loop of one simulated cluster.
+///
+/// [`Conductor::state_hash`] hashes the serialized form of this struct. Every field that affects
+/// the run must therefore be serialized, and all others must be skipped.
 #[derive(Debug, Clone, Serialize)]
 pub struct Conductor {
     settings: Settings,
@@ -91,8 +93,8 @@ pub struct Conductor {
     #[serde(skip_serializing_if = "Option::is_none")]
     client_loss: Option<ClientLoss>,
     round: Option<OpenRound>,
-    /// Writes that the host has completed ahead of their simulated completion time. Excluded from
-    /// the state, because the run must not depend on the host's speed.
+    /// Writes that the host has completed ahead of their simulated completion time. They are
+    /// excluded from the state hash, because the run must not depend on the host's speed.
     #[serde(skip)]
     completed_writes: SortedSet<(StoreId, Cycle)>,
     #[serde(skip)]
@@ -247,16 +249,16 @@ impl Conductor {
             let (seed, segment) = (self.settings.seed, self.event.segment);
             let generator = OperationGenerator::new(plan, keys.clone(), seed, segment, id);
             let mut client = Client::new(id, self.region.clone(), Some(generator));
-            // Operation IDs must be unique, but workload clients' IDs are not saved, so each
-            // segment gets its own range.
+            // Operation IDs must be unique across reloads, but a workload client's last operation
+            // ID is not saved. Each segment therefore gets its own range.
             client.restore(Vec::new(), u64::from(segment - 1) << 32, self.now);
             self.clients.insert(id, client);
             self.with_client(id, Client::schedule_next_operation);
         }
     }
 
-    /// Returns the initial effects, which load the stores. The clock does not start until they are
-    /// loaded.
+    /// Takes the initial effects, which tell the host to load each store's disk. Virtual time does
+    /// not advance until the disks are loaded.
     pub fn take_initial_effects(&mut self) -> Vec<HostEffect> {
         self.take_effects()
     }
@@ -267,8 +269,8 @@ impl Conductor {
         std::mem::take(&mut self.effects)
     }
 
-    /// Returns the state that [`Conductor::resume`] needs. It is small, so save it after every
-    /// action and a few times per second to minimize lost virtual time.
+    /// Returns the state that [`Conductor::resume`] needs. The state is small, so save it after
+    /// every action and a few times per second. Virtual time since the last save is lost on reload.
     #[must_use]
     pub fn saved(&self) -> SavedCluster {
         let store = |slot: &Slot| SavedStore {
@@ -306,11 +308,11 @@ impl Conductor {
     }
 
     /// Returns an empty output buffer, reusing a pooled allocation if possible.
-    pub fn take_buffer(&mut self) -> Box<Output> {
+    pub fn take_output_buffer(&mut self) -> Box<Output> {
         self.buffers.take_output()
     }
 
-    /// Returns a closed round's buffers to the pool.
+    /// Puts the buffers of a finished round back into the pool for reuse.
     pub fn recycle_round(&mut self, round: Round) {
         self.buffers.recycle_round(round);
     }
@@ -352,14 +354,14 @@ impl Conductor {
         &self.settings
     }
 
-    /// The region that an empty disk starts with.
+    /// The cluster's initial region, from which a store with an empty disk bootstraps.
     #[must_use]
     pub const fn region(&self) -> &Region {
         &self.region
     }
 
-    /// The running stores, excluding those whose output is overdue. A replay reaches the same state
-    /// in each of the returned stores.
+    /// Returns the running stores, except those whose output is overdue. The state of such a store
+    /// depends on the host's timing, so a replay may not reproduce it.
     #[must_use]
     pub fn running_stores(&self) -> Vec<(StoreId, Incarnation)> {
         let running = |slot: &&Slot| slot.state == ProcessState::Up && slot.late.is_none();
@@ -367,15 +369,16 @@ impl Conductor {
         slots.map(|slot| (slot.id, slot.incarnation)).collect()
     }
 
-    /// Starts recording the UI client's operations in the history, which cannot be checked without
-    /// that client's writes. Call [`Conductor::take_history`] regularly to keep the history below
-    /// its size limit.
-    pub fn record_ui_client(&mut self) {
+    /// Starts recording the UI client's operations in the history. Without that client's writes,
+    /// the history cannot be checked for linearizability. Call [`Conductor::take_history`]
+    /// regularly to keep the history below its size limit.
+    pub fn enable_ui_client_history(&mut self) {
         let Some(ui_client) = self.clients.get_mut(&UI_CLIENT) else {
             return;
         };
         ui_client.enable_history();
-        // Operations of earlier segments may still take effect.
+        // Also record the operations from before a reload whose result is unknown, because they may
+        // still take effect.
         for operation in ui_client.operations() {
             if matches!(operation.state, OperationState::Unknown { .. }) {
                 let (client, id) = (UI_CLIENT, operation.id);
@@ -402,7 +405,7 @@ impl Conductor {
     }
 
     /// Takes the workload clients' history since the last call. See also
-    /// [`Conductor::record_ui_client`].
+    /// [`Conductor::enable_ui_client_history`].
     pub fn take_history(&mut self) -> History {
         std::mem::take(&mut self.history)
     }
@@ -424,7 +427,7 @@ impl Conductor {
         self.counter.fault_counts
     }
 
-    /// Takes the bytes recorded since the last call, or nothing while a round is open.
+    /// Takes the bytes recorded since the last call. Returns an empty vector while a round is open.
     /// Concatenating the chunks of all segments yields the recording.
     pub fn take_chunk(&mut self) -> Vec<u8> {
         let checkpoint = Checkpoint {
@@ -584,7 +587,7 @@ impl Conductor {
     }
 }
 
-/// The region that covers all keys. Peer n is on store n.
+/// Returns the initial region, which covers all keys. Each peer has the same ID as its store.
 fn first_region(settings: &Settings) -> Region {
     let peer = |id| PeerMeta {
         id: PeerId::new(id),

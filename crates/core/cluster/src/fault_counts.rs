@@ -48,11 +48,11 @@ pub struct FaultCounts {
 #[derive(Debug, Clone)]
 pub(crate) struct FaultCounter {
     baseline: Settings,
-    /// The most recently sent message that has been delivered, per link and lane.
+    /// The highest ID among the delivered messages, per link and lane. Used to detect reordering.
     newest: SortedMap<(StoreId, StoreId, (bool, bool)), OutputId>,
     /// Messages that the user changed or duplicated. Their delays do not count as network faults.
     excluded: SortedSet<MessageKey>,
-    /// The newest operation of each session that reached a store.
+    /// The highest session sequence number that has reached a store, per client.
     sessions: SortedMap<ClientId, u64>,
     pub(crate) fault_counts: FaultCounts,
 }
@@ -69,7 +69,7 @@ impl FaultCounter {
         }
     }
 
-    /// Counts a message that was just sent.
+    /// Counts a newly sent message as slow if its latency exceeds the baseline maximum.
     pub(crate) fn on_sent(&mut self, frame: &MessageFrame, now: VirtualTime, settings: &Settings) {
         let max_latency_ms = self.baseline.latency_ms_max;
         if settings.latency_ms_max > max_latency_ms
@@ -88,12 +88,12 @@ impl FaultCounter {
         }
     }
 
-    /// Excludes a message that the user changed or duplicated.
+    /// Excludes a message from the fault counts, because the user changed or duplicated it.
     pub(crate) fn exclude(&mut self, key: MessageKey) {
         self.excluded.insert(key);
     }
 
-    /// Counts a message that reached its receiver.
+    /// Counts a delivered message if it is a duplicate or arrived out of order.
     pub(crate) fn on_arrived(&mut self, frame: &MessageFrame) {
         if self.excluded.remove(&(frame.id, frame.duplicate)) {
             return;
@@ -111,7 +111,8 @@ impl FaultCounter {
         *newest = frame.id.max(*newest);
     }
 
-    /// Counts a client's request that reached a store.
+    /// Counts a client request as a repeat if its session sequence number has already reached a
+    /// store.
     pub(crate) fn on_request(&mut self, request: &Request) {
         if let Some(seq) = request.session {
             let newest = self.sessions.entry(request.id.client).or_default();
@@ -120,7 +121,8 @@ impl FaultCounter {
         }
     }
 
-    /// Counts a write of Raft state as slow if its duration, `us` microseconds, is unusually long.
+    /// Counts a write of Raft state as slow if its duration, `us` microseconds, exceeds the
+    /// baseline maximum.
     pub(crate) fn on_write(&mut self, write: &DiskWrite, us: u64) {
         if us > self.baseline.disk_ms_max * US_PER_MS && has_raft_state(write) {
             self.fault_counts.slow_writes += 1;
@@ -146,8 +148,8 @@ pub(crate) fn writes_entries(write: &DiskWrite) -> bool {
     write.ops.iter().any(is_entry)
 }
 
-/// Whether a write replaces a whole log with a snapshot. A write that only deletes a log has no
-/// applied index.
+/// Whether a write installs a snapshot: it deletes a region's whole log and stores a new applied
+/// index. Removing a peer also deletes the log, but stores no applied index.
 #[must_use]
 pub(crate) fn installs_snapshot(write: &DiskWrite) -> bool {
     let has_applied_index = |target: RegionId| {
@@ -187,7 +189,7 @@ mod tests {
         RowOp::Put(Row { key, value })
     }
 
-    fn write(ops: Vec<RowOp>) -> DiskWrite {
+    fn disk_write(ops: Vec<RowOp>) -> DiskWrite {
         let cycle = Cycle::new(1);
         DiskWrite { cycle, ops }
     }
@@ -201,11 +203,11 @@ mod tests {
     fn only_entries_votes_and_snapshots_are_raft_state() {
         let put_for = |make: fn(RegionId) -> RowKey| put(make(REGION));
         let applied = || put_for(|region| RowKey::ApplyState { region });
-        let entries = write(vec![put(log_start_key(REGION))]);
-        let vote = write(vec![put_for(|region| RowKey::RaftState { region })]);
+        let entries = disk_write(vec![put(log_start_key(REGION))]);
+        let vote = disk_write(vec![put_for(|region| RowKey::RaftState { region })]);
         assert!(has_raft_state(&entries) && has_raft_state(&vote));
         // These two rows are not Raft state, because they can be rebuilt from the log.
-        assert!(!has_raft_state(&write(vec![
+        assert!(!has_raft_state(&disk_write(vec![
             applied(),
             put(RowKey::LastCycle)
         ])));
@@ -213,9 +215,9 @@ mod tests {
             from: log_start_key(REGION),
             to: log_start_key(REGION.next()),
         };
-        let snapshot = write(vec![delete_log(), applied()]);
+        let snapshot = disk_write(vec![delete_log(), applied()]);
         assert!(has_raft_state(&snapshot) && installs_snapshot(&snapshot));
         // A removed peer deletes its log and has no snapshot.
-        assert!(!has_raft_state(&write(vec![delete_log()])));
+        assert!(!has_raft_state(&disk_write(vec![delete_log()])));
     }
 }

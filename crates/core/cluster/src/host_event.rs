@@ -16,7 +16,7 @@ use types::{
 pub struct Observed {
     pub store: StoreId,
     pub at: VirtualTime,
-    /// The conductor's event that the store was handling.
+    /// The ID of the simulation event that the store was handling.
     pub event: EventId,
     pub host_event: HostEvent,
 }

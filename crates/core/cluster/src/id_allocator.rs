@@ -1,7 +1,7 @@
 //! Allocates region and peer IDs in a cluster that has no scheduler.
 //!
-//! Every cluster has exactly one allocator: its scheduler, or else this one. Leaders send the same
-//! requests to either.
+//! A cluster with a scheduler gets its IDs from the scheduler instead. Leaders send the same
+//! requests in both cases.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -10,7 +10,7 @@ use types::{
 };
 
 /// The number of IDs skipped on reload, because the last allocations may not have been saved.
-const SKIPPED_ON_RESUME: u64 = 1_000;
+const IDS_SKIPPED_ON_RESUME: u64 = 1_000;
 
 /// The next unused region and peer IDs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,8 +31,8 @@ impl IdAllocator {
     /// Returns the allocator to use after a reload.
     pub(crate) const fn after_reload(self) -> Self {
         Self {
-            region: self.region.plus(SKIPPED_ON_RESUME),
-            peer: self.peer.plus(SKIPPED_ON_RESUME),
+            region: self.region.plus(IDS_SKIPPED_ON_RESUME),
+            peer: self.peer.plus(IDS_SKIPPED_ON_RESUME),
         }
     }
 

@@ -34,11 +34,12 @@ pub(crate) struct InvariantMonitor {
 /// A store's disk state, as inferred from its outputs.
 #[derive(Debug, Clone, Default)]
 struct Disk {
-    /// The newest write that the store started, or that its disk held when it was loaded.
+    /// The cycle of the store's newest write: the last one that it started, or the last one on its
+    /// disk at startup.
     last: Cycle,
     /// Writes that may not be durable yet, and their changes.
     pending: VecDeque<(Cycle, Vec<DiskChange>)>,
-    /// Whether the disk contains a write that appeared in no output.
+    /// Whether the disk contains a write that the monitor never saw in any of the store's outputs.
     has_unknown_write: bool,
 }
 

@@ -1,9 +1,10 @@
-//! The in-memory host: stores respond immediately, and a write is durable as soon as its output is
-//! delivered. A run on this host therefore depends only on the actions and their positions.
+//! The in-memory host. Stores respond immediately, and a write is durable as soon as the output
+//! that contains it is delivered. A run on this host therefore depends only on the user's actions
+//! and when they occur.
 //!
-//! Simulated clusters in the page and submission checking both use this host, so an unmodified
-//! submission always replays to the same hash. [`crate::sim`] injects delays and lost writes
-//! instead, and [`crate::replay`] takes them from a recording.
+//! The web app's simulated clusters and the submission checker both use this host, so an unmodified
+//! submission always replays to the same hash. In contrast, [`crate::sim`] injects delays and lost
+//! writes, and [`crate::replay`] reads them from a recording.
 
 use std::collections::VecDeque;
 
@@ -27,7 +28,7 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
     Loaded {
-        /// The last write on the disk.
+        /// The cycle number of the last write that is durable on the disk.
         cycle: Cycle,
         /// The disk contents, if [`HostEffect::Load`] requested them.
         image: Option<DiskImage>,
@@ -71,8 +72,8 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Creates a host from the machines and undelivered late outputs that a finished replay left
-    /// behind.
+    /// Creates a host that continues a run after its replay has finished. `machines` holds the
+    /// replay's stores and disks, and `late` holds the overdue outputs that are not yet delivered.
     pub(crate) fn take_over(
         setup: N::Setup,
         conductor: &mut Conductor,
@@ -85,7 +86,8 @@ impl<N: Node> MemoryHost<N> {
             let late = late.remove(&store);
             let machine = host.machine(store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
-                // Delivering the late output queues this write again.
+                // Remove the write from the queue, because delivering the late output will queue it
+                // again.
                 machine.unqueue_write(write.cycle);
             }
             match load {
@@ -140,10 +142,10 @@ impl<N: Node> MemoryHost<N> {
     /// Delivers a round's requests to the stores and queues their outputs.
     pub fn dispatch(&mut self, conductor: &mut Conductor, round: Round) {
         for delivery in &round.deliveries {
-            let (store, mut output) = (delivery.store, conductor.take_buffer());
+            let (store, mut output) = (delivery.store, conductor.take_output_buffer());
             let machine = self.machines.get_mut(&store);
             let machine = machine.expect("store was not loaded");
-            machine.run(&delivery.request, &self.setup, &mut output);
+            machine.handle_request(&delivery.request, &self.setup, &mut output);
             self.reports.push_back((store, Report::Output(output)));
         }
         conductor.recycle_round(round);
@@ -209,8 +211,8 @@ impl<N: Node> MemoryHost<N> {
 
 /// A blocking driver, for callers without an event loop.
 impl<N: Node> MemoryHost<N> {
-    /// Polls the conductor with `next` and dispatches the resulting round. Returns `false` if the
-    /// conductor is idle.
+    /// Calls `next` until the conductor opens a round, and dispatches that round to the stores.
+    /// Returns `false` if the conductor is idle.
     pub fn open_round(
         &mut self,
         conductor: &mut Conductor,
@@ -245,7 +247,7 @@ impl<N: Node> MemoryHost<N> {
     }
 
     /// Delivers the queued report of one store ahead of the others.
-    pub fn deliver_from(&mut self, conductor: &mut Conductor, store: StoreId) {
+    pub fn deliver_report_from(&mut self, conductor: &mut Conductor, store: StoreId) {
         let nth = self.reports.iter().position(|(from, _)| *from == store);
         if let Some((_, report)) = nth.and_then(|nth| self.reports.remove(nth)) {
             self.deliver(conductor, store, report);

@@ -26,7 +26,7 @@ use crate::{
     queue::{Flight, MessageKey, after_ms},
     rng::Rng,
 };
-use link::{Link, MAX_WAITING, draw_delay, draw_latency};
+use link::{Link, MAX_HELD_MESSAGES, sample_delay, sample_latency};
 pub(crate) use link::{is_chunk_response, is_short};
 
 /// A directed link: sender and receiver.
@@ -69,7 +69,7 @@ pub struct NetworkCounts {
     pub by_hand: u64,
 }
 
-/// The randomly drawn outcome for a message.
+/// The random decisions for one message: loss, latency, duplication and reordering.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct LinkOutcome {
     lost: bool,
@@ -82,13 +82,13 @@ struct LinkOutcome {
 }
 
 impl LinkOutcome {
-    /// Draws the outcome for one message. Always consumes the same number of random values, so
-    /// changing a setting does not shift the values drawn for later messages.
-    fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
+    /// Samples the outcome for one message. Always consumes the same number of random values, so
+    /// that changing a setting does not affect the values for later messages.
+    fn sample(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.chance(plan.loss_permille);
         let is_duplicated = rng.chance(plan.duplicate_permille);
-        let (first_ms, is_reordered) = draw_delay(plan, rng);
-        let (second_ms, _) = draw_delay(plan, rng);
+        let (first_ms, is_reordered) = sample_delay(plan, rng);
+        let (second_ms, _) = sample_delay(plan, rng);
         Self {
             lost,
             first_ms,
@@ -140,7 +140,7 @@ impl Network {
         self.blocked = link_ids.into_iter().collect();
     }
 
-    /// The links with their own settings, in ascending order.
+    /// Returns the links that have their own settings, sorted by sender and receiver.
     pub(crate) fn link_overrides(&self) -> Vec<LinkOverride> {
         let saved = |(&(from, to), &plan): (&LinkId, &LinkPlan)| LinkOverride { from, to, plan };
         self.plans.iter().map(saved).collect()
@@ -245,9 +245,9 @@ impl Network {
         let plan = self.plan(link_id, settings);
         let is_cut = self.is_cut(link_id.0, link_id.1);
         let draw_default =
-            || LinkOutcome::draw(&LinkPlan::from_settings(settings), &mut rng.clone());
+            || LinkOutcome::sample(&LinkPlan::from_settings(settings), &mut rng.clone());
         let default_outcome = self.plans.contains_key(&link_id).then(draw_default);
-        let outcome = LinkOutcome::draw(&plan, rng);
+        let outcome = LinkOutcome::sample(&plan, rng);
         let differs =
             default_outcome.is_some_and(|default_outcome| !outcome.is_equivalent(&default_outcome));
         self.counts.own_plan += u64::from(differs && !is_cut);
@@ -269,13 +269,13 @@ impl Network {
         let link = self.links.entry(link_id).or_default();
         let lane = link.select_lane(frame.kind, now);
         let sent_at = link.reserve_bandwidth(&message, (&plan, settings), now);
-        let sent_at = sent_at.filter(|_| !plan.clogged || link.waiting.len() < MAX_WAITING);
+        let sent_at = sent_at.filter(|_| !plan.clogged || link.waiting.len() < MAX_HELD_MESSAGES);
         let Some(sent_at) = sent_at else {
             return Sent::Lost(Box::new(frame), LossReason::Full);
         };
         frame.due = after_ms(sent_at, first_ms);
         if !is_reordered {
-            frame.due = link.due_in_order(lane, frame.kind, frame.due);
+            frame.due = link.reserve_arrival_time(lane, frame.kind, frame.due);
         }
         let copy = second_ms.map(|second_ms| {
             let frame = MessageFrame {
@@ -347,14 +347,14 @@ impl Network {
     pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<LinkId> {
         let is_faster = |(link_id, link): &(&LinkId, &Link)| {
             !self.is_clogged(link_id.0, link_id.1)
-                && link.is_faster(&self.plan(**link_id, settings), now)
+                && link.has_bandwidth_increased(&self.plan(**link_id, settings), now)
         };
         let faster = self.links.iter().filter(is_faster);
         faster.map(|(link_id, _)| *link_id).collect()
     }
 
-    /// Moves up arrival times after a link's bandwidth increases. `flights` must contain all of the
-    /// link's messages, in order.
+    /// Makes queued messages arrive earlier after a link's bandwidth increases. `flights` must
+    /// contain all of the link's messages, in order.
     pub(crate) fn reschedule(
         &mut self,
         link_id: LinkId,
@@ -402,10 +402,10 @@ impl Network {
     }
 }
 
-/// Draws a random latency between a client and a store, in milliseconds.
-pub(crate) fn draw_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
+/// Returns a random latency between a client and a store, in milliseconds.
+pub(crate) fn sample_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
     let (min, max) = (settings.latency_ms_min, settings.latency_ms_max);
-    draw_latency(min, max, settings.latency_shape, rng)
+    sample_latency(min, max, settings.latency_shape, rng)
 }
 
 fn message_frame(

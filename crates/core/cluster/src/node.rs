@@ -1,4 +1,5 @@
-//! The interface between nodes and their hosts, and an in-memory machine.
+//! The interface between a node and its host, and `Machine`, which pairs a node with an in-memory
+//! disk.
 
 use std::{
     fmt::Debug,
@@ -22,8 +23,8 @@ use types::{
 
 use crate::{progress_probe, round::StoreRequest};
 
-/// A state machine that boots from a disk and handles envelopes, such as a store or a peer of a raw
-/// Raft group. A clone must behave identically to the original.
+/// A state machine that boots from a disk and handles batches of inputs (envelopes), such as a
+/// store or a peer of a raw Raft group. A clone must behave identically to the original.
 pub trait Node: Clone + Serialize {
     /// Extra configuration passed to the node on every start, in addition to its [`BootConfig`]. It
     /// is not recorded, so a replay must supply the same value.
@@ -46,10 +47,11 @@ pub trait Node: Clone + Serialize {
 
     /// Reorganizes the node's data so that its clones share more memory. The node's logical state
     /// is unchanged.
-    fn shrink_copies(&mut self) {}
+    fn optimize_for_cloning(&mut self) {}
 
-    /// Calls `check` for each leader on this node, with its followers' progress (invariant R15).
-    fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressReport<'_>)) {}
+    /// Calls `check` for each leader on this node with the replication progress of its followers,
+    /// so that the caller can check invariant R15.
+    fn probe_progress(&self, _check: &mut dyn FnMut(ProgressReport<'_>)) {}
 
     /// Whether nodes with this setup support the injected bug `name`.
     fn supports_bug(_setup: &Self::Setup, _name: &str) -> bool {
@@ -133,7 +135,7 @@ impl Node for Server {
         }
     }
 
-    fn shrink_copies(&mut self) {
+    fn optimize_for_cloning(&mut self) {
         if let Self::Store(store) = self {
             store.optimize_for_cloning();
         }
@@ -204,7 +206,7 @@ pub(crate) struct Machine<N> {
 /// The conductor expected a write that the node has not requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct NoSuchWrite {
-    /// The last write on the disk.
+    /// The sequence number of the last write that reached the disk.
     pub(crate) last: Cycle,
 }
 
@@ -231,9 +233,9 @@ impl<N: Node> Machine<N> {
         &self.disk
     }
 
-    /// Lets clones of the node share more memory. See [`Node::shrink_copies`].
-    pub(crate) fn shrink_copies(&mut self) {
-        self.node.iter_mut().for_each(Node::shrink_copies);
+    /// Lets clones of the node share more memory. See [`Node::optimize_for_cloning`].
+    pub(crate) fn optimize_for_cloning(&mut self) {
+        self.node.iter_mut().for_each(Node::optimize_for_cloning);
     }
 
     pub(crate) fn queue_write(&mut self, write: Arc<DiskWrite>) {
@@ -259,32 +261,37 @@ impl<N: Node> Machine<N> {
         self.disk.corrupt_row(nth)
     }
 
-    /// Passes `request` to the node with [`call_node`]. The caller decides what happens to the
-    /// write in `output`.
-    pub(crate) fn run(&mut self, request: &StoreRequest, setup: &N::Setup, output: &mut Output) {
+    /// Passes `request` to the node with [`call_node`]. If `output` contains a disk write, the
+    /// caller must queue or discard it.
+    pub(crate) fn handle_request(
+        &mut self,
+        request: &StoreRequest,
+        setup: &N::Setup,
+        output: &mut Output,
+    ) {
         call_node(&mut self.node, request, setup, || self.disk.image(), output);
     }
 
-    /// Like [`Machine::run`], but also queues the write.
-    pub(crate) fn call(
+    /// Like [`Machine::handle_request`], but also queues the disk write in `output`, if any.
+    pub(crate) fn handle_and_queue_write(
         &mut self,
         request: &StoreRequest,
         setup: &N::Setup,
         mut output: Box<Output>,
     ) -> Box<Output> {
-        self.run(request, setup, &mut output);
+        self.handle_request(request, setup, &mut output);
         self.writing.extend(output.write.clone());
         output
     }
 
-    /// Like [`Machine::call`], but catches a panic and stops only this node.
-    pub(crate) fn call_catching_panic(
+    /// Like [`Machine::handle_and_queue_write`], but catches a panic and stops only this node.
+    pub(crate) fn handle_catching_panic(
         &mut self,
         request: &StoreRequest,
         setup: &N::Setup,
         output: Box<Output>,
     ) -> Box<Output> {
-        let call = AssertUnwindSafe(|| self.call(request, setup, output));
+        let call = AssertUnwindSafe(|| self.handle_and_queue_write(request, setup, output));
         panic::catch_unwind(call).unwrap_or_else(|payload| {
             self.node = None;
             let text = payload.downcast_ref::<String>().map(String::as_str);
@@ -297,7 +304,7 @@ impl<N: Node> Machine<N> {
         })
     }
 
-    /// Persists the writes up to `cycle`, passing each to `done`.
+    /// Persists the pending writes up to sequence number `cycle`, passing each to `done`.
     pub(crate) fn flush(
         &mut self,
         cycle: Cycle,

@@ -1,6 +1,6 @@
-//! The UI's view of the stores, derived from facts and completed writes.
+//! The UI's view of the stores, derived from their facts (trace events) and completed writes.
 //!
-//! It never affects the run and is excluded from the state hash.
+//! The view never affects the simulation and is excluded from the state hash.
 
 use std::collections::VecDeque;
 
@@ -31,7 +31,7 @@ const MAX_LOST_MESSAGES: usize = 1_024;
 /// The minimum number of a store's newest entries to retain. This is more than the UI shows,
 /// because a new leader may overwrite some. The list grows to twice this length before it is
 /// trimmed, to amortize the cost of shifting it.
-const ENTRIES_RETAINED: usize = 1_024;
+const MIN_RETAINED_ENTRIES: usize = 1_024;
 
 /// The view of the whole cluster.
 #[derive(Debug, Clone)]
@@ -48,11 +48,11 @@ pub(crate) struct Projection {
     arrived: VecDeque<MessageFrame>,
     facts: VecDeque<FactFrame>,
     /// Older facts, such as role changes, that were retained when `facts` overflowed. See
-    /// [`is_rare`].
+    /// [`is_rare_fact`].
     rare_facts: VecDeque<FactFrame>,
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
-    /// The event at which the run stops. `is_reached` records whether it has occurred.
+    /// The event at which the simulation pauses. `is_reached` records whether it has occurred.
     until: Option<Until>,
     is_reached: bool,
 }
@@ -69,7 +69,7 @@ struct RegionView {
     /// The voters during joint consensus.
     joint: Option<JointVoters>,
     /// The store that has just started with the newest version of the region. Its next
-    /// `ConfChanged` fact sets `joint`.
+    /// `ConfChanged` fact reports the membership on its disk, which updates `joint` and `learners`.
     loaded_by: Option<StoreId>,
 }
 
@@ -163,7 +163,8 @@ impl Projection {
         self.shown = region;
     }
 
-    /// The selected region, or the region with the lowest start key if it does not exist.
+    /// The view of the selected region. Falls back to the region with the lowest start key if the
+    /// selected one does not exist.
     fn shown_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
         chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
@@ -263,7 +264,7 @@ impl Projection {
     fn make_room_for_fact(&mut self) {
         while self.facts.len() + self.rare_facts.len() == MAX_FRAME_FACTS {
             let oldest = self.facts.pop_front();
-            if let Some(rare) = oldest.filter(|oldest| is_rare(&oldest.fact.body)) {
+            if let Some(rare) = oldest.filter(|oldest| is_rare_fact(&oldest.fact.body)) {
                 self.rare_facts.push_back(rare);
                 if self.rare_facts.len() <= MAX_FRAME_FACTS / 2 {
                     continue;
@@ -274,7 +275,8 @@ impl Projection {
         }
     }
 
-    /// The highest term and commit index in a region, for [`Occurrence::Fact`].
+    /// The highest term and commit index among the region's peers that the stop condition covers,
+    /// or zeros if there is no stop condition. Used for [`Occurrence::Fact`].
     fn max_term_and_commit(&self, region: RegionId) -> (Term, LogIndex) {
         let Some((until, view)) = self.until.zip(self.regions.get(&region)) else {
             return Default::default();
@@ -286,8 +288,8 @@ impl Projection {
         })
     }
 
-    /// Checks whether `event` meets the stop condition. Used for events that stores do not report
-    /// as facts, such as sending a message.
+    /// Marks the stop condition as reached if `event` meets it. Used for events that stores do not
+    /// report as facts, such as sending a message.
     pub(crate) fn check_stop_event(&mut self, event: Until) {
         let occurrence = Occurrence::Other(event);
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
@@ -309,7 +311,7 @@ impl Projection {
     }
 
     /// Records that a leader appended one of the UI client's operations to its log.
-    pub(crate) fn on_logged(&mut self, logged: LoggedOperation) {
+    pub(crate) fn on_operation_logged(&mut self, logged: LoggedOperation) {
         if self.logged.len() == MAX_FRAME_OPERATIONS {
             self.logged.pop_front();
         }
@@ -317,7 +319,7 @@ impl Projection {
     }
 
     /// The UI client's newest operations and their log positions.
-    pub(crate) fn newest_logged(&self) -> Vec<LoggedOperation> {
+    pub(crate) fn logged_operations(&self) -> Vec<LoggedOperation> {
         self.logged.iter().copied().collect()
     }
 
@@ -325,7 +327,7 @@ impl Projection {
     pub(crate) fn on_durable(&mut self, store: StoreId, at: VirtualTime) {
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
-        drop_expired(instants, at);
+        retain_last_second(instants, at);
     }
 
     pub(crate) fn on_arrived(&mut self, message: MessageFrame, at: VirtualTime) {
@@ -349,7 +351,7 @@ impl Projection {
     }
 
     /// The messages that arrived since the last call.
-    pub(crate) fn take_arrived(&mut self) -> Vec<MessageFrame> {
+    pub(crate) fn take_arrived_messages(&mut self) -> Vec<MessageFrame> {
         self.arrived.drain(..).collect()
     }
 
@@ -373,18 +375,18 @@ impl Projection {
         self.lost.iter().cloned().collect()
     }
 
-    /// Whether the buffer of facts or of arrived messages is half full, in which case the next
-    /// frame should be taken soon to avoid dropping any.
-    pub(crate) fn is_half_full(&self) -> bool {
+    /// Whether the buffer of facts or of arrived messages is half full, in which case the caller
+    /// should take the next frame soon, before the buffer overflows.
+    pub(crate) fn is_buffer_half_full(&self) -> bool {
         self.facts.len() >= MAX_FRAME_FACTS / 2 || self.arrived.len() >= MAX_FRAME_ARRIVALS / 2
     }
 
-    /// Whether a stop event is set.
+    /// Whether the simulation is set to pause at an event.
     pub(crate) const fn has_stop_event(&self) -> bool {
         self.until.is_some()
     }
 
-    /// Sets the event at which the run stops.
+    /// Sets the event at which the simulation pauses, or clears it if `until` is `None`.
     pub(crate) fn set_stop_event(&mut self, until: Option<Until>) {
         (self.until, self.is_reached) = (until, false);
     }
@@ -401,8 +403,8 @@ impl Projection {
         (facts, std::mem::take(&mut self.facts_skipped))
     }
 
-    /// Builds the frame for a store and its peer of the shown region. The caller fills in the
-    /// process state, incarnation and in-flight write.
+    /// Builds the UI state of a store, including its peer in the displayed region. The caller fills
+    /// in the process state, incarnation and in-flight write.
     pub(crate) fn store_frame(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
         let entry = self.shown_view().and_then(|view| view.peers.get(&store));
         let mut frame = entry.map_or_else(
@@ -411,11 +413,12 @@ impl Projection {
         );
         frame.members = entry.and_then(|entry| entry.members(&self.store_of));
         if let Some(instants) = self.durable_at.get_mut(&store) {
-            drop_expired(instants, now);
+            retain_last_second(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
         }
         for view in self.regions.values() {
-            // The first region has placeholders for stores that have not reported a peer.
+            // The initial region has a placeholder entry for each store that has not reported a
+            // peer. Do not count those.
             let entry = view.peers.get(&store);
             if let Some(entry) = entry.filter(|entry| entry.frame.peer.is_some()) {
                 frame.regions += 1;
@@ -444,8 +447,8 @@ impl Projection {
         self.rules.remove(&store);
     }
 
-    /// Clears the volatile state of a store whose process exited. Whether `open_write` survived is
-    /// known only after the store restarts.
+    /// Clears the volatile state of a store whose process exited. `open_write` is the write that
+    /// was in flight. Whether it reached the disk is known only after the store restarts.
     pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<Cycle>) {
         for view in self.regions.values_mut() {
             if let Some(entry) = view.peers.get_mut(&store) {
@@ -477,7 +480,7 @@ fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
     }
 }
 
-fn drop_expired(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
+fn retain_last_second(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
     while instants
         .front()
         .is_some_and(|at| now.since(*at) >= US_PER_SECOND)
@@ -488,7 +491,7 @@ fn drop_expired(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
 
 /// Whether a fact is rare enough to keep when the buffer overflows: it changes a role, a term, or
 /// the members or keys of a region.
-const fn is_rare(body: &FactBody) -> bool {
+const fn is_rare_fact(body: &FactBody) -> bool {
     matches!(
         body,
         FactBody::Started { .. }
@@ -694,8 +697,8 @@ fn compact_log(frame: &mut StoreFrame, to: LogPosition) {
 
 fn append_entries(frame: &mut StoreFrame, entries: &[EntryBrief]) {
     frame.entries.extend_from_slice(entries);
-    if frame.entries.len() > 2 * ENTRIES_RETAINED {
-        let surplus = frame.entries.len() - ENTRIES_RETAINED;
+    if frame.entries.len() > 2 * MIN_RETAINED_ENTRIES {
+        let surplus = frame.entries.len() - MIN_RETAINED_ENTRIES;
         frame.entries.drain(..surplus);
     }
     if let Some(last) = entries.last() {

@@ -15,7 +15,8 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-/// Rounds up to a whole millisecond. Aligning events this way lets many of them share a round.
+/// Rounds up to a whole millisecond. Events that are due in the same millisecond can then be
+/// processed in one batch (a round).
 pub(crate) const fn ceil_ms(at: VirtualTime) -> VirtualTime {
     VirtualTime::new(at.get().div_ceil(US_PER_MS) * US_PER_MS)
 }
@@ -63,7 +64,7 @@ pub(crate) enum Event {
     Resumed { store: StoreId },
     /// A write becomes durable.
     Durable { store: StoreId, cycle: Cycle },
-    /// A late store's output arrives.
+    /// The output of a store that missed its round's deadline arrives.
     LateOutput { store: StoreId, output: Box<Output> },
     /// A client's request reaches a store.
     Request {
@@ -108,7 +109,7 @@ pub(crate) enum Event {
     FindRoute { request: Box<RouteRequest> },
     /// The scheduler's reply to `FindRoute` reaches the client.
     Route { reply: Box<RouteReply> },
-    /// A request reaches the scheduler. `id` is `None` unless the user sent it.
+    /// An operator request reaches the scheduler. `id` is `None` unless the user sent it.
     Operator {
         id: Option<AdminId>,
         request: Box<OperatorRequest>,
@@ -206,7 +207,7 @@ impl Queue {
         self.events.remove(index.ok()?).map(|(_, event)| event)
     }
 
-    /// Removes the next event, if it is not after `last`.
+    /// Removes and returns the earliest event, unless its key is greater than `last`.
     pub(crate) fn pop_up_to(&mut self, last: Key) -> Option<(Key, Event)> {
         self.first().filter(|(key, _)| *key <= last)?;
         self.events.pop_front()
@@ -217,13 +218,13 @@ impl Queue {
     }
 
     /// The events up to and including `last`, in order.
-    pub(crate) fn up_to(&self, last: Key) -> impl Iterator<Item = &Event> {
+    pub(crate) fn events_up_to(&self, last: Key) -> impl Iterator<Item = &Event> {
         let events = self.events.iter().take_while(move |(key, _)| *key <= last);
         events.map(|(_, event)| event)
     }
 
     /// The key of the last event due at or before `due`.
-    pub(crate) fn last_at(&self, due: VirtualTime) -> Option<Key> {
+    pub(crate) fn last_key_due_by(&self, due: VirtualTime) -> Option<Key> {
         let events = self.events.iter().map(|(key, _)| *key);
         events.take_while(|key| key.due <= due).last()
     }
@@ -282,9 +283,12 @@ mod tests {
         queue.push(at, wake(2));
         queue.push(VirtualTime::new(6_000), wake(3));
         queue.push(at, wake(1));
-        let last = queue.last_at(at).expect("two events should be due");
-        assert_eq!(queue.up_to(last).collect::<Vec<_>>(), [&wake(2), &wake(1)]);
-        // An event pushed later sorts after them, even if it is due at the same instant.
+        let last = queue.last_key_due_by(at).expect("two events should be due");
+        assert_eq!(
+            queue.events_up_to(last).collect::<Vec<_>>(),
+            [&wake(2), &wake(1)]
+        );
+        // A newly pushed event sorts after the existing events that are due at the same instant.
         let late = queue.push(at, wake(4));
         let taken = std::iter::from_fn(|| queue.pop_up_to(last));
         let taken: Vec<Event> = taken.map(|(_, event)| event).collect();

@@ -10,8 +10,8 @@
 //! end of a segment may be missing, because a browser may close at any time.
 //!
 //! The engine version is always at the same position: after the header, the record count and the
-//! first record's variant tag. Every released page reads it from there (`www/versions.js`) to find
-//! the engine for a recording that it cannot decode.
+//! first record's variant tag. Every release of the web app reads it from there (`www/versions.js`)
+//! to find the engine for a recording that it cannot decode.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -53,31 +53,31 @@ pub enum ExternalInput {
     Act(Action),
     /// The conductor processed a single event, as when the user steps through the run.
     Step,
-    /// A store's output for the open round arrived before the store crashed or stopped.
+    /// A store's output for the round in progress arrived before the store crashed or stopped.
     OutputReceived(StoreId),
-    /// The open round stopped waiting for a store.
+    /// A store did not respond in time, so the round continued without its output.
     StoreLate(StoreId),
-    /// A late store's output arrived.
+    /// The output of a store that had not responded in time arrived.
     LateOutput(StoreId),
-    /// The clock stopped waiting for a write.
+    /// A disk write did not complete in time, so the virtual clock advanced without it.
     DiskLate(StoreId, Cycle),
     /// A late write became durable.
     DiskDone(StoreId, Cycle),
     /// A store's disk was loaded.
     Loaded {
         store: StoreId,
-        /// The last durable write.
+        /// The sequence number of the last durable write.
         cycle: Cycle,
         /// The disk contents, present for the store's first load in the segment.
         image: Option<DiskImage>,
     },
-    /// The clock stopped waiting for a store to load its disk.
+    /// A store did not load its disk in time, so the virtual clock advanced without it.
     LoadLate(StoreId),
     /// A store's disk could not be loaded.
     LoadFailed(StoreId, Stop),
     /// A store stopped itself.
     Exited(StoreId, Stop),
-    /// A test drove a client other than the UI client.
+    /// An input that a test sent to a client other than the UI client.
     Client(ClientInput),
 }
 
@@ -132,7 +132,7 @@ pub(crate) enum Record {
     Checkpoint(Checkpoint),
 }
 
-/// The run of one conductor, from its start to a reload.
+/// The part of a recording that covers one conductor, from its start until the page is reloaded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
     pub segment: u32,
@@ -143,14 +143,15 @@ pub struct Segment {
     pub inputs: Vec<RecordedInput>,
     /// How many hashes were dropped from the front of `outputs` after a replay compared them.
     pub discarded_outputs: usize,
-    /// The output hashes, in merge order.
+    /// The output hashes, in the order in which the conductor applied the outputs.
     pub outputs: Vec<OutputHash>,
     /// The last checkpoint, up to which the segment can be replayed.
     pub end: Checkpoint,
 }
 
 impl Segment {
-    /// The number of output hashes, including discarded ones. A recording from a URL has none.
+    /// The number of output hashes, including discarded ones. A recording from a share link has
+    /// none.
     pub(crate) const fn output_hash_count(&self) -> usize {
         self.discarded_outputs + self.outputs.len()
     }
@@ -279,19 +280,19 @@ impl<'a> Chunk<'a> {
 impl Recording {
     /// Decodes the chunks of one or more segments. A truncated segment ends at its last checkpoint.
     pub fn decode(bytes: &[u8]) -> Result<Self, RecordingError> {
-        Self::read(Vec::new(), None, bytes)
+        Self::decode_chunks(Vec::new(), None, bytes)
     }
 
     /// Appends the chunks in `bytes` to this recording. If they continue its last segment, `next`
     /// must be the number of the first of these chunks.
     pub fn append_chunks(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
         let last = self.segments.pop();
-        Self::read(self.segments, last.map(|last| (last.into(), next)), bytes)
+        Self::decode_chunks(self.segments, last.map(|last| (last.into(), next)), bytes)
     }
 
     /// Decodes the chunks in `bytes` and appends them to `segments`. `open` is an unfinished
     /// segment that the chunks may continue, with the number of its next chunk.
-    fn read(
+    fn decode_chunks(
         mut segments: Vec<Segment>,
         mut open: Option<(Builder, u32)>,
         bytes: &[u8],
@@ -449,7 +450,7 @@ impl Builder {
 }
 
 impl Position {
-    /// Whether `later` can come after this position.
+    /// Whether this position is at or before `later`, in both event order and virtual time.
     pub(crate) fn precedes(&self, later: &Self) -> bool {
         (self.seq, self.closed) <= (later.seq, later.closed) && self.now <= later.now
     }
@@ -505,7 +506,7 @@ impl Recorder {
         bytes
     }
 
-    /// Takes the hashes of the outputs merged since the last call, discarding all other records.
+    /// Takes the hashes of the outputs applied since the last call, discarding all other records.
     pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
         let outputs = self.pending.drain(..).filter_map(|record| match record {
             Record::Output(output) => Some(output),

@@ -44,12 +44,12 @@ pub struct SegmentEnd {
     pub now: VirtualTime,
     pub run: u64,
     pub conductor: u64,
-    /// The running stores in ID order, excluding late ones.
+    /// The running stores in ID order, excluding those whose output is overdue.
     pub stores: Vec<StoreEnd>,
 }
 
 impl SegmentEnd {
-    /// The current hashes of a cluster. `node` returns the node of a running store.
+    /// Computes the current hashes of a cluster. `node` returns the node of a running store.
     pub(crate) fn new<'a, N: Node + 'a>(
         conductor: &Conductor,
         node: impl Fn(StoreId) -> Option<&'a N>,
@@ -107,7 +107,7 @@ pub enum Divergence {
     /// The replay did not reach the recorded position of an external input or of the segment's end.
     #[error("at event {event}, the replay missed event {wanted} (open round: {open})")]
     Position {
-        /// The last event of the replay.
+        /// The last event that the replay processed.
         event: EventId,
         wanted: u64,
         /// Whether a round was open at the recorded position.
@@ -192,15 +192,15 @@ struct Replayer<'a, N: Node> {
     conductor: Conductor,
     setup: &'a N::Setup,
     machines: SortedMap<StoreId, Machine<N>>,
-    /// The open round's outputs that have not been passed to the conductor yet. `late` holds those
-    /// of late stores.
+    /// The outputs of the current round that have not been passed to the conductor yet. Outputs of
+    /// stores that did not respond in time are in `late` instead.
     outputs: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
     /// The number of outputs to skip before comparing with `recorded`
     /// ([`Segment::discarded_outputs`]).
     to_skip: usize,
     recorded: std::slice::Iter<'a, OutputHash>,
-    /// Whether the recording has output hashes. A recording from a URL has none.
+    /// Whether the recording has output hashes. A recording from a share link has none.
     has_hashes: bool,
 }
 
@@ -245,8 +245,8 @@ impl<'a, N: Node> Replayer<'a, N> {
                 return Err(self.missed_position_error(seq, open));
             } else {
                 match self.conductor.next(now) {
-                    Next::Round(round) => self.dispatch(&round)?,
-                    Next::Held(pending) => self.finish_writes(&pending)?,
+                    Next::Round(round) => self.dispatch_round(&round)?,
+                    Next::Held(pending) => self.complete_pending_writes(&pending)?,
                     Next::Idle { .. } => return Err(self.missed_position_error(seq, open)),
                 }
             }
@@ -276,22 +276,23 @@ impl<'a, N: Node> Replayer<'a, N> {
         }
     }
 
-    fn dispatch(&mut self, round: &Round) -> Result<(), Divergence> {
+    fn dispatch_round(&mut self, round: &Round) -> Result<(), Divergence> {
         self.verify_and_apply_effects()?;
         for delivery in &round.deliveries {
-            let (setup, buffer) = (self.setup, self.conductor.take_buffer());
-            let machine = self.machine(delivery.store);
-            let output = machine.call(&delivery.request, setup, buffer);
+            let (setup, buffer) = (self.setup, self.conductor.take_output_buffer());
+            let machine = self.machine_mut(delivery.store);
+            let output = machine.handle_and_queue_write(&delivery.request, setup, buffer);
             self.outputs.insert(delivery.store, output);
         }
         Ok(())
     }
 
-    fn machine(&mut self, store: StoreId) -> &mut Machine<N> {
+    fn machine_mut(&mut self, store: StoreId) -> &mut Machine<N> {
         self.machines.entry(store).or_insert_with(Machine::new)
     }
 
-    /// Compares the merged outputs with the recording and executes the conductor's effects.
+    /// Compares the hashes of the newly applied outputs with the recording, and executes the
+    /// conductor's effects.
     fn verify_and_apply_effects(&mut self) -> Result<(), Divergence> {
         // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
         // them.
@@ -322,7 +323,7 @@ impl<'a, N: Node> Replayer<'a, N> {
                     self.late.remove(&store);
                 }
                 HostEffect::Corrupt { store, nth } => {
-                    self.machine(store).corrupt_row(nth);
+                    self.machine_mut(store).corrupt_row(nth);
                 }
                 HostEffect::Wipe { store, .. } => {
                     self.machines.insert(store, Machine::new());
@@ -335,9 +336,9 @@ impl<'a, N: Node> Replayer<'a, N> {
         Ok(())
     }
 
-    /// Completes the writes that the clock is waiting for. A recording omits writes that were on
-    /// time.
-    fn finish_writes(&mut self, pending: &[PendingIo]) -> Result<(), Divergence> {
+    /// Completes the writes that the clock is waiting for. Writes that completed on time are not
+    /// recorded, so the replay completes them on demand.
+    fn complete_pending_writes(&mut self, pending: &[PendingIo]) -> Result<(), Divergence> {
         let event = self.event();
         for &pending in pending {
             match pending {
@@ -351,7 +352,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     }
 
     fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
-        if self.machine(store).flush(cycle, |_| {}).is_err() {
+        if self.machine_mut(store).flush(cycle, |_| {}).is_err() {
             return Err(self.invalid_input_error("a write completed but was never issued"));
         }
         self.conductor.on_write_done(store, cycle);
@@ -410,8 +411,8 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn step(&mut self) -> Result<(), Divergence> {
         loop {
             match self.conductor.step_one() {
-                Next::Round(round) => return self.dispatch(&round),
-                Next::Held(pending) => self.finish_writes(&pending)?,
+                Next::Round(round) => return self.dispatch_round(&round),
+                Next::Held(pending) => self.complete_pending_writes(&pending)?,
                 Next::Idle { .. } => return Err(self.invalid_input_error("a step with no input")),
             }
         }

@@ -23,7 +23,7 @@ impl Rng {
     /// Panics if `bound` is zero.
     pub fn below(&mut self, bound: u64) -> u64 {
         assert!(bound > 0, "bound must be positive");
-        upper_half(self.0.next_u64(), bound)
+        mul_high(self.0.next_u64(), bound)
     }
 
     /// A random number from `min..=max`.
@@ -51,15 +51,15 @@ impl Rng {
         usize::try_from(self.below(len as u64)).expect("index fits in usize")
     }
 
-    /// A random item. For an empty list, returns `None` without drawing a number.
+    /// A random item. For an empty list, returns `None` without advancing the generator.
     pub fn pick<T: Clone>(&mut self, items: &[T]) -> Option<T> {
         (!items.is_empty()).then(|| items[self.index(items.len())].clone())
     }
 }
 
-/// Returns the upper 64 bits of the product. WebAssembly has no 128-bit multiplication, so small
-/// bounds take a 64-bit fast path.
-fn upper_half(draw: u64, bound: u64) -> u64 {
+/// Returns the upper 64 bits of the 128-bit product of the arguments. WebAssembly has no 128-bit
+/// multiplication, so small bounds take a 64-bit fast path.
+fn mul_high(draw: u64, bound: u64) -> u64 {
     if bound <= u64::from(u32::MAX) {
         let (high, low) = (draw >> 32, draw & u64::from(u32::MAX));
         return (high * bound + ((low * bound) >> 32)) >> 32;
@@ -73,14 +73,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn upper_half_matches_wide_multiplication() {
+    fn mul_high_matches_128_bit_multiplication() {
         let mut rng = Rng::new(&2_u64);
         let edges = [0, 1, u64::from(u32::MAX), 1 << 32, u64::MAX];
         let draws = std::iter::repeat_with(|| rng.0.next_u64()).take(1_000);
         for draw in edges.into_iter().chain(draws) {
             for bound in [1, 7, 1_000, u64::from(u32::MAX), 1 << 32, u64::MAX] {
                 let whole = (u128::from(draw) * u128::from(bound)) >> 64;
-                assert_eq!(u128::from(upper_half(draw, bound)), whole, "{draw} {bound}");
+                assert_eq!(u128::from(mul_high(draw, bound)), whole, "{draw} {bound}");
             }
         }
     }

@@ -16,8 +16,8 @@ pub enum Next {
     /// [`Conductor::submit_output`](crate::Conductor::submit_output). The last output closes the
     /// round. A round with no deliveries is already closed.
     Round(Round),
-    /// The clock is waiting for these outputs, writes or loads. Report each as done or late, then
-    /// poll again.
+    /// The virtual clock is blocked on these store outputs, disk writes or disk loads. The host
+    /// must report each as done or late, and then poll again.
     Held(Vec<PendingIo>),
     /// Nothing is due yet. The clock has advanced to the requested time.
     Idle {
@@ -78,8 +78,8 @@ pub enum HostEffect {
     /// Start or stop rejecting a store's writes as if its disk were full. Once there is space, the
     /// rejected writes are performed first.
     Fill { store: StoreId, full: bool },
-    /// Flip a bit on the disk of a crashed store. [`raftstore::image::with_flipped_bit`] selects
-    /// it.
+    /// Flip a bit on the disk of a crashed store. [`raftstore::image::with_flipped_bit`] derives
+    /// the position of the bit from `nth`.
     Corrupt { store: StoreId, nth: u64 },
     /// Wipe a crashed store's disk, or create an empty one. If a load of `replacement` follows, the
     /// store restarts with that ID.

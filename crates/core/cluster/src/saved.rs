@@ -20,10 +20,10 @@ use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::Workloa
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedCluster {
-    /// The segment that was running.
+    /// The number of the recording segment that was in progress.
     pub segment: u32,
     pub settings: Settings,
-    /// The automatic clients, if any.
+    /// The workload that simulated clients run, if any.
     pub workload: Option<WorkloadPlan>,
     /// The virtual time at which the state was saved.
     pub now: VirtualTime,
@@ -32,7 +32,7 @@ pub struct SavedCluster {
     pub cut: Vec<Vec<StoreId>>,
     /// The blocked links, from sender to receiver, in ascending order.
     pub blocked: Vec<(StoreId, StoreId)>,
-    /// The links with their own settings, in ascending order.
+    /// The network links that override the default settings, in ascending order.
     pub links: Vec<LinkOverride>,
     /// The stores, in ID order.
     pub stores: Vec<SavedStore>,
@@ -44,7 +44,8 @@ pub struct SavedCluster {
     pub last_operation: u64,
     /// The ID allocator, used if the cluster has no scheduler.
     pub ids: IdAllocator,
-    /// Administrative requests without a result, which the next conductor reports as interrupted.
+    /// Admin requests that were still pending. They are reported as interrupted when the cluster
+    /// resumes.
     pub pending_admin: Vec<Action>,
 }
 
@@ -95,19 +96,19 @@ pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, kno
     format!("{action} by {age} playground version ({kind} {found}, expected {known}){advice}")
 }
 
-/// The version of the saved format.
+/// The version of the encoding of [`SavedCluster`].
 pub const SAVED_VERSION: u32 = 8;
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
 /// The maximum total size of saved commands and results, in bytes.
 const MAX_OPERATION_BYTES: usize = 4 << 20;
-/// The maximum number of segments. The segment is stored in the upper bits of request IDs.
+/// The maximum number of segments. The segment number is stored in the upper bits of request IDs.
 const MAX_SEGMENTS: u32 = 1 << 20;
 /// A sanity limit, far above any realistic number of restarts or operations.
-const MAX_COUNT: u64 = 1 << 40;
+const MAX_COUNTER_VALUE: u64 = 1 << 40;
 
 /// The largest store ID.
-pub(crate) const MAX_STORE_ID: u64 = MAX_COUNT;
+pub(crate) const MAX_STORE_ID: u64 = MAX_COUNTER_VALUE;
 
 const MAGIC: [u8; 4] = *b"RPsv";
 
@@ -180,7 +181,7 @@ impl SavedCluster {
             && ids.contains(&StoreId::SCHEDULER) == (self.settings.scheduler)
             && ids.iter().all(|id| *id < self.next_store)
             && self.next_store.get() <= MAX_STORE_ID
-            && self.ids.max_id() < MAX_COUNT
+            && self.ids.max_id() < MAX_COUNTER_VALUE
     }
 
     /// Checks that a conductor can start from this cluster.
@@ -219,7 +220,9 @@ impl SavedCluster {
                 "invalid clock rate",
             ),
             (
-                incarnations.into_iter().all(|count| count < MAX_COUNT),
+                incarnations
+                    .into_iter()
+                    .all(|count| count < MAX_COUNTER_VALUE),
                 "a store has too many restarts",
             ),
             (
@@ -245,7 +248,7 @@ impl SavedCluster {
             ),
             (ascending && known, "the operations are out of order"),
             (
-                self.last_operation < MAX_COUNT,
+                self.last_operation < MAX_COUNTER_VALUE,
                 "too many operations in total",
             ),
         ];
@@ -331,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn decode_rejects_foreign_or_truncated_bytes() {
+    fn decode_rejects_unknown_format_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
         let text = |found| version_mismatch_message("saved", "format", found, 7);
         assert_eq!(

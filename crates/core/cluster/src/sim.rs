@@ -41,7 +41,7 @@ const FAULT_SETTINGS: [&str; 6] = [
     "bytes_per_ms",
 ];
 
-/// Everything that determines a run.
+/// The configuration of a simulation. Equal configurations produce identical runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SimulationConfig {
     pub cluster: ClusterConfig,
@@ -74,7 +74,7 @@ impl SimulationConfig {
 pub struct Simulation<N: Node> {
     conductor: Conductor,
     host: SimulatedHost<N>,
-    /// The remaining steps, in reverse order.
+    /// The remaining script steps, in reverse order so that the next one can be popped.
     script: Vec<(VirtualTime, ScriptStep)>,
     recording: Vec<u8>,
 }
@@ -173,7 +173,8 @@ impl<N: Node> Simulation<N> {
             actions.push(Action::FillDisk { store, full });
         }
         for action in actions {
-            // Some of these may not apply; for example, only a paused store can be resumed.
+            // Ignore errors, because some of these actions may not apply; for example, only a
+            // paused store can be resumed.
             drop(self.act(action));
         }
     }
@@ -277,7 +278,8 @@ impl<N: Node> Simulation<N> {
         self.host.disk(store)
     }
 
-    /// The events since the last call, if [`HostConfig::observe`] is set.
+    /// Takes the host events collected since the last call. Returns none unless
+    /// [`HostConfig::observe`] is set.
     pub fn take_observed(&mut self) -> Vec<Observed> {
         self.host.event_log_mut().take()
     }

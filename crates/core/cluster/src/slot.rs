@@ -21,7 +21,8 @@ pub(crate) struct Slot {
     pub(crate) state: ProcessState,
     pub(crate) timer: Option<Timer>,
     pub(crate) write: Option<OpenWrite>,
-    /// Set from the time a round stops waiting for this store until its output is merged.
+    /// Set while the store's output is overdue: from when a round stops waiting for the output
+    /// until the conductor applies it.
     pub(crate) late: Option<Late>,
     /// Whether the store's disk image was recorded in this segment.
     pub(crate) is_image_recorded: bool,
@@ -61,7 +62,7 @@ pub(crate) enum ProcessState {
 pub(crate) enum Load {
     /// The boot event is scheduled. `loaded` indicates whether the disk has been loaded.
     Due { boot: Key, loaded: bool },
-    /// The disk load is late, so the clock is no longer waiting for it.
+    /// The disk did not load in time, so the virtual clock no longer waits for it.
     Late,
     /// The boot request has been delivered.
     Booting,
@@ -92,7 +93,7 @@ pub(crate) struct OpenWrite {
 pub(crate) struct Late {
     /// The inputs that arrived since the store became late.
     pub(crate) waiting: Vec<Delivered>,
-    /// The event that merges the store's output, once it has arrived.
+    /// The queued event that applies the store's output, or `None` until the output arrives.
     pub(crate) output_event: Option<Key>,
 }
 

@@ -125,7 +125,7 @@ impl<O: Instrumentation> Peer<O> {
             self.end_transfer(TransferEnd::Removed);
         }
         self.advance_commit();
-        self.confirm_rounds();
+        self.confirm_reads_and_extend_lease();
         if self.config.step_down_on_removal && !self.membership.is_voter(self.id) {
             self.become_follower(self.term(), None, RoleReason::Removed);
         }

@@ -12,8 +12,8 @@ use crate::membership::Membership;
 use crate::peer::Peer;
 
 impl<O: Instrumentation> Peer<O> {
-    // These checks do not need the log. They cover sender and recipient IDs, numeric ranges and
-    // entry order.
+    // `validate_message` checks the sender and recipient IDs, numeric ranges and entry order. It
+    // does not need the log.
 
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
@@ -27,7 +27,7 @@ impl<O: Instrumentation> Peer<O> {
         if kind.is_response() && !self.membership.contains(from) {
             return Err(StepError::UnknownPeer { from, kind });
         }
-        if message.term == Term::ZERO || largest_number(message) > MAX_TERM_OR_INDEX {
+        if message.term == Term::ZERO || max_term_index_or_round(message) > MAX_TERM_OR_INDEX {
             return Err(StepError::OutOfRange { from, kind });
         }
         match &message.body {
@@ -51,7 +51,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    // Checks a message from the current or a later term against the local log.
+    // `validate_against_log` checks a message from the current or a later term against the local
+    // log.
 
     pub(crate) fn validate_against_log(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
@@ -120,9 +121,9 @@ pub(crate) fn is_leader_message(kind: MessageKind) -> bool {
     )
 }
 
-/// Returns the largest term, index or round in a message. These values are incremented later, so
-/// they must not be close to overflowing.
-fn largest_number(message: &Message) -> u64 {
+/// Returns the largest term, index or heartbeat round in a message. These values are incremented
+/// later, so they must not be close to overflowing.
+fn max_term_index_or_round(message: &Message) -> u64 {
     let max_field = |at: LogPosition| at.index.get().max(at.term.get());
     let body_max = match &message.body {
         MessageBody::PreVote { last, commit } | MessageBody::RequestVote { last, commit, .. } => {

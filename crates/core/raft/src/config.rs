@@ -61,7 +61,7 @@ impl Default for Limits {
 pub struct Lease {
     /// Lease duration, in microseconds on the leader's clock. The lease starts when the leader
     /// sends a heartbeat round and becomes valid once a quorum responds. Must be shorter than
-    /// `refusal_us` by the maximum clock drift.
+    /// `refusal_us` by at least the maximum clock drift.
     pub duration_us: u64,
     /// How long a peer withholds its vote after startup or after a message from its leader, in
     /// microseconds on its own clock. Usually the minimum election timeout. Does not apply to a
@@ -96,12 +96,12 @@ pub struct Config {
     /// Enables pre-vote: a peer checks that it could win an election before it increments its term
     /// (thesis, section 9.6).
     pub pre_vote: bool,
-    /// Whether the leader steps down if no quorum responds within an election timeout. Followers
-    /// then also ignore vote requests while their leader is active (thesis, sections 4.2.3 and
-    /// 6.2).
+    /// Enables check quorum: the leader steps down if no quorum responds within an election
+    /// timeout. Followers then also ignore vote requests while their leader is active (thesis,
+    /// sections 4.2.3 and 6.2).
     pub check_quorum: bool,
     /// Whether a leader that is no longer a voter steps down (etcd: `StepDownOnRemoval`). In
-    /// TinyKV, the store destroys it instead.
+    /// TinyKV, the store destroys the peer instead.
     pub step_down_on_removal: bool,
     /// Enables lease reads. Without a valid lease, reads fall back to a heartbeat round. The leader
     /// also steps down when it loses its quorum, as with `check_quorum`.
@@ -157,7 +157,7 @@ impl Config {
         }
     }
 
-    pub(crate) const fn timeout_ticks(&self) -> (u32, u32) {
+    pub(crate) const fn election_and_heartbeat_ticks(&self) -> (u32, u32) {
         (self.election_ticks, self.heartbeat_ticks)
     }
 

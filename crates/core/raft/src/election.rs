@@ -14,8 +14,8 @@ use crate::quorum::{VoteResult, majority};
 use crate::rules::{CampaignCheck, PreVoteRequest, VoteLeaseCheck, VoteRequest};
 
 impl<O: Instrumentation> Peer<O> {
-    /// Starts an election if the rules allow it, preceded by a pre-vote if enabled. A leadership
-    /// transfer skips the pre-vote.
+    /// Starts an election if this peer is allowed to campaign. If pre-vote is enabled, a pre-vote
+    /// runs first. A leadership transfer skips the pre-vote.
     pub(crate) fn campaign(&mut self, reason: RoleReason) {
         let transfer = reason == RoleReason::LeaderTransfer;
         let check = CampaignCheck {
@@ -54,8 +54,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Whether a leader's lease may still depend on this peer not voting. If so, this peer must not
-    /// campaign either.
+    /// Whether this peer must withhold its vote because a leader's lease may still be valid. If so,
+    /// the peer must not campaign either.
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
         let check = VoteLeaseCheck {
             check_quorum: false,
@@ -166,7 +166,7 @@ impl<O: Instrumentation> Peer<O> {
         if granted {
             self.hard_state.vote = Some(candidate);
         }
-        if rule!(self.instrumentation, vote_resets_timer(verdict)) {
+        if rule!(self.instrumentation, should_reset_election_timer(verdict)) {
             self.timer.reset();
         }
         self.report_vote(candidate, self.term(), last, verdict, false);
@@ -210,10 +210,13 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Handles a vote from an earlier term, which is counted only if a bug is injected (see
-    /// [`vote_counts`](crate::rules::vote_counts)).
+    /// [`is_vote_current`](crate::rules::is_vote_current)).
     pub(crate) fn count_stale_vote(&mut self, message: &Message) {
         if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
-            && rule!(self.instrumentation, vote_counts(message.term, self.term()))
+            && rule!(
+                self.instrumentation,
+                is_vote_current(message.term, self.term())
+            )
             && matches!(self.role, Role::Candidate | Role::Follower)
         {
             self.count_vote(message.from, true);
@@ -226,7 +229,7 @@ impl<O: Instrumentation> Peer<O> {
         if is_uncounted
             && rule!(
                 self.instrumentation,
-                own_vote_counts(self.hard_state, self.durable)
+                is_own_vote_durable(self.hard_state, self.durable)
             )
         {
             self.count_vote(self.id, true);

@@ -31,7 +31,8 @@ pub enum ConfigError {
         lease.refusal_us
     )]
     LeaseTooLong { lease: Lease },
-    /// The timeouts cannot change while leases are enabled, because other peers rely on them.
+    /// The timeouts cannot change while leases are enabled, because the leases of other peers
+    /// depend on them.
     #[error("the timeouts cannot change while leases are enabled")]
     LeaseHeld,
     #[error(
@@ -172,8 +173,8 @@ pub enum ConfChangeError {
     /// The change requests leaving a joint configuration, but the group is not in one.
     #[error("cannot leave a configuration that is not joint")]
     NotJoint,
-    /// The change is obsolete: after its entry was returned to the host for applying, the peer
-    /// received a snapshot that already includes it.
+    /// The change is obsolete: the peer received a snapshot that includes the change before the
+    /// host applied its entry.
     #[error("the change is superseded by a newer snapshot")]
     BehindSnapshot,
     #[error("cannot remove all voters")]

@@ -1,5 +1,5 @@
-//! Optional tracing and rule replacement. A traced peer emits facts: records of a state change and
-//! its cause, such as "became leader".
+//! Optional tracing and bug injection. A traced peer emits facts: records of a state change and its
+//! cause, such as "became leader".
 //!
 //! The instrumentation is a type parameter of [`crate::RawNode`], like the hasher of a `HashMap`.
 //!
@@ -14,7 +14,7 @@
 //! use types::raft::Role;
 //!
 //! // A bug: a candidate's vote for itself counts before it is on disk (breaks invariant R12).
-//! static BUGGY: Rules = Rules { own_vote_counts: |_, _| true, ..CORRECT };
+//! static BUGGY: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
 //!
 //! let config = Config::new(PeerId::new(1), vec![PeerId::new(1)]);
 //! let mut correct = RawNode::new(config.clone(), Restored::default())?;

@@ -113,14 +113,15 @@ impl Membership {
             return Err(ConfChangeError::StillJoint);
         }
         let mut next = self.clone();
-        if change.enters_joint() {
+        if change.is_enter_joint() {
             next.state.outgoing.clone_from(&self.state.voters);
             next.state.auto_leave = change.transition != Transition::JointExplicit;
         }
         for &single in &change.changes {
             next.apply_single_change(single);
         }
-        // TinyKV deletes a group by removing its last voter. Any non-empty group needs a voter.
+        // Allow an empty group, because TinyKV deletes a group by removing its last voter. Any
+        // other group needs a voter.
         let has_members = next.is_joint() || !next.state.learners.is_empty();
         if has_members && next.state.voters.is_empty() {
             return Err(ConfChangeError::NoVoters);

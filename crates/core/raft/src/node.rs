@@ -100,7 +100,8 @@ impl RawNode {
 }
 
 impl RawNode<Instrumented> {
-    /// Replaces the rules for future decisions. Past decisions are not affected.
+    /// Replaces the Raft rules of a running peer, for example to inject a bug. Decisions that the
+    /// peer has already made are not affected.
     pub fn set_rules(&mut self, rules: &'static Rules) {
         self.peer.instrumentation.rules = rules;
     }
@@ -269,8 +270,8 @@ impl<O: Instrumentation> RawNode<O> {
     /// Makes the leader send a snapshot to a follower even if it could catch up from the log. Does
     /// nothing if this peer is not the leader or the follower is already waiting for a snapshot.
     ///
-    /// A follower ignores a snapshot of entries it already has, so the leader appends a no-op entry
-    /// and withholds it from this follower. Once that entry is committed and applied,
+    /// A follower ignores a snapshot that covers only entries it already has, so the leader appends
+    /// a no-op entry and withholds it from this follower. Once that entry is committed and applied,
     /// [`Ready::snapshots_wanted`] requests a snapshot that includes it. If that takes more than 30
     /// heartbeats, normal replication resumes.
     pub fn force_snapshot(&mut self, to: PeerId) {
@@ -324,7 +325,7 @@ impl<O: Instrumentation> RawNode<O> {
             || peer.snapshot.is_some()
             || !peer.snapshots_wanted.is_empty()
             || peer.reads.has_confirmed()
-            || peer.reads.needs_round()
+            || peer.reads.needs_heartbeat_round()
             || self.max_apply_index() > peer.applying
             || peer
                 .followers
@@ -345,7 +346,7 @@ impl<O: Instrumentation> RawNode<O> {
             return false;
         }
         let peer = &mut self.peer;
-        if peer.reads.needs_round() {
+        if peer.reads.needs_heartbeat_round() {
             peer.send_heartbeat_round();
         }
         peer.send_appends();

@@ -21,7 +21,8 @@ use crate::timer::{Timer, TimerMode};
 use crate::transfer::Transfer;
 use crate::writes::Writes;
 
-/// One peer of a group: the state of the paper's figure 2, plus timers and pending disk writes.
+/// One peer of a Raft group. Holds the state from figure 2 of the Raft paper, plus timers and
+/// pending disk writes.
 #[derive(Debug, Clone, Serialize)]
 #[serde(bound = "")]
 pub(crate) struct Peer<O: Instrumentation> {
@@ -54,7 +55,8 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) log: Log<O>,
     /// A received snapshot that has not yet been passed to the host for writing.
     pub(crate) snapshot: Option<Box<Snapshot>>,
-    /// Ticks for which the leader's persisted index has been stuck behind the commit index.
+    /// The number of ticks for which the leader's persisted index has lagged behind the commit
+    /// index without advancing.
     pub(crate) disk_stalled_ticks: u32,
     /// Followers for which the host must generate a snapshot.
     pub(crate) snapshots_wanted: Vec<PeerId>,
@@ -147,7 +149,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Records a fact (trace event) if tracing is enabled. Otherwise `fact` is not called.
+    /// Records the trace event that `fact` builds. If tracing is disabled, `fact` is not called.
     pub(crate) fn report(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
         if self.instrumentation.is_tracing() {
             let fact = fact(self);
@@ -178,7 +180,8 @@ impl<O: Instrumentation> Peer<O> {
         });
     }
 
-    /// The prefix hash to include in a fact, or zero if `index` is outside the log.
+    /// Returns the hash of the log up to `index`, for use in trace events. Returns zero if `index`
+    /// is outside the log.
     pub(crate) fn prefix_hash(&self, index: LogIndex) -> u64 {
         self.log.prefix_hash(index).unwrap_or_default()
     }
@@ -189,7 +192,7 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn set_timing(&mut self, election: u32, heartbeat: u32) -> Result<(), ConfigError> {
         check_timing(election, heartbeat)?;
-        let is_changed = (election, heartbeat) != self.config.timeout_ticks();
+        let is_changed = (election, heartbeat) != self.config.election_and_heartbeat_ticks();
         if is_changed && self.config.lease.is_some() {
             return Err(ConfigError::LeaseHeld);
         }
@@ -203,8 +206,9 @@ impl<O: Instrumentation> Peer<O> {
         self.role == Role::Leader
     }
 
-    /// Starts the period in which this peer withholds its vote. Also called at startup, because the
-    /// peer may have acknowledged a leader just before it crashed.
+    /// Starts the period in which this peer refuses to vote, which protects the leader's lease.
+    /// Also called at startup, because the peer may have acknowledged a leader just before it
+    /// crashed.
     pub(crate) fn grant_lease(&mut self) {
         if let Some(lease) = self.config.lease {
             self.no_vote_until_us = self.clock_us.saturating_add(lease.refusal_us);
@@ -216,7 +220,7 @@ impl<O: Instrumentation> Peer<O> {
         self.grant_lease();
     }
 
-    /// The timers that run in the current role.
+    /// Returns which timers must run in this peer's current role.
     pub(crate) fn timer_mode(&self) -> TimerMode {
         if !self.is_leader() {
             TimerMode::Election
@@ -247,7 +251,7 @@ impl<O: Instrumentation> Peer<O> {
             self.maybe_leave_joint();
             self.send_heartbeats();
         }
-        self.transfer_if_disk_stalls(ticks);
+        self.transfer_leader_if_disk_stalls(ticks);
     }
 
     /// Whether the leader must check that it still has a quorum. Leases require this: heartbeats
@@ -280,7 +284,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         match rule!(
             self.instrumentation,
-            release(&PersistCheck {
+            decide_release(&PersistCheck {
                 kind,
                 accepts,
                 current: self.hard_state,
@@ -302,9 +306,9 @@ impl<O: Instrumentation> Peer<O> {
             return Ok(());
         }
         self.validate_against_log(&message)?;
-        if self.ignores_vote_request(&message) {
-            // As in etcd, drop requests for a later term. Reject a candidate in the same term
-            // explicitly, so that it does not have to wait for its timeout.
+        if self.should_ignore_vote_request(&message) {
+            // As in etcd, drop a vote request for a later term. Reject a vote request for the
+            // current term explicitly, so that the candidate does not have to wait for its timeout.
             if message.term == self.term() {
                 self.reject_vote(&message);
             }
@@ -362,7 +366,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Whether to ignore a vote request because the current leader is alive.
-    fn ignores_vote_request(&mut self, message: &Message) -> bool {
+    fn should_ignore_vote_request(&mut self, message: &Message) -> bool {
         let (last, transfer, pre_vote) = match message.body {
             MessageBody::RequestVote { last, transfer, .. } => (last, transfer, false),
             MessageBody::PreVote { last, .. } => (last, false, true),
@@ -392,7 +396,7 @@ impl<O: Instrumentation> Peer<O> {
             transfer,
             check_quorum: self.config.check_quorum,
             knows_leader: self.leader.is_some(),
-            is_leader_fresh: self.timer.is_leader_fresh(),
+            has_recent_leader_contact: self.timer.has_recent_leader_contact(),
             is_lease_granted: self.config.lease.is_some() && self.clock_us < self.no_vote_until_us,
         }
     }
@@ -425,7 +429,10 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn respond_to_stale_message(&mut self, message: &Message) {
-        if !rule!(self.instrumentation, responds_to_stale(message.body.kind())) {
+        if !rule!(
+            self.instrumentation,
+            should_respond_to_stale_message(message.body.kind())
+        ) {
             return;
         }
         let (from, term, own) = (message.from, message.term, self.term());
@@ -466,7 +473,10 @@ impl<O: Instrumentation> Peer<O> {
     /// waiting for a disk write are dropped, because the old term's state will never be persisted.
     pub(crate) fn enter_term(&mut self, term: Term) {
         let from = self.hard_state.term;
-        self.hard_state.vote = rule!(self.instrumentation, vote_in_term(self.hard_state, term));
+        self.hard_state.vote = rule!(
+            self.instrumentation,
+            vote_after_entering_term(self.hard_state, term)
+        );
         if term > from {
             self.hard_state.term = term;
             self.campaigns_once_applied = false;
@@ -489,7 +499,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if term == old || !rule!(self.instrumentation, vote_counts(old, term)) {
+        if term == old || !rule!(self.instrumentation, is_vote_current(old, term)) {
             self.votes.clear();
         }
         self.followers.clear();

@@ -21,22 +21,23 @@ pub enum ProgressState {
     /// The logs match. Appends are pipelined, subject to [`Limits::in_flight_appends`] and
     /// [`Limits::in_flight_bytes`].
     Replicate,
-    /// The follower needs entries that were compacted, or the host forces a snapshot
-    /// ([`crate::RawNode::force_snapshot`]).
+    /// The follower needs a snapshot, either because the entries that it is missing were compacted
+    /// or because the host called [`crate::RawNode::force_snapshot`].
     Snapshot {
-        /// The last entry of the snapshot that was sent. `None` until the host provides one.
+        /// The last index of the snapshot that was sent, or `None` until the host provides one.
         last: Option<LogIndex>,
     },
 }
 
-/// The maximum retransmission interval, in heartbeat responses.
+/// The maximum interval between retransmissions, counted in heartbeat responses.
 const MAX_RETRANSMIT_INTERVAL: u32 = 8;
 
 /// Retransmission timer for data that a follower appears to be missing.
 ///
 /// On a slow link, heartbeats overtake entries, so the data may just be delayed, and retransmitting
 /// it would congest the link. Each retransmission therefore doubles the interval, as in TCP (RFC
-/// 6298). Progress without a retransmission resets the interval from the measured delay.
+/// 6298). If the follower makes progress without a retransmission, the interval is recomputed from
+/// the measured delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 struct RetransmitTimer {
     /// Heartbeat responses since the last retransmission or the follower's last progress.
@@ -79,12 +80,13 @@ impl RetransmitTimer {
     }
 }
 
-/// The timeout for a forced snapshot, in heartbeats. The snapshot cannot be generated until a new
-/// entry commits, which may never happen while replication to this follower is paused.
-const FORCED_SNAPSHOT_HEARTBEATS: u8 = 30;
+/// The timeout for a snapshot requested with `force_snapshot`, in heartbeats. Such a snapshot
+/// cannot be generated until a new entry commits, which may never happen while replication to the
+/// follower is paused.
+const FORCED_SNAPSHOT_TIMEOUT_HEARTBEATS: u8 = 30;
 
-/// A leader's view of one follower. `matched` and `next` are matchIndex and nextIndex of the
-/// paper's figure 2, and `matched < next` always holds.
+/// The replication progress of one follower, as tracked by the leader. `matched` and `next` are
+/// matchIndex and nextIndex in figure 2 of the Raft paper. `matched < next` always holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Progress {
     id: PeerId,
@@ -98,8 +100,9 @@ pub struct Progress {
     is_retransmitted: bool,
     /// Whether there are new entries or a new commit index to send.
     append_requested: bool,
-    /// Allows one empty append even though the window is full. If the in-flight appends were lost,
-    /// the follower rejects it, which makes the leader resend them.
+    /// Whether one empty append may be sent even though the in-flight window is full. If the
+    /// in-flight appends were lost, the follower rejects the empty one, and the leader resends
+    /// them.
     may_send_empty: bool,
     /// Decides when to retransmit an append that may be lost.
     retransmit: RetransmitTimer,
@@ -169,7 +172,7 @@ impl Progress {
         }
     }
 
-    /// The number of in-flight appends that count toward the window.
+    /// The number of appends that have been sent but not yet acknowledged.
     #[must_use]
     pub fn in_flight(&self) -> usize {
         match self.state {
@@ -184,7 +187,7 @@ impl Progress {
         self.in_flight_bytes
     }
 
-    /// Whether the follower is in either voter set.
+    /// Whether the follower is in the incoming or the outgoing voter set.
     #[must_use]
     pub fn is_voter(&self) -> bool {
         self.voter_sets.incoming || self.voter_sets.outgoing
@@ -295,8 +298,9 @@ impl Progress {
         }
     }
 
-    /// Probes from `next` after a rejection. Returns `false` if `next` did not decrease. The same
-    /// append would then be rejected again, so the next probe waits for a heartbeat response.
+    /// Enters the probe state at `next` after the follower rejected the append whose `prev` index
+    /// was `refused`. Returns `false` if the next index did not decrease. In that case the same
+    /// append would be rejected again, so the next probe waits for a heartbeat response.
     pub(crate) fn probe_after_rejection(&mut self, refused: LogIndex, next: LogIndex) -> bool {
         let has_moved = next <= refused;
         self.become_probe(next, !has_moved);
@@ -322,12 +326,13 @@ impl Progress {
         self.state = ProgressState::Snapshot { last: None };
     }
 
-    /// Forces a snapshot. It must end after `last`, the newest entry that the follower may have,
-    /// because a follower ignores a snapshot of entries it already has.
+    /// Enters the snapshot state even though the follower does not need a snapshot. `last` is the
+    /// highest index that the follower may have. The snapshot must end after it, because a follower
+    /// ignores a snapshot of entries that it already has.
     pub(crate) fn force_snapshot_after(&mut self, last: LogIndex) {
         self.next = last.next();
         self.become_snapshot();
-        self.forced_heartbeats_left = FORCED_SNAPSHOT_HEARTBEATS;
+        self.forced_heartbeats_left = FORCED_SNAPSHOT_TIMEOUT_HEARTBEATS;
     }
 
     /// Whether this follower needs a snapshot that the host has not provided yet.
@@ -344,7 +349,7 @@ impl Progress {
     }
 
     /// Records that a snapshot up to `last` was sent. No further appends or snapshots are sent
-    /// until it is delivered or reported lost (X12 in `docs/reference/pitfalls.md`).
+    /// until it is delivered or reported lost (pitfall X12 in `docs/reference/pitfalls.md`).
     pub(crate) fn on_snapshot_sent(&mut self, last: LogIndex) {
         self.state = ProgressState::Snapshot { last: Some(last) };
         self.next = last.max(self.matched).next();
@@ -367,10 +372,11 @@ impl Progress {
         self.sent_before_heartbeat = Some((self.next.prev(), commit));
     }
 
-    /// Returns the last index and commit index that the follower should have reached when it
-    /// responds to a heartbeat. If it has not, a message was lost and the leader retransmits.
-    /// Appends sent after the heartbeat may still be in flight, so they are excluded. Outside the
-    /// replicate state, the leader's current values are used.
+    /// Returns the last index and commit index that the follower should have reached by the time it
+    /// responds to a heartbeat. The leader retransmits if the follower is behind them.
+    ///
+    /// In the replicate state, these are the values recorded when the heartbeat was sent, because
+    /// later appends may still be in flight. In other states, they are `last` and `commit`.
     pub(crate) fn expected_follower_indexes(
         &self,
         last: LogIndex,
@@ -382,9 +388,9 @@ impl Progress {
         }
     }
 
-    /// Whether the leader may retransmit after a heartbeat response. `is_needed` is true if the
-    /// follower is behind.
-    pub(crate) fn may_retransmit(&mut self, is_needed: bool) -> bool {
+    /// Updates the retransmission timer on a heartbeat response. `is_needed` is true if the
+    /// follower is behind. Returns `false` if the leader must keep waiting before it retransmits.
+    pub(crate) fn tick_retransmit_timer(&mut self, is_needed: bool) -> bool {
         if is_needed {
             self.retransmit.tick()
         } else {
@@ -556,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn rejection_clears_window() {
+    fn rejection_clears_in_flight_appends() {
         let mut progress = new_progress(1);
         progress.acknowledge(log_index(1), log_index(0));
         progress.on_append_sent(Some(log_index(2)), 1);

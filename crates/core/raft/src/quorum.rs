@@ -32,8 +32,8 @@ pub fn quorum_index<T: Copy + Ord + Default>(values: &mut [T]) -> T {
         .unwrap_or_default()
 }
 
-/// Combines the results of both voter sets by taking the lower one (paper, section 6: "agreement
-/// requires separate majorities from both").
+/// Returns the quorum index of a joint configuration, which is the lower of the quorum indexes of
+/// its two voter sets (paper, section 6: "agreement requires separate majorities from both").
 #[must_use]
 pub fn joint_quorum_index<T: Ord>(incoming: T, outgoing: T) -> T {
     incoming.min(outgoing)
@@ -61,7 +61,7 @@ pub const fn vote_result(voters: usize, yes: usize, no: usize) -> VoteResult {
     }
 }
 
-/// Combines the results of both voter sets. A candidate must win in both.
+/// Returns the election result in a joint configuration. A candidate must win in both voter sets.
 #[must_use]
 pub const fn joint_vote_result(incoming: VoteResult, outgoing: VoteResult) -> VoteResult {
     match (incoming, outgoing) {
@@ -102,14 +102,14 @@ impl Half {
 /// The replication status of an entry, which shows whether a quorum has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct EntryQuorum {
-    /// The voter set, or the new one in a joint configuration.
+    /// The status in the current voter set. In a joint configuration, this is the new set.
     pub incoming: Half,
-    /// The old voter set, in a joint configuration.
+    /// The status in the old voter set, or `None` if the configuration is not joint.
     pub outgoing: Option<Half>,
 }
 
 impl EntryQuorum {
-    /// Checks the entry at `index`. `matched` returns each voter's match index.
+    /// Computes which voters have the entry at `index`. `matched` returns each voter's match index.
     pub fn new(
         conf_state: &ConfState,
         index: LogIndex,

@@ -87,7 +87,7 @@ impl Reads {
     }
 
     /// Whether a read is waiting for a round that has not been sent yet.
-    pub(crate) fn needs_round(&self) -> bool {
+    pub(crate) fn needs_heartbeat_round(&self) -> bool {
         self.waiting
             .back()
             .is_some_and(|read| read.round > self.round)
@@ -180,7 +180,7 @@ impl<O: Instrumentation> Peer<O> {
                 index,
                 round,
             });
-            self.confirm_rounds();
+            self.confirm_reads_and_extend_lease();
         }
     }
 
@@ -205,7 +205,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Starts a heartbeat round and returns its number, or zero if no read or lease needs one.
-    pub(crate) fn start_round(&mut self) -> u64 {
+    pub(crate) fn start_heartbeat_round(&mut self) -> u64 {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return 0;
         }
@@ -220,8 +220,9 @@ impl<O: Instrumentation> Peer<O> {
         self.reads.round
     }
 
-    /// Confirms the reads whose round a quorum has acknowledged, and extends the lease.
-    pub(crate) fn confirm_rounds(&mut self) {
+    /// Confirms the pending reads whose heartbeat round has been acknowledged by a quorum, and
+    /// extends the lease.
+    pub(crate) fn confirm_reads_and_extend_lease(&mut self) {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return;
         }

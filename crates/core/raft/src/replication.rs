@@ -19,10 +19,10 @@ use crate::rules::{
 
 /// Maximum bytes of entries in a probe. The follower may reject it, and on a slow link a large
 /// probe would delay other messages.
-const PROBE_BYTES: usize = 4 << 10;
-/// Maximum bytes of entries in a retransmitted probe. Heartbeat responses trigger retransmissions,
-/// and on a slow link the first probe may still be in flight.
-const RETRANSMITTED_PROBE_BYTES: usize = 256;
+const MAX_PROBE_BYTES: usize = 4 << 10;
+/// Maximum bytes of entries in a retransmitted probe. The limit is small because, on a slow link,
+/// the first probe may still be in flight when a heartbeat response triggers the retransmission.
+const MAX_RETRANSMITTED_PROBE_BYTES: usize = 256;
 
 impl<O: Instrumentation> Peer<O> {
     /// Returns an error if this peer cannot currently accept proposals.
@@ -164,9 +164,9 @@ impl<O: Instrumentation> Peer<O> {
     /// Returns the entries for a probe and their size. Empty if the first entry is too large.
     fn entries_for_probe(&self, from: LogIndex, is_retransmitted: bool) -> (Entries, usize) {
         let max_bytes = if is_retransmitted {
-            RETRANSMITTED_PROBE_BYTES
+            MAX_RETRANSMITTED_PROBE_BYTES
         } else {
-            PROBE_BYTES
+            MAX_PROBE_BYTES
         };
         let limit = self.config.limits.append_bytes.min(max_bytes);
         let (entries, bytes) = self.entries_to_send(from, limit);
@@ -177,7 +177,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends heartbeats, as empty appends if `heartbeat_as_append` is set.
+    /// Sends a heartbeat to each follower, in the form of an empty append if `heartbeat_as_append`
+    /// is set.
     pub(crate) fn send_heartbeats(&mut self) {
         self.abort_stalled_snapshots();
         if !self.config.heartbeat_as_append {
@@ -185,14 +186,14 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         // Appends are delivered in order, so an empty append queued behind large entries or a
-        // snapshot could arrive after the election timeout. In that case, also send plain
-        // heartbeats, which bypass the queue.
+        // snapshot could arrive after the election timeout. If that is possible, also send
+        // `Heartbeat` messages, which bypass the queue.
         let mut is_queued = false;
         for at in 0..self.followers.len() {
             match self.followers[at].state() {
                 ProgressState::Probe { .. } | ProgressState::Replicate => {
                     self.send_append(at, false);
-                    is_queued |= self.followers[at].in_flight_bytes() > PROBE_BYTES;
+                    is_queued |= self.followers[at].in_flight_bytes() > MAX_PROBE_BYTES;
                 }
                 ProgressState::Snapshot { .. } => {
                     self.retry_snapshot_request(at);
@@ -207,7 +208,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Sends a heartbeat round. The responses confirm leadership for pending reads.
     pub(crate) fn send_heartbeat_round(&mut self) {
-        let round = self.start_round();
+        let round = self.start_heartbeat_round();
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
             follower.on_heartbeat_sent(self.hard_state.commit);
@@ -218,12 +219,12 @@ impl<O: Instrumentation> Peer<O> {
             );
             self.send(to, MessageBody::Heartbeat { commit, round }, false);
         }
-        self.confirm_rounds();
+        self.confirm_reads_and_extend_lease();
     }
 
     /// Handles the response to an append or a snapshot.
     pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
-        let Some(at) = self.follower_position(from) else {
+        let Some(at) = self.find_follower(from) else {
             return;
         };
         self.followers[at].mark_active();
@@ -266,7 +267,7 @@ impl<O: Instrumentation> Peer<O> {
             .index;
         let next = rule!(
             self.instrumentation,
-            next_after_rejection(&Rejection {
+            next_index_after_rejection(&Rejection {
                 matched: self.followers[at].matched(),
                 refused,
                 possible_match,
@@ -284,36 +285,36 @@ impl<O: Instrumentation> Peer<O> {
         follower_commit: LogIndex,
         round: u64,
     ) {
-        let Some(at) = self.follower_position(from) else {
+        let Some(at) = self.find_follower(from) else {
             return;
         };
         let follower = &mut self.followers[at];
         follower.mark_active();
         let (last, commit) =
             follower.expected_follower_indexes(self.log.last_index(), self.hard_state.commit);
-        let needs_repair = rule!(
+        let needs_retransmission = rule!(
             self.instrumentation,
-            needs_repair(&RepairCheck {
+            needs_retransmission(&RepairCheck {
                 matched: follower.matched(),
                 last,
                 follower_commit,
                 commit,
             })
         );
-        if follower.may_retransmit(needs_repair) {
+        if follower.tick_retransmit_timer(needs_retransmission) {
             follower.on_heartbeat_response(&self.config.limits);
-            if needs_repair {
+            if needs_retransmission {
                 follower.request_append();
             }
         }
         self.retry_snapshot_request(at);
         if round > self.followers[at].acked_round {
             self.followers[at].acked_round = round;
-            self.confirm_rounds();
+            self.confirm_reads_and_extend_lease();
         }
     }
 
-    pub(crate) fn follower_position(&self, id: PeerId) -> Option<usize> {
+    pub(crate) fn find_follower(&self, id: PeerId) -> Option<usize> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
@@ -327,7 +328,7 @@ impl<O: Instrumentation> Peer<O> {
         let reached = self.quorum_value(own, Progress::matched);
         let verdict = rule!(
             self.instrumentation,
-            leader_commit(&CommitCheck {
+            decide_commit(&CommitCheck {
                 reached,
                 reached_term: self.log.term(reached),
                 term: self.hard_state.term,
@@ -350,8 +351,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Returns the highest value that a quorum has reached. `own` is this peer's value, and `value`
-    /// returns a follower's.
+    /// Returns the highest match index or heartbeat round that a quorum has reached. `own` is this
+    /// peer's value, and `value` reads a follower's value from its progress.
     pub(crate) fn quorum_value(
         &mut self,
         own: LogIndex,
@@ -391,7 +392,8 @@ impl<O: Instrumentation> Peer<O> {
         rule!(self.instrumentation, quorum_index(&mut self.scratch))
     }
 
-    /// Returns each voter's value, sorted by ID, for use in trace events.
+    /// Returns the match index or heartbeat round of each voter, sorted by ID, for trace events.
+    /// `own` is this peer's value, and `value` reads a follower's value from its progress.
     pub(crate) fn values_by_voter<T>(
         &self,
         own: T,
@@ -404,7 +406,7 @@ impl<O: Instrumentation> Peer<O> {
             if voter == self.id {
                 own
             } else {
-                self.follower_position(voter)
+                self.find_follower(voter)
                     .map(|at| value(&self.followers[at]))
                     .unwrap_or_default()
             }
@@ -476,7 +478,7 @@ impl<O: Instrumentation> Peer<O> {
     fn append_received_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {
         let splice = rule!(
             self.instrumentation,
-            splice(&SpliceCheck {
+            decide_splice(&SpliceCheck {
                 first: prev.index.next(),
                 end,
                 conflict: self.log.first_conflict(&entries),

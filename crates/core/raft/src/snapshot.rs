@@ -34,7 +34,7 @@ impl<O: Instrumentation> Peer<O> {
         if self.check_accepts_proposals().is_err() {
             return;
         }
-        let at = self.follower_position(to);
+        let at = self.find_follower(to);
         let is_waiting = |at: &usize| {
             let state = self.followers[*at].state();
             matches!(state, ProgressState::Snapshot { .. })
@@ -46,8 +46,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Repeats the snapshot request if the host has not provided one. A forced snapshot is not
-    /// requested until its no-op entry is applied.
+    /// Requests a snapshot for `self.followers[at]` again if the host has not provided one. A
+    /// forced snapshot is requested only after the no-op entry from `force_snapshot` is applied.
     pub(crate) fn retry_snapshot_request(&mut self, at: usize) {
         let follower = &self.followers[at];
         let (to, can_generate) = (follower.id(), follower.next() <= self.applied);
@@ -74,7 +74,7 @@ impl<O: Instrumentation> Peer<O> {
         to: PeerId,
         snapshot: Snapshot,
     ) -> Result<(), SnapshotError> {
-        let at = self.follower_position(to);
+        let at = self.find_follower(to);
         let Some(at) = at.filter(|&at| self.followers[at].is_awaiting_snapshot()) else {
             return Err(SnapshotError::NotWanted { to });
         };
@@ -97,7 +97,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
     /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
-        if let Some(at) = self.follower_position(to) {
+        if let Some(at) = self.find_follower(to) {
             self.followers[at].leave_snapshot_state(arrived);
             self.snapshots_wanted.retain(|&other| other != to);
             self.report_progress(at);
@@ -151,7 +151,7 @@ impl<O: Instrumentation> Peer<O> {
         let last = snapshot.last;
         match self.snapshot_verdict(last) {
             SnapshotVerdict::Stale => {}
-            SnapshotVerdict::FastForward => self.commit_snapshot_index(last),
+            SnapshotVerdict::FastForward => self.commit_to_snapshot_index(last),
             SnapshotVerdict::Restore => self.restore(snapshot),
         }
         let result = AppendResult::Matched {
@@ -160,7 +160,7 @@ impl<O: Instrumentation> Peer<O> {
         self.send(from, MessageBody::AppendResponse { result }, true);
     }
 
-    fn commit_snapshot_index(&mut self, last: LogPosition) {
+    fn commit_to_snapshot_index(&mut self, last: LogPosition) {
         self.hard_state.commit = self.hard_state.commit.max(last.index);
         self.report_commit(|_| CommitEvidence::Leader {
             leader_commit: last.index,
@@ -186,6 +186,6 @@ impl<O: Instrumentation> Peer<O> {
             self.set_membership(membership);
         }
         self.snapshot = Some(snapshot);
-        self.commit_snapshot_index(last);
+        self.commit_to_snapshot_index(last);
     }
 }

@@ -50,13 +50,14 @@ impl Timer {
     }
 
     /// Ticks since the peer last received a message from its leader, granted a vote, or randomized
-    /// its timeout. On a leader that checks its quorum, ticks since the last check.
+    /// its timeout. On a leader with check quorum enabled, ticks since the last quorum check.
     #[must_use]
     pub fn elapsed(&self) -> u32 {
         self.elapsed
     }
 
-    /// The current randomized election timeout, in ticks, in the range [T, 2T-1].
+    /// The current randomized election timeout, in ticks. It is in the range [T, 2T-1], where T is
+    /// the minimum election timeout.
     #[must_use]
     pub fn timeout(&self) -> u32 {
         self.timeout
@@ -110,7 +111,7 @@ impl Timer {
     }
 
     /// Whether the leader contacted this peer within the minimum election timeout.
-    pub(crate) fn is_leader_fresh(&self) -> bool {
+    pub(crate) fn has_recent_leader_contact(&self) -> bool {
         self.elapsed < self.election_ticks
     }
 

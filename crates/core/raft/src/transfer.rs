@@ -49,7 +49,7 @@ impl<O: Instrumentation> Peer<O> {
         });
         self.timer.reset();
         self.report(|_| RaftFact::TransferStarted { to });
-        if let Some(at) = self.follower_position(to) {
+        if let Some(at) = self.find_follower(to) {
             self.followers[at].request_append();
         }
         self.maybe_send_timeout_now();
@@ -59,7 +59,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Transfers leadership if the leader's disk has stalled for an election timeout while the rest
     /// of the group has committed entries. A leader can apply only entries it has persisted, so it
     /// cannot serve requests in this state.
-    pub(crate) fn transfer_if_disk_stalls(&mut self, ticks: u32) {
+    pub(crate) fn transfer_leader_if_disk_stalls(&mut self, ticks: u32) {
         if !self.is_leader() || self.log.persisted() >= self.hard_state.commit {
             self.disk_stalled_ticks = 0;
             return;
@@ -74,7 +74,7 @@ impl<O: Instrumentation> Peer<O> {
         });
         let best = eligible.max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
         if let Some(to) = best.map(Progress::id) {
-            // This cannot fail, because the follower is a voter.
+            // The transfer request cannot be rejected, because the chosen follower is a voter.
             let _ = self.transfer_leader(to);
         }
     }
@@ -89,7 +89,7 @@ impl<O: Instrumentation> Peer<O> {
         else {
             return;
         };
-        let Some(at) = self.follower_position(to) else {
+        let Some(at) = self.find_follower(to) else {
             return;
         };
         let matched = self.followers[at].matched();

@@ -1,11 +1,11 @@
-//! Tracks Readys whose disk writes are in progress.
+//! Tracks the disk writes in progress, one per `Ready`.
 
 use std::collections::VecDeque;
 
 use serde::Serialize;
 use types::raft::{HardState, LogIndex};
 
-/// A Ready that is being written.
+/// The disk write of one `Ready` that has not completed yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Write {
     number: u64,
@@ -13,8 +13,8 @@ pub(crate) struct Write {
     pub(crate) hard_state: HardState,
     /// The last log index at the time of this write.
     pub(crate) written: LogIndex,
-    /// The last written entry that has not since been replaced in memory. Replacement entries
-    /// belong to a later write, even if they have the same index and term.
+    /// The last index in this write whose entry has not since been replaced in memory. Replacement
+    /// entries belong to a later write, even if they have the same index and term.
     pub(crate) intact: LogIndex,
 }
 

@@ -52,7 +52,7 @@ pub(crate) fn execute(
     data: &mut Data,
     request: &Request,
 ) -> Result<CommandResult, ReplyError> {
-    (rules.recheck)(check(region, request))?;
+    (rules.enforce_apply_time_check)(check(region, request))?;
     Ok(match &request.command {
         Command::Put { cf, key, value } => {
             data.put(*cf, key, value.clone());
@@ -71,7 +71,7 @@ pub(crate) fn execute(
             end,
             limit,
         } => CommandResult::Scan {
-            pairs: data.scan(*cf, start, scan_end(region, end), *limit),
+            pairs: data.scan(*cf, start, clamp_scan_end(region, end), *limit),
         },
         Command::Append { key, value } => {
             let appended = append_value(data.get(DEFAULT_CF, key), value)?;
@@ -120,7 +120,7 @@ pub(crate) fn execute_once(
         SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
         SessionLookup::New => {
             let result = execute(rules, region, data, request)?;
-            if (rules.records_result)(request.command.is_write()) {
+            if (rules.should_record_result)(request.command.is_write()) {
                 sessions.record(client, seq, result.clone());
             }
             Ok(result)
@@ -128,8 +128,8 @@ pub(crate) fn execute_once(
     }
 }
 
-/// Returns `value` followed by `suffix`, treating `None` as an empty value. The existing length is
-/// known only at apply time, so every replica enforces the size limit then.
+/// Returns `value` followed by `suffix`, treating `None` as an empty value. The size limit is
+/// enforced here because the length of the existing value is known only at apply time.
 ///
 /// # Errors
 ///
@@ -147,7 +147,7 @@ pub fn append_value(value: Option<&Bytes>, suffix: &Bytes) -> Result<Bytes, Repl
 }
 
 /// Clamps the end key of a scan to this region. The client continues the scan in the next region.
-fn scan_end<'a>(region: &'a Region, end: &'a Bytes) -> &'a Bytes {
+fn clamp_scan_end<'a>(region: &'a Region, end: &'a Bytes) -> &'a Bytes {
     let ends_later = end.is_empty() || (!region.end.is_empty() && region.end < *end);
     if ends_later { &region.end } else { end }
 }

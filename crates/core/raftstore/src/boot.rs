@@ -31,9 +31,9 @@ use crate::{
     store::Store,
 };
 
-/// A follower rejects votes for a fixed period after a message from its leader, and the leader's
-/// lease is that period divided by this constant. Clocks run at half to twice the true rate, so one
-/// clock can be 4 times as fast as another.
+/// The ratio of the minimum election timeout to the leader lease. A follower rejects vote requests
+/// for that timeout after a message from its leader, and the lease must expire first. Clocks run at
+/// half to twice the true rate, so one can be 4 times as fast as another.
 const LEASE_DIVISOR: u64 = 4;
 
 /// Flow control limits for appends from one region to one follower. All regions share the links
@@ -137,7 +137,7 @@ impl Store {
             self.peers.insert(region.id, peer);
         }
         let cycle = Cycle::new(1);
-        self.wait_for_first_write(cycle);
+        self.begin_bootstrap_write(cycle);
         ops.push(storage::put(RowKey::LastCycle, &Content::LastCycle(cycle)));
         Ok(DiskWrite { cycle, ops })
     }
@@ -242,7 +242,7 @@ impl Store {
         match snapshot {
             StoredSnapshot::None => {}
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
-            StoredSnapshot::Inconsistent => peer.storage.add_rows(vec![snapshot::delete_op(id)]),
+            StoredSnapshot::Inconsistent => peer.storage.queue_rows(vec![snapshot::delete_op(id)]),
             StoredSnapshot::Installing(installing) => {
                 // Restart the installation from the beginning. Key-value pairs that were written
                 // before the crash are written again.
@@ -256,11 +256,11 @@ impl Store {
 
     fn report_started_peers(&self, output: &mut Output) {
         for region in self.peers.keys() {
-            self.report_new_peer(*region, output);
+            self.report_peer_started(*region, output);
         }
     }
 
-    pub(crate) fn report_new_peer(&self, region: RegionId, output: &mut Output) {
+    pub(crate) fn report_peer_started(&self, region: RegionId, output: &mut Output) {
         let peer = &self.peers[&region];
         let log = peer.raft.log();
         let entries = log.entries(log.first_index(), log.last_index());
@@ -382,8 +382,8 @@ pub(crate) fn make_peer(
     let apply = state.storage.apply_state();
     let rules = store.rules;
     let (truncated, last) = (apply.truncated.index, state.storage.last_index());
-    let end = (rules.log_end_at_start)(truncated, last);
-    let applied = (rules.resumes_after)(truncated, apply.applied);
+    let end = (rules.last_index_on_restart)(truncated, last);
+    let applied = (rules.applied_index_on_restart)(truncated, apply.applied);
     let mut entries = entries;
     entries.retain(|entry| entry.index <= end);
     let restored = Restored {

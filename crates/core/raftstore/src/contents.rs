@@ -139,14 +139,14 @@ pub(crate) enum Inconsistency {
     },
 }
 
-/// Concatenates the runs of consecutive entries (one per log row) into the log after `truncated`. A
-/// run that overlaps the next one had its tail overwritten by a new leader. For example, runs 6–10
-/// and 8–9 yield the log 6, 7, 8, 9.
+/// Rebuilds the log after `truncated` from its rows, each of which holds a run of consecutive
+/// entries. If two runs overlap, the later one wins, because a new leader overwrote those entries.
+/// For example, runs 6–10 and 8–9 yield the log 6, 7, 8, 9.
 ///
 /// # Errors
 ///
 /// Fails if entries are missing, terms decrease, or the log does not end at `last`.
-pub(crate) fn join_runs(
+pub(crate) fn join_log_runs(
     runs: &SortedMap<LogIndex, LogRun>,
     truncated: LogPosition,
     last: LogPosition,
@@ -186,7 +186,10 @@ pub(crate) fn join_runs(
 }
 
 /// Cross-checks the indexes and terms in the Raft and apply states. Returns every inconsistency.
-pub(crate) fn check_states(raft: &RaftState, apply: &ApplyState) -> Vec<Inconsistency> {
+pub(crate) fn find_state_inconsistencies(
+    raft: &RaftState,
+    apply: &ApplyState,
+) -> Vec<Inconsistency> {
     let mut found = Vec::new();
     let (last, commit, applied) = (raft.last.index, raft.hard_state.commit, apply.applied);
     let truncated = apply.truncated.index;

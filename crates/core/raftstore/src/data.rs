@@ -32,7 +32,7 @@ pub(crate) struct Data {
     bytes: u64,
 }
 
-/// A batch of rows for a contiguous subset of a region's pairs.
+/// Consecutive key-value pairs of a region, encoded as disk rows.
 #[derive(Debug, Default)]
 pub(crate) struct RowBatch {
     pub(crate) rows: Vec<RowOp>,
@@ -116,9 +116,9 @@ impl Data {
         right
     }
 
-    /// Returns a split key that leaves about `bytes` bytes on the left (TinyKV's split check).
-    /// Never returns the first key, which would leave the left side empty. Only the largest column
-    /// family is scanned, with `bytes` scaled to its share of the data.
+    /// Returns a split key with about `bytes` bytes of data before it (TinyKV's split check). Never
+    /// returns the first key, which would produce an empty region. Only the largest column family
+    /// is scanned, with `bytes` scaled to its share of the data.
     pub(crate) fn find_split_key(&self, bytes: u64) -> Option<Bytes> {
         let size = |pairs: &&Pairs| pairs.sums().bytes;
         let pairs = self.families.values().max_by_key(size)?;
@@ -127,7 +127,7 @@ impl Data {
     }
 
     /// Returns a copy-on-write clone of the pairs, with no dirty keys.
-    pub(crate) fn clean_copy(&self) -> Self {
+    pub(crate) fn clone_without_dirty_keys(&self) -> Self {
         Self {
             families: self.families.clone(),
             hash: self.hash,
@@ -255,7 +255,7 @@ fn pair_hash(cf: ColumnFamily, key: &[u8], value: &[u8]) -> u64 {
     codec::chain(codec::chain(cf as u64, key), value)
 }
 
-/// Returns the operations that delete a key range from each of `families`.
+/// Returns the operations that delete the keys in `[start, end)` from each of the column families.
 pub(crate) fn clear_range_ops(
     families: impl IntoIterator<Item = ColumnFamily>,
     start: &Bytes,

@@ -160,7 +160,7 @@ pub fn with_flipped_bit(image: &DiskImage, nth: u64) -> Option<Row> {
 
 fn hash_rows<'a>(rows: impl Iterator<Item = (&'a RowKey, &'a RowValue)>) -> u64 {
     rows.fold(0, |hash, (key, value)| {
-        let hash = codec::with_bytes(key, |key| codec::chain(hash, key));
+        let hash = codec::with_encoded(key, |key| codec::chain(hash, key));
         codec::chain(hash, &value.bytes)
     })
 }

@@ -108,7 +108,8 @@ impl Pairs {
         Some(&block.pairs[at].value)
     }
 
-    /// Inserts a pair with its hash.
+    /// Inserts or replaces a key-value pair. `hash` is the hash of the pair, which the map adds to
+    /// its totals.
     pub(crate) fn insert(&mut self, key: Bytes, value: Bytes, hash: u64) {
         let start = self.block_start(&key).cloned().unwrap_or_default();
         let block = Arc::make_mut(self.blocks.entry(start).or_default());
@@ -211,7 +212,8 @@ impl Pairs {
     pub(crate) fn find_split_key(&self, bytes: u64) -> Option<&Bytes> {
         let (mut sum, mut nth) = (0, 0_u64);
         for block in self.blocks.values() {
-            // The first block is never skipped, because `nth` must count the first pair.
+            // Skip whole blocks that fit within `bytes`. Always scan the first block, so that `nth`
+            // is zero only at the first key.
             if nth > 0 && sum + block.sums.bytes <= bytes {
                 sum += block.sums.bytes;
                 continue;
@@ -284,7 +286,7 @@ mod tests {
     }
 
     /// Applies the same random changes to a `Pairs` and to a reference `BTreeMap`.
-    fn random_maps() -> (Pairs, Model) {
+    fn random_pairs_and_model() -> (Pairs, Model) {
         let (mut pairs, mut model) = (Pairs::default(), Model::new());
         for nth in 0..6_000 {
             let (key, random) = random_key_and_number(nth);
@@ -302,7 +304,7 @@ mod tests {
 
     #[test]
     fn contents_and_sums_match_btree_map() {
-        let (mut pairs, model) = random_maps();
+        let (mut pairs, model) = random_pairs_and_model();
         assert!(pairs.blocks.len() > 5 && model.len() > 1_000);
         assert_matches_model(&pairs, &model);
         for n in 0..2_000 {
@@ -316,7 +318,7 @@ mod tests {
 
     #[test]
     fn split_off_preserves_sums() {
-        let (pairs, model) = random_maps();
+        let (pairs, model) = random_pairs_and_model();
         let ends = [Bytes::new(), key(9_999)];
         for at in (0..2_000).step_by(37).map(key).chain(ends) {
             let (mut left, mut left_model) = (pairs.clone(), model.clone());
@@ -337,7 +339,7 @@ mod tests {
     #[test]
     fn range_respects_bounds() {
         use Bound::{Excluded, Included, Unbounded};
-        let (pairs, model) = random_maps();
+        let (pairs, model) = random_pairs_and_model();
         for nth in 0..300 {
             let ((a, _), (b, _)) = (random_key_and_number(nth), random_key_and_number(nth + 1));
             let (from, to) = (a.clone().min(b.clone()), a.max(b));
@@ -358,7 +360,7 @@ mod tests {
 
     #[test]
     fn split_key_matches_linear_scan() {
-        let (pairs, model) = random_maps();
+        let (pairs, model) = random_pairs_and_model();
         let all = pairs.sums().bytes;
         for bytes in (0..all + 500).step_by(97) {
             let mut sum = 0;
@@ -373,7 +375,7 @@ mod tests {
 
     #[test]
     fn clone_is_unaffected_by_later_writes() {
-        let (mut pairs, model) = random_maps();
+        let (mut pairs, model) = random_pairs_and_model();
         let copy = pairs.clone();
         for n in 0..2_000 {
             pairs.insert(key(n), Bytes::new(), n);

@@ -35,7 +35,8 @@ pub enum Refused {
     /// The admin command is unsupported or targets a region with no peer on this store.
     #[error("an admin command that this store cannot run")]
     AdminCommand,
-    /// The message has a stale membership and is addressed to a removed peer.
+    /// The message is addressed to a removed peer, and its region epoch is too old to create a new
+    /// one.
     #[error("a message for a removed peer")]
     Tombstone,
     /// The range of a new peer or snapshot overlaps another region on this store.

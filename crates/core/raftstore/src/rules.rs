@@ -25,95 +25,95 @@ pub use region::*;
 pub struct Rules {
     /// The rules of the Raft core.
     pub raft: &'static raft::Rules,
-    /// See [`recheck`].
-    pub recheck: fn(Result<(), ReplyError>) -> Result<(), ReplyError>,
+    /// See [`enforce_apply_time_check`].
+    pub enforce_apply_time_check: fn(Result<(), ReplyError>) -> Result<(), ReplyError>,
     /// See [`check_session`].
     pub check_session: fn(&SessionCheck) -> SessionVerdict,
-    /// See [`records_result`].
-    pub records_result: fn(bool) -> bool,
-    /// See [`copies_sessions`].
-    pub copies_sessions: fn(CopyReason) -> bool,
-    /// See [`installs_pairs`].
-    pub installs_pairs: fn(u64) -> bool,
-    /// See [`next_to_apply`].
-    pub next_to_apply: fn(usize, usize) -> usize,
+    /// See [`should_record_result`].
+    pub should_record_result: fn(bool) -> bool,
+    /// See [`should_copy_sessions`].
+    pub should_copy_sessions: fn(CopyReason) -> bool,
+    /// See [`should_install_snapshot_data`].
+    pub should_install_snapshot_data: fn(u64) -> bool,
+    /// See [`next_apply_offset`].
+    pub next_apply_offset: fn(usize, usize) -> usize,
     /// See [`decide_reply`].
     pub decide_reply: fn(&ReplyCheck) -> ReplyVerdict,
-    /// See [`final_reply`].
-    pub final_reply: fn(RegionId) -> Option<ReplyError>,
+    /// See [`unknown_result_reply`].
+    pub unknown_result_reply: fn(RegionId) -> Option<ReplyError>,
     /// See [`leader_hint`].
     pub leader_hint: fn(Option<PeerMeta>) -> Option<PeerMeta>,
-    /// See [`is_sent`].
-    pub is_sent: fn(MessageKind) -> bool,
-    /// See [`is_current`].
-    pub is_current: fn(RegionEpoch, RegionEpoch) -> bool,
+    /// See [`should_send_message`].
+    pub should_send_message: fn(MessageKind) -> bool,
+    /// See [`is_conf_change_current`].
+    pub is_conf_change_current: fn(RegionEpoch, RegionEpoch) -> bool,
     /// See [`needs_proposal`].
     pub needs_proposal: fn(bool) -> bool,
-    /// See [`raises_conf_ver`].
-    pub raises_conf_ver: fn(bool) -> bool,
-    /// See [`takes_effect`].
-    pub takes_effect: fn(bool) -> bool,
-    /// See [`transfers_before_removal`].
-    pub transfers_before_removal: fn(usize, bool) -> bool,
+    /// See [`should_increment_conf_ver`].
+    pub should_increment_conf_ver: fn(bool) -> bool,
+    /// See [`should_apply_conf_change`].
+    pub should_apply_conf_change: fn(bool) -> bool,
+    /// See [`must_transfer_leader_first`].
+    pub must_transfer_leader_first: fn(usize, bool) -> bool,
     /// See [`tombstone_commit`].
     pub tombstone_commit: fn(LogPosition) -> Option<LogPosition>,
     /// See [`can_split_at`].
     pub can_split_at: fn(&SplitCheck<'_>) -> bool,
     /// See [`peers_of_new_region`].
     pub peers_of_new_region: fn(StoreId, &[PeerMeta], &[PeerId]) -> Vec<PeerMeta>,
-    /// See [`updates_range_map`].
-    pub updates_range_map: fn(bool) -> bool,
+    /// See [`should_update_range_map`].
+    pub should_update_range_map: fn(bool) -> bool,
     /// See [`data_to_clear`].
     pub data_to_clear: fn(bool) -> ClearScope,
     /// See [`is_deleted_with_peer`].
     pub is_deleted_with_peer: fn(PeerRow) -> bool,
-    /// See [`may_compact`].
-    pub may_compact: fn(&CompactionCheck) -> bool,
-    /// See [`is_too_long`].
-    pub is_too_long: fn(u64, u64) -> bool,
-    /// See [`writes_applied_index`].
-    pub writes_applied_index: fn(Flush) -> bool,
-    /// See [`deletes_log_from`].
-    pub deletes_log_from: fn(LogIndex, LogIndex) -> LogIndex,
-    /// See [`end_of_log`].
-    pub end_of_log: fn(LogPosition, LogPosition) -> LogPosition,
-    /// See [`log_end_at_start`].
-    pub log_end_at_start: fn(LogIndex, LogIndex) -> LogIndex,
-    /// See [`resumes_after`].
-    pub resumes_after: fn(LogIndex, LogIndex) -> LogIndex,
+    /// See [`can_compact_log`].
+    pub can_compact_log: fn(&CompactionCheck) -> bool,
+    /// See [`is_log_too_large`].
+    pub is_log_too_large: fn(u64, u64) -> bool,
+    /// See [`should_write_applied_index`].
+    pub should_write_applied_index: fn(Flush) -> bool,
+    /// See [`first_index_to_delete`].
+    pub first_index_to_delete: fn(LogIndex, LogIndex) -> LogIndex,
+    /// See [`last_position_after_append`].
+    pub last_position_after_append: fn(LogPosition, LogPosition) -> LogPosition,
+    /// See [`last_index_on_restart`].
+    pub last_index_on_restart: fn(LogIndex, LogIndex) -> LogIndex,
+    /// See [`applied_index_on_restart`].
+    pub applied_index_on_restart: fn(LogIndex, LogIndex) -> LogIndex,
 }
 
 /// The correct rules, used unless a bug is injected.
 pub static CORRECT: Rules = Rules {
     raft: &raft::CORRECT,
-    recheck,
+    enforce_apply_time_check,
     check_session,
-    records_result,
-    copies_sessions,
-    installs_pairs,
-    next_to_apply,
+    should_record_result,
+    should_copy_sessions,
+    should_install_snapshot_data,
+    next_apply_offset,
     decide_reply,
-    final_reply,
+    unknown_result_reply,
     leader_hint,
-    is_sent,
-    is_current,
+    should_send_message,
+    is_conf_change_current,
     needs_proposal,
-    raises_conf_ver,
-    takes_effect,
-    transfers_before_removal,
+    should_increment_conf_ver,
+    should_apply_conf_change,
+    must_transfer_leader_first,
     tombstone_commit,
     can_split_at,
     peers_of_new_region,
-    updates_range_map,
+    should_update_range_map,
     data_to_clear,
     is_deleted_with_peer,
-    may_compact,
-    is_too_long,
-    writes_applied_index,
-    deletes_log_from,
-    end_of_log,
-    log_end_at_start,
-    resumes_after,
+    can_compact_log,
+    is_log_too_large,
+    should_write_applied_index,
+    first_index_to_delete,
+    last_position_after_append,
+    last_index_on_restart,
+    applied_index_on_restart,
 };
 
 #[cfg(test)]

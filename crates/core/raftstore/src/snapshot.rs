@@ -103,7 +103,8 @@ impl Header {
         begin < end && end - begin == bytes.len() as u64
     }
 
-    /// Whether the region includes `to` and its peers are all in `snapshot`'s configuration.
+    /// Whether the receiver `to` is a peer of the header's region, and all of that region's peers
+    /// are in `snapshot`'s configuration.
     pub(crate) fn matches_membership(&self, snapshot: &Snapshot, to: PeerId) -> bool {
         let conf_state = &snapshot.conf_state;
         let mut members = self.region.peers.iter();

@@ -43,10 +43,11 @@ pub(crate) struct PendingWrite {
     messages: Vec<Message>,
     /// The event that caused the first collected Ready.
     cause: EventId,
-    /// The rows of a barrier, and the applied index that they contain. The region continues only
-    /// after they are durable.
+    /// The applied index and the rows of a split, membership change or snapshot. The peer is
+    /// blocked until they are durable.
     barrier: Option<(LogIndex, Vec<RowOp>)>,
-    /// Rows that no message depends on. They are placed first in the write.
+    /// Row operations that no outgoing message waits for, such as snapshot chunks. They are placed
+    /// first in the write.
     rows: Vec<RowOp>,
 }
 
@@ -83,7 +84,8 @@ pub(crate) struct PeerStorage {
     written_commit: LogIndex,
     /// The first index of every log row, including rows in the in-flight write.
     runs: SortedSet<LogIndex>,
-    /// Whether there may be log rows up to `apply.truncated` that must be deleted.
+    /// Whether the log was compacted since the last flush, so that rows up to `apply.truncated` may
+    /// need to be deleted.
     is_compacted: bool,
     pending: PendingWrite,
 }
@@ -99,8 +101,9 @@ impl PeerStorage {
         }
     }
 
-    /// Creates the storage for a new region, starting at [`INITIAL_POSITION`]. If a message
-    /// created the peer before the split did, `vote_state` holds that peer's term and vote.
+    /// Creates the storage for a new region, starting at [`INITIAL_POSITION`]. If a message created
+    /// an uninitialized peer before this store applied the split, `vote_state` holds that peer's
+    /// term and vote.
     pub(crate) fn new_region(region: RegionId, vote_state: HardState) -> Self {
         let is_newer = vote_state.term > INITIAL_POSITION.term;
         let hard_state = HardState {
@@ -248,7 +251,7 @@ impl PeerStorage {
     ) -> Vec<RowOp> {
         self.apply.applied = applied;
         let mut ops = data;
-        if (self.rules.writes_applied_index)(by) {
+        if (self.rules.should_write_applied_index)(by) {
             ops.push(self.apply_state_op());
         }
         if std::mem::take(&mut self.is_compacted) {
@@ -287,8 +290,12 @@ impl PeerStorage {
         }
         let raft = rows.raft.ok_or_else(|| missing("raft state"))?;
         let apply = rows.apply.ok_or_else(|| missing("apply state"))?;
-        let entries = contents::join_runs(&rows.runs, apply.truncated, raft.last).map_err(stop)?;
-        if let Some(reason) = contents::check_states(&raft, &apply).into_iter().next() {
+        let entries =
+            contents::join_log_runs(&rows.runs, apply.truncated, raft.last).map_err(stop)?;
+        if let Some(reason) = contents::find_state_inconsistencies(&raft, &apply)
+            .into_iter()
+            .next()
+        {
             return Err(stop(reason));
         }
         let storage = Self {
@@ -361,7 +368,7 @@ impl PeerStorage {
             self.apply.truncated.index,
             self.last.index
         );
-        self.last = (self.rules.end_of_log)(self.last, last.position());
+        self.last = (self.rules.last_position_after_append)(self.last, last.position());
         let keep = pending
             .entries
             .partition_point(|entry| entry.index < first.index);
@@ -398,13 +405,13 @@ impl PeerStorage {
         }
     }
 
-    /// Queues rows that no message depends on.
-    pub(crate) fn add_rows(&mut self, rows: Vec<RowOp>) {
+    /// Queues row operations for the next write. No outgoing message waits for them to be durable.
+    pub(crate) fn queue_rows(&mut self, rows: Vec<RowOp>) {
         self.pending.rows.extend(rows);
     }
 
-    /// Whether rows from `add_rows` are queued for the next write.
-    pub(crate) fn has_rows(&self) -> bool {
+    /// Whether rows from `queue_rows` are queued for the next write.
+    pub(crate) fn has_queued_rows(&self) -> bool {
         !self.pending.rows.is_empty()
     }
 
@@ -414,14 +421,15 @@ impl PeerStorage {
         barrier.map(|(_, ops)| ops).unwrap_or_default()
     }
 
-    /// Whether the next flush deletes log rows.
-    pub(crate) const fn is_compacted(&self) -> bool {
+    /// Whether the log was compacted since the last flush, so that the next flush must persist the
+    /// compaction.
+    pub(crate) const fn has_unflushed_compaction(&self) -> bool {
         self.is_compacted
     }
 
     /// Returns the row operations for all batched changes, or `None` if there is nothing to write.
-    /// `flush` adds the applied index and its data. They share a write with the Raft state, so the
-    /// applied index on disk never exceeds the commit index.
+    /// If `flush` is given, its applied index and data are written atomically with the Raft state,
+    /// so the applied index on disk never exceeds the commit index.
     pub(crate) fn build_write(
         &mut self,
         flush: Option<(LogIndex, Vec<RowOp>)>,
@@ -442,7 +450,7 @@ impl PeerStorage {
         let flushes = flush.as_ref().map(|(applied, _)| *applied).max(barrier);
         let has_entries = !pending.entries.is_empty();
         if has_entries {
-            self.log_ops(pending.entries, &mut ops);
+            self.push_log_ops(pending.entries, &mut ops);
         }
         let is_above_commit = flushes > Some(self.written_commit);
         if has_entries || pending.vote || is_barrier || is_above_commit {
@@ -478,11 +486,11 @@ impl PeerStorage {
         Some((ops, in_flight))
     }
 
-    fn log_ops(&mut self, entries: Vec<Entry>, ops: &mut Vec<RowOp>) {
+    fn push_log_ops(&mut self, entries: Vec<Entry>, ops: &mut Vec<RowOp>) {
         let region = self.region;
         let first = entries[0].index;
         let last = entries[entries.len() - 1].index;
-        let from = (self.rules.deletes_log_from)(first, last);
+        let from = (self.rules.first_index_to_delete)(first, last);
         if self.runs.last().is_some_and(|last| *last >= from) {
             self.runs.retain(|first| *first < from);
             ops.push(RowOp::DeleteRange {

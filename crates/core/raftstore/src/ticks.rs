@@ -29,8 +29,8 @@ impl TickCounter {
         self.counted + passed / self.length_us
     }
 
-    /// The time of a tick. Ticks before the last length change are extrapolated with the current
-    /// length.
+    /// Returns the time at which tick number `tick` occurs. For ticks before the last length
+    /// change, the time is extrapolated from the current length.
     pub(crate) const fn time_of_tick(&self, tick: u64) -> StoreTime {
         let since = self.since.get();
         StoreTime::new(if tick < self.counted {

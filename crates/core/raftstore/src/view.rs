@@ -12,12 +12,12 @@ use crate::{
     store::Store,
 };
 
-/// The maximum number of log entries, and of key-value pairs, in a peer's view.
+/// The maximum number of log entries in a peer's view. The same limit applies to key-value pairs.
 const MAX_VIEW_ITEMS: u64 = 1_024;
 
 impl Store {
-    /// Iterates over the local regions and their Raft cores. A region's peer list is empty until
-    /// its local peer receives its first snapshot.
+    /// Iterates over the local regions, each with its Raft node. A region's peer list is empty
+    /// until its local peer receives its first snapshot.
     pub fn groups(&self) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
         self.peers.values().map(|peer| (&peer.region, &peer.raft))
     }

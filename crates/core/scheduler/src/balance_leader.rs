@@ -21,9 +21,10 @@ pub struct Transfer {
     pub to: PeerMeta,
 }
 
-/// Plans the next leader transfer, or returns `None` if no transfer improves the balance. First
-/// tries to move a leader away from the store with the most leaders, then to the store with the
-/// fewest, and repeats this with the next store from each end of the ranking.
+/// Plans the next leader transfer, or returns `None` if no transfer improves the balance. Stores
+/// are ranked by leader count. The planner first tries a transfer from the store with the most
+/// leaders, and then a transfer to the store with the fewest. If neither is possible, it continues
+/// with the next store from each end of the ranking.
 #[must_use]
 pub fn plan_transfer(
     ctx: &PlanContext<'_>,

@@ -24,9 +24,10 @@ use crate::{
 };
 
 impl Scheduler {
-    /// Starts the scheduler and fills `output`. If `image` is empty, the scheduler bootstraps
-    /// `config.first_region`, and its first disk write has cycle 1. `event` is unused: stores
-    /// record it as the cause of their facts, but the scheduler emits no facts.
+    /// Starts the scheduler from the disk `image` and writes its initial output to `output`. If
+    /// `image` is empty, the scheduler bootstraps `config.first_region`, and its first disk write
+    /// has sequence number 1. `event` is unused and exists only to match the signature of
+    /// `Store::boot`.
     ///
     /// # Errors
     ///

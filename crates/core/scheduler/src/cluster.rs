@@ -1,4 +1,4 @@
-//! The reported state of all regions and stores, and region heartbeat processing.
+//! Tracks the reported state of all regions and stores, and processes region heartbeats.
 
 use serde::Serialize;
 use types::{
@@ -40,8 +40,7 @@ pub enum Stale {
 pub struct Cluster {
     map: ClusterMap,
     stores: Stores,
-    /// The highest leader term of each region that has sent a heartbeat since the scheduler
-    /// started.
+    /// The highest leader term reported for each region since the scheduler started.
     leader_terms: SortedMap<RegionId, Term>,
 }
 

@@ -12,7 +12,7 @@ use crate::refused::Refused;
 /// The maximum number of peers per region.
 pub const MAX_PEERS: usize = 64;
 
-/// Rejects a heartbeat that no correct leader would send. `max_id` is the largest valid ID.
+/// Checks that a region heartbeat is well formed. `max_id` is the largest valid ID.
 ///
 /// # Errors
 ///

@@ -19,7 +19,7 @@ pub struct Ids {
     /// The first ID that is not reserved on disk.
     reserved_to: u64,
     /// The value of `reserved_to` once the pending write is durable.
-    written_to: u64,
+    pending_reserved_to: u64,
 }
 
 impl Ids {
@@ -30,7 +30,7 @@ impl Ids {
         Self {
             next,
             reserved_to: next,
-            written_to: next,
+            pending_reserved_to: next,
         }
     }
 
@@ -74,19 +74,19 @@ impl Ids {
 
     /// Starts reserving the next block of IDs if less than half a block remains. Returns the end of
     /// the new block, which the caller must persist.
-    pub fn next_reservation(&mut self) -> Option<u64> {
+    pub fn reserve_next_block(&mut self) -> Option<u64> {
         let end = (self.next + BLOCK_SIZE).min(MAX_SAFE);
-        let is_low = self.written_to.saturating_sub(self.next) < BLOCK_SIZE / 2;
-        if !is_low || end <= self.written_to {
+        let is_low = self.pending_reserved_to.saturating_sub(self.next) < BLOCK_SIZE / 2;
+        if !is_low || end <= self.pending_reserved_to {
             return None;
         }
-        self.written_to = end;
+        self.pending_reserved_to = end;
         Some(end)
     }
 
     /// Marks the pending reservation as durable, which makes its IDs available.
     pub const fn on_durable(&mut self) {
-        self.reserved_to = self.written_to;
+        self.reserved_to = self.pending_reserved_to;
     }
 }
 
@@ -99,7 +99,7 @@ mod tests {
     fn ids_are_not_allocated_until_block_is_durable() {
         let mut ids = Ids::starting_at(7);
         assert_eq!(ids.allocate(&CORRECT, 1), None);
-        assert_eq!(ids.next_reservation(), Some(1_007));
+        assert_eq!(ids.reserve_next_block(), Some(1_007));
         assert_eq!(ids.allocate(&CORRECT, 1), None);
         ids.on_durable();
         assert_eq!(ids.allocate(&CORRECT, 2), Some(7));
@@ -109,13 +109,13 @@ mod tests {
     #[test]
     fn next_block_is_reserved_before_current_runs_out() {
         let mut ids = Ids::starting_at(1);
-        assert_eq!(ids.next_reservation(), Some(1_001));
-        assert_eq!(ids.next_reservation(), None);
+        assert_eq!(ids.reserve_next_block(), Some(1_001));
+        assert_eq!(ids.reserve_next_block(), None);
         ids.on_durable();
         assert_eq!(ids.allocate(&CORRECT, 500), Some(1));
-        assert_eq!(ids.next_reservation(), None);
+        assert_eq!(ids.reserve_next_block(), None);
         assert_eq!(ids.allocate(&CORRECT, 1), Some(501));
-        assert_eq!(ids.next_reservation(), Some(1_502));
+        assert_eq!(ids.reserve_next_block(), Some(1_502));
         assert_eq!(ids.allocate(&CORRECT, 500), None);
         assert_eq!(ids.allocate(&CORRECT, 499), Some(502));
     }
@@ -124,16 +124,16 @@ mod tests {
     fn observed_ids_are_skipped_without_overflow() {
         let mut ids = Ids::starting_at(1);
         ids.observe(40);
-        assert_eq!((ids.next_id(), ids.next_reservation()), (41, Some(1_041)));
+        assert_eq!((ids.next_id(), ids.reserve_next_block()), (41, Some(1_041)));
         ids.observe(MAX_SAFE);
         assert_eq!(ids.next_id(), MAX_OBSERVED_ID + 1);
         let mut ids = Ids::starting_at(MAX_SAFE - 1);
-        assert_eq!(ids.next_reservation(), Some(MAX_SAFE));
+        assert_eq!(ids.reserve_next_block(), Some(MAX_SAFE));
         ids.on_durable();
         assert_eq!(ids.allocate(&CORRECT, 2), None);
         assert_eq!(ids.allocate(&CORRECT, 1), Some(MAX_SAFE - 1));
         assert_eq!(
-            (ids.allocate(&CORRECT, 1), ids.next_reservation()),
+            (ids.allocate(&CORRECT, 1), ids.reserve_next_block()),
             (None, None)
         );
     }

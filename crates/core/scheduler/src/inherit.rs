@@ -9,7 +9,8 @@ use crate::{
     steps::{self, PlanContext},
 };
 
-/// Returns the peer of `child` on the store to which `steps` add a replica of the parent.
+/// Finds the store to which the parent's `steps` add a replica, and returns the peer of `child` on
+/// that store.
 #[must_use]
 pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta> {
     steps.iter().find_map(|step| match step {
@@ -43,7 +44,7 @@ pub fn plan_child_steps(
                 child_steps.push(OperatorStep::PromoteLearner { peer: added_peer });
             }
             OperatorStep::RemovePeer { peer } => {
-                child_steps.extend(steps::remove_peer(
+                child_steps.extend(steps::plan_remove_peer(
                     ctx,
                     child,
                     peer.store,

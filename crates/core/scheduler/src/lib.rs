@@ -11,8 +11,9 @@
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
 //! Each step carries the region epoch that it was planned for, and every change goes through the
-//! region's Raft log. A partitioned or restarted scheduler is therefore safe, and it rebuilds its
-//! state from heartbeats. It only has to guarantee that no ID is allocated twice.
+//! region's Raft log. A scheduler with stale state therefore cannot corrupt a region, and it
+//! rebuilds its state from heartbeats after a partition or restart. The scheduler only has to
+//! guarantee that no ID is allocated twice.
 //!
 //! ```
 //! use raftstore::image::MemoryDisk;

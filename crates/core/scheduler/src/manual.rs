@@ -25,8 +25,8 @@ pub fn plan_steps(
     new: Option<PeerId>,
 ) -> Result<Vec<OperatorStep>, AdminError> {
     info.leader.ok_or(AdminError::NoLeader)?;
-    // An operator for an unreachable store would be canceled at once, but its first step would
-    // already be sent.
+    // Reject unreachable target stores up front. Such an operator would be canceled immediately,
+    // but only after its first step had been sent.
     let check_reachable = |store: StoreId| match ctx.unreachable_at(store) {
         Some(at) if ctx.now < at => Ok(()),
         _ => Err(AdminError::TargetUnreachable),
@@ -42,14 +42,14 @@ pub fn plan_steps(
     };
     match *request {
         OperatorRequest::AddPeer { store, .. } => {
-            Ok(steps::add_peer(ctx.options, new_peer(store)?))
+            Ok(steps::plan_add_peer(ctx.options, new_peer(store)?))
         }
         OperatorRequest::RemovePeer { store, .. } => {
             peer_on(store)?;
-            steps::remove_peer(ctx, info, store, None).ok_or(AdminError::NoSuccessor)
+            steps::plan_remove_peer(ctx, info, store, None).ok_or(AdminError::NoSuccessor)
         }
         OperatorRequest::MovePeer { from, to, .. } => {
-            let steps = steps::move_peer(ctx, info, from, to, new_peer(to)?.id);
+            let steps = steps::plan_move_peer(ctx, info, from, to, new_peer(to)?.id);
             steps.ok_or(AdminError::NoPeer(from))
         }
         OperatorRequest::TransferLeader { to, .. } => {

@@ -29,7 +29,7 @@ pub struct Operator {
     done: u32,
     created_at: StoreTime,
     /// The deadline for the whole operator.
-    latest_deadline: StoreTime,
+    overall_deadline: StoreTime,
     /// The timeout for a leadership transfer or split step, in microseconds.
     leader_step_us: u64,
     /// The deadline for the current step.
@@ -37,7 +37,7 @@ pub struct Operator {
     /// Whether the region was split and only the new region has reported so far. The operator's
     /// region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
-    /// The user requests to respond to when this operator ends.
+    /// The user requests that get a response when this operator ends.
     requests: Vec<EventId>,
 }
 
@@ -66,7 +66,7 @@ impl Operator {
         } else {
             options.region_operator_us
         };
-        let latest_deadline = saturating_add_us(now, timeout_us);
+        let overall_deadline = saturating_add_us(now, timeout_us);
         let mut operator = Self {
             region: info.id(),
             epoch: info.epoch(),
@@ -75,13 +75,13 @@ impl Operator {
             replaced_steps: Vec::new(),
             done: 0,
             created_at: now,
-            latest_deadline,
+            overall_deadline,
             leader_step_us: options.leader_operator_us,
-            deadline: latest_deadline,
+            deadline: overall_deadline,
             awaits_split_report: false,
             requests: Vec::new(),
         };
-        operator.start_step(now);
+        operator.reset_step_deadline(now);
         operator
     }
 
@@ -107,13 +107,14 @@ impl Operator {
     /// Sets the deadline for the next step. Two kinds of step have a shorter timeout:
     ///
     /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
-    /// - A split may be impossible now (fewer than two keys), and should not happen much later.
-    fn start_step(&mut self, now: StoreTime) {
+    /// - A region with fewer than two keys cannot be split. With a long timeout, it would split
+    ///   unexpectedly long after the request.
+    fn reset_step_deadline(&mut self, now: StoreTime) {
         self.deadline = match self.remaining_steps().first() {
             Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => self
-                .latest_deadline
+                .overall_deadline
                 .min(saturating_add_us(now, self.leader_step_us)),
-            _ => self.latest_deadline,
+            _ => self.overall_deadline,
         };
     }
 
@@ -158,7 +159,7 @@ impl Operator {
         self.steps.get(self.done as usize..).unwrap_or_default()
     }
 
-    /// The store that receives a replica, a promotion or leadership in the current step.
+    /// The store on which the current step adds a peer, promotes a learner or places the leader.
     #[must_use]
     pub fn target_store(&self) -> Option<StoreId> {
         match self.remaining_steps().first()? {
@@ -188,7 +189,7 @@ impl Operator {
             .is_some_and(|it| self.is_step_done(it, info))
         {
             self.done += 1;
-            self.start_step(now);
+            self.reset_step_deadline(now);
         }
         let Some(step) = self.remaining_steps().first().cloned() else {
             return NextAction::End(OperatorEnd::Finished);
@@ -229,7 +230,7 @@ impl Operator {
     }
 
     /// Counts the membership changes made by this operator and by the operators that it replaced.
-    /// If the region has had more changes than that, the operator is canceled.
+    /// If the region's `conf_ver` has increased by more than this count, the operator is canceled.
     fn count_own_changes(&self, info: &RegionInfo) -> u64 {
         let is_member = |id| info.region.peer(id).is_some();
         let steps = self.steps.iter().take(self.done as usize + 1);

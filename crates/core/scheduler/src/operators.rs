@@ -86,8 +86,8 @@ impl Operators {
         }
     }
 
-    /// Returns the steps and reason of the region's latest operator, and whether it ended without
-    /// finishing.
+    /// Returns the steps and reason of the region's running or most recently ended operator. The
+    /// third value is `true` if that operator was aborted before it finished.
     #[must_use]
     pub fn latest_steps(
         &self,
@@ -157,7 +157,7 @@ impl Operators {
                 info.leader_store().map(|store| (store, message))
             }
             // Leave a timed-out operator to the patrol, which also removes the replica it added.
-            // See [`Operators::expired_operators`].
+            // See [`Operators::operators_to_cancel`].
             NextAction::End(OperatorEnd::TimedOut) => None,
             NextAction::End(end) => {
                 self.end_operator(info.id(), end);
@@ -169,11 +169,11 @@ impl Operators {
     /// Returns the operators to cancel: those that timed out, whose region no longer exists, or
     /// whose current step targets an unreachable store.
     ///
-    /// PD also cancels in the last case. TinyKV waits for the timeout, which can leave the region
-    /// with a member that has no data, or with a leader that rejects writes during a leadership
-    /// transfer.
+    /// Like PD, this scheduler cancels an operator whose target is unreachable. TinyKV waits for
+    /// the timeout instead, which can leave the region with a member that has no data, or with a
+    /// leader that rejects writes during a leadership transfer.
     #[must_use]
-    pub fn expired_operators(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
+    pub fn operators_to_cancel(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
         let expired = self.running.values().filter_map(|operator| {
             let region = operator.region();
             let receiver = operator.target_store();

@@ -89,7 +89,7 @@ fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
 impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
-        for (region, end) in self.operators.expired_operators(&self.context()) {
+        for (region, end) in self.operators.operators_to_cancel(&self.context()) {
             self.cancel_operator(region, end, output);
         }
         let waited = self.now >= saturating_add_us(self.started, PREPARE_TIMEOUT_US);
@@ -123,9 +123,9 @@ impl Scheduler {
         }
     }
 
-    /// Marks the replica that a region's operator added for later removal, if the region has enough
-    /// other replicas. Call this before the operator is canceled or replaced. `next` is the peer
-    /// that the replacing operator adds, which is never marked.
+    /// Marks the replica added by the region's running operator for later removal, if the region
+    /// has enough other replicas. Call this before the operator is canceled or replaced. `next` is
+    /// the peer that the replacement operator adds, and is never marked.
     pub(crate) fn mark_orphan_peer(&mut self, region: RegionId, next: Option<PeerMeta>) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
@@ -171,9 +171,10 @@ impl Scheduler {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
     }
 
-    /// Removes the replica added by a canceled operator if `should_remove_orphan` holds for it. The
-    /// leader may add the replica after the cancellation, so this runs on every heartbeat. Does
-    /// nothing while the region has another operator.
+    /// Starts an operator that removes the replica added by a canceled operator, if
+    /// `should_remove_orphan` returns `true`. The leader may add the replica after the
+    /// cancellation, so this runs on every heartbeat. Does nothing while the region has another
+    /// operator.
     pub(crate) fn remove_orphan_peer(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
         let orphan_peers = self.orphan_peers.get(&region).copied();
@@ -185,7 +186,7 @@ impl Scheduler {
             return;
         }
         self.orphan_peers.remove(&region);
-        let steps = steps::remove_peer(&self.context(), info, peer.store, None);
+        let steps = steps::plan_remove_peer(&self.context(), info, peer.store, None);
         if let Some(steps) = steps.filter(|_| should_remove_orphan(info, peer)) {
             self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
         }
@@ -245,12 +246,12 @@ impl Scheduler {
         let steps = match action {
             Repair::Replace { from, to, .. } => {
                 let new = self.new_peer_id();
-                new.and_then(|new| steps::move_peer(&self.context(), &info, from, to, new))
+                new.and_then(|new| steps::plan_move_peer(&self.context(), &info, from, to, new))
             }
             Repair::Add { to: store } => self
                 .new_peer_id()
-                .map(|id| steps::add_peer(&self.options, PeerMeta { id, store })),
-            Repair::Remove { from, .. } => steps::remove_peer(&ctx, &info, from, None),
+                .map(|id| steps::plan_add_peer(&self.options, PeerMeta { id, store })),
+            Repair::Remove { from, .. } => steps::plan_remove_peer(&ctx, &info, from, None),
             Repair::Promote { peer } => Some(vec![OperatorStep::PromoteLearner { peer }]),
         };
         if let Some(steps) = steps {
@@ -282,8 +283,8 @@ impl Scheduler {
             return false;
         };
         let new = self.new_peer_id();
-        let steps =
-            new.and_then(|new| steps::move_peer(&self.context(), &info, plan.from, plan.to, new));
+        let steps = new
+            .and_then(|new| steps::plan_move_peer(&self.context(), &info, plan.from, plan.to, new));
         let Some(steps) = steps else {
             return false;
         };

@@ -63,11 +63,11 @@ impl Repair {
 /// - Remove an extra replica.
 #[must_use]
 pub fn plan_repair(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
-    replace_bad_replica(ctx, info, OperatorReason::ReplaceDown, is_down)
-        .or_else(|| replace_bad_replica(ctx, info, OperatorReason::ReplaceOffline, is_offline))
-        .or_else(|| promote_learner(ctx, info))
-        .or_else(|| add_missing_replica(ctx, info))
-        .or_else(|| remove_extra_voter(ctx, info))
+    plan_replica_replacement(ctx, info, OperatorReason::ReplaceDown, is_down)
+        .or_else(|| plan_replica_replacement(ctx, info, OperatorReason::ReplaceOffline, is_offline))
+        .or_else(|| plan_learner_promotion(ctx, info))
+        .or_else(|| plan_replica_addition(ctx, info))
+        .or_else(|| plan_voter_removal(ctx, info))
 }
 
 fn is_down(ctx: &PlanContext<'_>, store: StoreId) -> bool {
@@ -80,7 +80,7 @@ fn is_offline(ctx: &PlanContext<'_>, store: StoreId) -> bool {
     store.is_some_and(|it| it.state == StoreState::Offline)
 }
 
-fn replace_bad_replica(
+fn plan_replica_replacement(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     reason: OperatorReason,
@@ -95,7 +95,7 @@ fn replace_bad_replica(
     Some(Repair::Replace { from, to, reason })
 }
 
-fn promote_learner(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+fn plan_learner_promotion(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.voters().count() as u64 >= ctx.options.max_replicas {
         return None;
     }
@@ -104,7 +104,7 @@ fn promote_learner(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     Some(Repair::Promote { peer: *peer })
 }
 
-fn add_missing_replica(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+fn plan_replica_addition(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.region.peers.len() as u64 >= ctx.options.max_replicas {
         return None;
     }
@@ -113,7 +113,7 @@ fn add_missing_replica(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repai
 
 /// Plans the removal of a voter if the region has too many. Learners are not counted, because a
 /// learner may be about to replace a voter.
-fn remove_extra_voter(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.voters().count() as u64 <= ctx.options.max_replicas {
         return None;
     }

@@ -1,8 +1,7 @@
-//! The scheduler's decisions as small pure functions.
+//! The scheduler's decision rules, implemented as small pure functions.
 //!
 //! A scheduler calls them through a [`Rules`] table, so that an injected bug can replace one of
-//! them. A pitfall such as X21 is a mistake that the rule avoids; `docs/reference/pitfalls.md`
-//! lists them.
+//! them. IDs such as X21 refer to the common mistakes listed in `docs/reference/pitfalls.md`.
 
 pub use raftstore::RuleRegistry;
 use types::{raft::Term, store::RegionEpoch};
@@ -221,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn known_region_cannot_evict_higher_version() {
+    fn known_region_cannot_evict_region_with_higher_version() {
         let known = Some(epoch(1, 1));
         assert!(is_fresh(epoch(1, 3), known, &[epoch(9, 3)]));
         assert!(!is_fresh(epoch(1, 2), known, &[epoch(1, 3)]));

@@ -65,7 +65,8 @@ pub struct Scheduler {
     /// Replicas that a canceled operator may have added. When such a replica appears in a region
     /// heartbeat, `remove_orphan_peer` decides whether to remove it.
     pub(crate) orphan_peers: SortedMap<RegionId, PeerMeta>,
-    /// Maps the new region of each requested split to its parent, until the new region reports.
+    /// Maps the child region of each requested split to its parent. An entry is removed when the
+    /// child sends its first heartbeat.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
     pub(crate) rng: Rng,
     pub(crate) timers: PatrolTimers,
@@ -228,8 +229,9 @@ impl Scheduler {
         }
     }
 
-    /// Notifies a peer of its removal if the scheduler knows a newer membership that excludes it. A
-    /// peer that is still joining is therefore not affected.
+    /// Notifies `peer` of its removal if the scheduler knows a membership that is newer than
+    /// `epoch` and excludes the peer. The epoch check prevents a peer that is still joining from
+    /// being treated as removed.
     fn notify_if_removed(
         &self,
         region: RegionId,
@@ -264,8 +266,8 @@ impl Scheduler {
             self.cluster
                 .process_region_heartbeat(rules, info.clone(), report.term, now);
         let Ok(displaced) = displaced else {
-            // A leader that was removed while partitioned keeps sending heartbeats, so use them to
-            // notify it of its removal.
+            // A leader that was removed while partitioned keeps sending stale heartbeats. Respond
+            // with a removal notice so that it can destroy itself.
             let (id, epoch) = (report.region.id, report.region.epoch);
             self.notify_if_removed(id, epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
@@ -437,7 +439,7 @@ impl Scheduler {
             &self.options,
             self.now,
         );
-        self.run_operator(&info, operator.with_requests(requests), output);
+        self.register_and_dispatch_operator(&info, operator.with_requests(requests), output);
         Ok(AdminState::Pending)
     }
 
@@ -462,10 +464,15 @@ impl Scheduler {
         output: &mut Output,
     ) {
         let operator = Operator::new(info, reason, steps, &self.options, self.now);
-        self.run_operator(info, operator, output);
+        self.register_and_dispatch_operator(info, operator, output);
     }
 
-    fn run_operator(&mut self, info: &RegionInfo, operator: Operator, output: &mut Output) {
+    fn register_and_dispatch_operator(
+        &mut self,
+        info: &RegionInfo,
+        operator: Operator,
+        output: &mut Output,
+    ) {
         self.mark_orphan_peer(info.id(), operator.added_peer());
         self.operators.start(operator);
         let step = self.operators.dispatch(info, self.table, self.now);
@@ -494,7 +501,7 @@ impl Scheduler {
             return None;
         }
         let mut ops = first;
-        ops.extend(self.ids.next_reservation().map(rows::put_ids));
+        ops.extend(self.ids.reserve_next_block().map(rows::put_ids));
         for id in std::mem::take(&mut self.changed_regions) {
             let info = self.cluster.map().get(id);
             ops.push(info.map_or_else(|| rows::delete_region(id), rows::put_region));

@@ -47,9 +47,10 @@ impl PlanContext<'_> {
     }
 }
 
-/// Returns the steps that add a peer. With `via_learner`, the peer joins as a learner first.
+/// Returns the steps that add a peer. If `options.via_learner` is set, the peer joins as a learner
+/// and is then promoted.
 #[must_use]
-pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep> {
+pub fn plan_add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep> {
     if options.via_learner {
         let (learner, promotion) = (
             OperatorStep::AddLearner { peer },
@@ -65,7 +66,7 @@ pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep>
 /// transferred to a suitable follower, or else to `fallback`. Returns `None` if `from` has no peer
 /// or there is no successor.
 #[must_use]
-pub fn remove_peer(
+pub fn plan_remove_peer(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     from: StoreId,
@@ -86,7 +87,7 @@ pub fn remove_peer(
 /// (TinyKV: `CreateMovePeerOperator`). The new replica is added first, so the region is never
 /// under-replicated. Returns `None` if `from` has no replica or `to` already has one.
 #[must_use]
-pub fn move_peer(
+pub fn plan_move_peer(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     from: StoreId,
@@ -97,7 +98,7 @@ pub fn move_peer(
         return None;
     }
     let peer = PeerMeta { id: new, store: to };
-    let mut steps = add_peer(ctx.options, peer);
-    steps.extend(remove_peer(ctx, info, from, Some(peer))?);
+    let mut steps = plan_add_peer(ctx.options, peer);
+    steps.extend(plan_remove_peer(ctx, info, from, Some(peer))?);
     Some(steps)
 }

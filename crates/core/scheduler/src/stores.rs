@@ -89,7 +89,8 @@ impl Stores {
         self.0.get_mut(&id)
     }
 
-    /// Advances every store's `last_seen_at` by `us`, to exclude that period from health checks.
+    /// Advances every store's `last_seen_at` by `us` microseconds, so that a period in which the
+    /// scheduler was unreachable does not count as store downtime.
     pub(crate) fn exclude_downtime(&mut self, us: u64) {
         for store in self.0.values_mut() {
             let last_seen_at = store.last_seen_at.get().saturating_add(us).min(MAX_SAFE);

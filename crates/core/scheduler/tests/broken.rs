@@ -53,7 +53,7 @@ static ALLOCATES_UNRESERVED_IDS: Rules = Rules {
     ..CORRECT
 };
 
-/// Splits the region and reports both halves, then has a partitioned leader report the old region.
+/// Sends heartbeats for both halves of a split, and then a stale heartbeat from before the split.
 /// Returns the region that key `z` routes to.
 fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
     let mut rig = Harness::with_rules(config(passive_options()), rules);
@@ -70,7 +70,7 @@ fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
 }
 
 #[test]
-fn x21_accepting_all_heartbeats_restores_stale_map() {
+fn x21_stale_heartbeat_overwrites_map_without_epoch_check() {
     assert_eq!(route_after_stale_heartbeat(&CORRECT), Some(9));
     assert_eq!(
         route_after_stale_heartbeat(&ACCEPTS_EVERY_HEARTBEAT),
@@ -78,7 +78,7 @@ fn x21_accepting_all_heartbeats_restores_stale_map() {
     );
 }
 
-/// Counts the steps sent to a nearly balanced cluster between 100 s and 200 s.
+/// Runs a nearly balanced cluster, and counts the operator steps sent between 100 s and 200 s.
 fn count_steady_state_steps(rules: &'static Rules, options: SchedulerOptions) -> u64 {
     let rig = Harness::with_rules(config(options), rules);
     let mut cluster = MockLeaders::new(rig, regions_on_three_stores(5));

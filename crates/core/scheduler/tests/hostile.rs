@@ -29,7 +29,8 @@ fn assert_rejected(rig: &mut Harness, input: &Input, reason: Refused) {
 
 type Change = fn(&mut RegionHeartbeat);
 
-/// Sends a heartbeat for region 1 with each change in turn, and checks the rejection reason.
+/// For each entry of `changes`, sends a heartbeat for region 1 with that change applied, and checks
+/// that it is rejected for the given reason.
 fn assert_each_rejected(changes: &[(Change, Refused)]) {
     let mut rig = Harness::new(passive_options());
     rig.send_heartbeat(&heartbeat(&first_region()));
@@ -45,7 +46,7 @@ fn malformed_heartbeats_are_rejected() {
     use Refused::{BadLeader, DuplicatePeer, EmptyRange, NoPeers, TooManyPeers, UnknownMember};
     assert_each_rejected(&[
         (|it| it.region.peers.clear(), NoPeers),
-        (|it| it.region.peers = too_many_peers(), TooManyPeers),
+        (|it| it.region.peers = oversized_peer_list(), TooManyPeers),
         (|it| it.region.peers[1] = peer(1, 2), DuplicatePeer),
         (|it| it.region.peers[1] = peer(2, 1), DuplicatePeer),
         (|it| it.leader = peer(9, 1), BadLeader),
@@ -67,7 +68,7 @@ fn set_range(message: &mut RegionHeartbeat, start: &[u8]) {
     message.region.end = b"m".to_vec().into();
 }
 
-fn too_many_peers() -> Vec<PeerMeta> {
+fn oversized_peer_list() -> Vec<PeerMeta> {
     (1..=MAX_PEERS as u64 + 1).map(|id| peer(id, id)).collect()
 }
 

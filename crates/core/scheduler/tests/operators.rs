@@ -245,7 +245,7 @@ fn replica_added_after_operator_ended_is_removed() {
 }
 
 #[test]
-fn third_replica_is_kept_when_its_store_disconnects() {
+fn added_peer_is_kept_if_removal_would_not_shrink_quorum() {
     let mut rig = ready_scheduler(passive_options());
     let mut two = first_region();
     two.peers.pop();
@@ -398,7 +398,7 @@ fn user_request_replaces_running_operator() {
 }
 
 #[test]
-fn late_step_of_replaced_operator_is_tolerated() {
+fn late_step_of_replaced_operator_does_not_cancel_new_one() {
     let mut rig = ready_scheduler(passive_options());
     let (_, first) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let (_, second) = expect_single_step(&rig.request_operator(add_peer_request(5)));

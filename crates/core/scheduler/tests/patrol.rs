@@ -121,7 +121,7 @@ impl MockLeaders {
         stores
     }
 
-    fn finished_reasons(&self) -> Vec<OperatorReason> {
+    fn finished_operator_reasons(&self) -> Vec<OperatorReason> {
         let ended = self.rig.scheduler.operators().ended();
         let finished = ended.filter(|it| it.end == Some(OperatorEnd::Finished));
         finished.map(|it| it.reason).collect()
@@ -176,7 +176,10 @@ fn replica_is_replaced_only_after_store_is_down() {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 2, 4]);
-    assert_eq!(cluster.finished_reasons(), [OperatorReason::ReplaceDown]);
+    assert_eq!(
+        cluster.finished_operator_reasons(),
+        [OperatorReason::ReplaceDown]
+    );
     assert_eq!(cluster.steps, 2);
 }
 
@@ -212,7 +215,10 @@ fn offline_store_transfers_leader_before_removal() {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [2, 3, 4]);
-    assert_eq!(cluster.finished_reasons(), [OperatorReason::ReplaceOffline]);
+    assert_eq!(
+        cluster.finished_operator_reasons(),
+        [OperatorReason::ReplaceOffline]
+    );
     assert_eq!(cluster.steps, 3);
     let emptied = &cluster.rig.scheduler.view().stores[0];
     assert_eq!(
@@ -241,7 +247,10 @@ fn missing_replicas_go_to_emptiest_stores() {
     }
     assert_eq!(cluster.replica_stores(1), [1, 4, 5]);
     assert_eq!(cluster.replica_stores(2), [1, 2, 3]);
-    assert_eq!(cluster.finished_reasons(), [OperatorReason::AddMissing; 2]);
+    assert_eq!(
+        cluster.finished_operator_reasons(),
+        [OperatorReason::AddMissing; 2]
+    );
 }
 
 #[test]
@@ -254,13 +263,17 @@ fn extra_follower_is_removed_from_fullest_store() {
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    // Stores 1, 2 and 4 are the same size. Store 1 has the leader, so the tie between the other two
-    // goes to the higher ID.
+    // Stores 1, 2 and 4 are the same size. Store 1 is skipped because it has the leader. Of the
+    // other two, the store with the higher ID loses its replica.
     assert_eq!(cluster.replica_stores(1), [1, 2, 3]);
-    assert_eq!(cluster.finished_reasons(), [OperatorReason::RemoveExtra]);
+    assert_eq!(
+        cluster.finished_operator_reasons(),
+        [OperatorReason::RemoveExtra]
+    );
 }
 
-/// Gives region 1 four replicas, and returns the step that removes one of them.
+/// Gives region 1 four replicas, applies `change` to the cluster, and runs repair. Returns the
+/// planned removal step and the operator's reason.
 fn planned_removal(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, OperatorReason) {
     let four = [peer(1, 1), peer(2, 2), peer(3, 3), peer(4, 4)];
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
@@ -343,7 +356,10 @@ fn leftover_learner_is_promoted() {
             .values()
             .all(|message| message.learners.is_empty())
     );
-    assert_eq!(cluster.finished_reasons(), [OperatorReason::PromoteLearner]);
+    assert_eq!(
+        cluster.finished_operator_reasons(),
+        [OperatorReason::PromoteLearner]
+    );
 }
 
 #[test]
@@ -442,7 +458,7 @@ fn leader_balancing_stops_within_margin() {
 }
 
 #[test]
-fn leaders_move_from_busiest_to_reachable_store() {
+fn leaders_move_to_reachable_store_with_fewest_leaders() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
         ..passive_options()

@@ -31,7 +31,7 @@ fn route_returns_last_reported_leader() {
 }
 
 #[test]
-fn deposed_leader_does_not_replace_successor() {
+fn deposed_leader_heartbeat_does_not_change_route() {
     let mut rig = Harness::new(passive_options());
     let old = heartbeat(&first_region());
     rig.send_heartbeat(&old);
@@ -44,8 +44,8 @@ fn deposed_leader_does_not_replace_successor() {
         Some(peer(2, 2))
     );
     assert_eq!(rig.scheduler.refused()[&Refused::StaleHeartbeat], 1);
-    // The old leader's heartbeat is rejected even with a higher `conf_ver`, which it has if it
-    // changed the membership before its successor was elected.
+    // The old leader can have a higher `conf_ver` if it changed the membership before its successor
+    // was elected. Its heartbeat must still be rejected.
     let mut grown = old;
     grown.region.epoch.conf_ver += 1;
     rig.send_heartbeat(&grown);

@@ -16,7 +16,7 @@ use types::{
 
 use crate::support::{EVENT, Harness, SECOND_US, config, passive_options, store};
 
-/// Stores, the scheduler, and the messages between them.
+/// A cluster of real stores and a scheduler that exchange messages in memory.
 struct TestCluster {
     rig: Harness,
     stores: BTreeMap<StoreId, (Store, MemoryDisk)>,
@@ -26,7 +26,7 @@ struct TestCluster {
 }
 
 impl TestCluster {
-    /// Starts stores 1 to `count`. The first three have the first region.
+    /// Starts stores 1 to `count`. Stores 1 to 3 each have a replica of the first region.
     fn new(count: u64, options: SchedulerOptions) -> Self {
         let mut config = config(options);
         config.options.region_max_bytes = 300;
@@ -114,7 +114,8 @@ impl TestCluster {
         }
     }
 
-    /// Sends a command to the leader that the scheduler routes it to, retrying until it succeeds.
+    /// Looks up the leader for a command through the scheduler and sends the command to it,
+    /// retrying until it succeeds.
     fn call(&mut self, command: &Command) -> CommandResult {
         for _ in 0..60 {
             let key = String::from_utf8(command.key().to_vec()).expect("key should be UTF-8");

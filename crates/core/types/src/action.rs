@@ -36,8 +36,8 @@ pub enum Action {
         /// The groups of stores that can reach each other. Each store must be in exactly one group.
         groups: Vec<Vec<StoreId>>,
     },
-    /// Removes the network partition, and unblocks and unclogs all links. Per-link latency and loss
-    /// are unchanged, and messages held by the user stay held.
+    /// Removes the network partition and restores all blocked or clogged (queuing) links. Per-link
+    /// latency and loss are unchanged, and messages held by the user stay held.
     Heal,
     /// Submits a command through the UI's key-value client.
     Submit {
@@ -54,7 +54,7 @@ pub enum Action {
     /// Blocks the given directed links, so that they drop all messages, and unblocks all others. An
     /// empty list or [`Action::Heal`] unblocks all links.
     Block {
-        /// Sender and receiver of each link.
+        /// The links to block, as (sender, receiver) pairs.
         ways: Vec<(StoreId, StoreId)>,
     },
     /// Sends an admin command to a store. [`Frame::admin`](crate::frame::Frame::admin) reports the
@@ -69,8 +69,8 @@ pub enum Action {
         /// The request, such as moving a replica or splitting a region.
         request: OperatorRequest,
     },
-    /// Sets the latency, loss and bandwidth of one directed link, or resets them. A clogged link
-    /// queues its messages, and delivers them in order when it is unclogged.
+    /// Sets or resets the latency, loss and bandwidth of one directed link. The link can also be
+    /// clogged, which queues its messages until it is unclogged and then delivers them in order.
     Link {
         /// The sender.
         from: StoreId,
@@ -124,15 +124,15 @@ pub enum Action {
     /// Stalls a store's disk for [`DISK_STALL_MS`] to simulate slow hardware. During the stall, no
     /// write completes and messages that depend on one are not sent.
     StallDisk { store: StoreId },
-    /// Schedules a crash for the next time the store reaches `moment`, replacing any crash already
-    /// scheduled for it.
+    /// Schedules a crash for the next time the store reaches the execution point `moment`. Replaces
+    /// any crash that is already scheduled for the store.
     CrashAt {
         store: StoreId,
         /// When to crash, or `None` to cancel the scheduled crash.
         moment: Option<CrashMoment>,
     },
-    /// Starts a workload of reading and writing clients, replacing any running workload. `None`
-    /// stops the workload. If the disks are persistent, reloading the page also stops it.
+    /// Starts a workload of clients that read and write keys, replacing any running workload.
+    /// `None` stops the workload. If the disks are persistent, reloading the page also stops it.
     Workload(Option<Workload>),
 }
 
@@ -211,7 +211,8 @@ impl Action {
         }
     }
 
-    /// The store whose process or disk this action stops, which may make the store unresponsive.
+    /// The store that this action may make unresponsive by stopping its process or its disk, or
+    /// `None` for any other action.
     #[must_use]
     pub const fn stalled_store(&self) -> Option<StoreId> {
         match self {
@@ -250,7 +251,7 @@ pub enum MessageAction {
 /// The maximum message delay, in milliseconds.
 pub const MAX_DELAY_MS: u64 = 600_000;
 
-/// The ID that a store gets after its disk is wiped.
+/// Whether a store keeps its ID after its disk is wiped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Identity {
     /// The store gets a new ID, so the cluster treats it as a different store. The old ID is never
@@ -318,7 +319,7 @@ pub enum Misuse {
     /// The message is not in flight.
     #[error("message {id} is not in flight")]
     NoSuchMessage { id: OutputId },
-    /// A held message can only be released, dropped or duplicated.
+    /// The message is held, so it can only be released, dropped or duplicated.
     #[error("message {id} is held")]
     MessageHeld { id: OutputId },
     /// The message is not held by the user.
@@ -343,7 +344,7 @@ pub enum Misuse {
     /// The cluster runs the user's own Raft implementation, which does not support this action.
     #[error("not supported for your own Raft")]
     OwnServers,
-    /// The cluster runs the user's own Raft implementation, and that run has already ended.
+    /// The cluster runs the user's own Raft implementation, and its execution has already ended.
     #[error("this run has ended; rewind or start over")]
     RunEnded,
     #[error("workload {name} must be {min} to {max}")]
@@ -355,7 +356,7 @@ pub enum Misuse {
         name: String,
     },
     /// The command specifies the ID of a new peer or region, but these IDs are allocated
-    /// automatically. See [`AdminCommand::supplies_new_ids`].
+    /// automatically. See [`AdminCommand::has_new_ids`].
     #[error("new peer and region IDs are assigned automatically; specify only the stores")]
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]

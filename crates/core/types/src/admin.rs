@@ -1,5 +1,5 @@
-//! The outcome of administrative requests: membership changes, splits, leadership transfers,
-//! compactions and snapshots that a user asked for.
+//! The outcomes of administrative requests from the user: membership changes, splits, leadership
+//! transfers, compactions and snapshots.
 
 use std::fmt;
 
@@ -13,7 +13,7 @@ use crate::{
 };
 
 number! {
-    /// Identifies an [`AdminOperation`] within one run.
+    /// Identifies an [`AdminOperation`]. Unique within one execution of a cluster.
     AdminId, "admin "
 }
 
@@ -57,7 +57,8 @@ pub enum AdminError {
     StoreDown(StoreId),
     #[error("the scheduler is down or unreachable; restart or reconnect it")]
     SchedulerUnavailable,
-    /// The scheduler has no heartbeat from the region or store yet, or has no durably reserved IDs.
+    /// The scheduler has not yet received a heartbeat from the region or store, or has not yet
+    /// reserved any IDs on disk.
     #[error("the scheduler is not ready; try again")]
     SchedulerNotReady,
     #[error("{0} has no peer of the region; choose another store")]

@@ -51,7 +51,7 @@ pub fn encode_to<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
 /// # Panics
 ///
 /// See [`encode`].
-pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -> R) -> R {
+pub fn with_encoded<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -> R) -> R {
     let mut buffer = [0; STACK_BUFFER_BYTES];
     let bytes = &mut buffer[..];
     match postcard::serialize_with_flavor(value, SliceFlavor { bytes, len: 0 }) {
@@ -62,13 +62,13 @@ pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -> 
 
 /// The initial capacity for an encoded value.
 const INITIAL_CAPACITY: usize = 64;
-/// The size of the stack buffer in [`with_bytes`].
+/// The size of the stack buffer in [`with_encoded`].
 const STACK_BUFFER_BYTES: usize = 96;
 /// Up to this length, copying byte by byte is faster than `memcpy`. Almost all writes are integers
 /// of one to five bytes.
 const MAX_BYTEWISE_COPY_LEN: usize = 10;
 
-/// A postcard output that appends to a vector.
+/// A postcard serialization target (a "flavor") that appends to a vector.
 struct VecFlavor<'a>(&'a mut Vec<u8>);
 
 impl Flavor for VecFlavor<'_> {
@@ -97,7 +97,8 @@ impl Flavor for VecFlavor<'_> {
     }
 }
 
-/// A postcard output that writes into a fixed-size buffer and fails when the buffer is full.
+/// A postcard serialization target (a "flavor") that writes into a fixed-size buffer and fails when
+/// the buffer is full.
 struct SliceFlavor<'a> {
     bytes: &'a mut [u8],
     len: usize,
@@ -212,7 +213,7 @@ mod tests {
             let mut reused = vec![9; 500];
             encode_to(&value, &mut reused);
             assert_eq!(reused, expected);
-            assert!(with_bytes(&value, |bytes| bytes == expected));
+            assert!(with_encoded(&value, |bytes| bytes == expected));
         }
     }
 

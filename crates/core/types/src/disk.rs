@@ -1,7 +1,7 @@
 //! Rows and transactions of a store's disk.
 //!
-//! `raftstore` produces the keys, values and checksums; the host only stores them. A disk has nine
-//! tables, named as in TinyKV.
+//! `raftstore` produces the keys, values and checksums; the storage backend only persists them. A
+//! disk has nine tables, named as in TinyKV.
 
 use std::borrow::Cow;
 
@@ -25,21 +25,21 @@ pub const DISK_VERSION: u32 = 4;
 pub enum Table {
     /// The store's ID and the number of its last transaction.
     Meta,
-    /// Log entries, several per row. Key: region and index of the first entry.
+    /// Log entries, several per row, keyed by region and the index of the row's first entry.
     RaftLog,
-    /// Term, vote, commit index, last index and its term. Key: region.
+    /// The term, vote, commit index and last log position, keyed by region.
     RaftState,
-    /// Applied and truncated index. Key: region.
+    /// The applied index and the truncated index, keyed by region.
     ApplyState,
-    /// Range, peers and state. Key: region.
+    /// The key range, the peers and the state of the local peer, keyed by region.
     RegionState,
-    /// The last operation of each client with a session. Key: region and client.
+    /// The last operation of each client with a session, keyed by region and client.
     Sessions,
-    /// User data. Key: column family and key.
+    /// User data, keyed by column family and user key.
     Data,
     /// The scheduler's ID allocator and its known stores and regions.
     Scheduler,
-    /// Snapshots that are still being received or applied. Key: region and part.
+    /// Snapshots that are still being received or applied, keyed by region and part number.
     Snapshots,
 }
 
@@ -65,7 +65,8 @@ impl Table {
     }
 }
 
-/// The key of a row. In every host, keys sort by variant and then by field, in declaration order.
+/// The key of a row. All storage backends sort keys by variant and then by field, in declaration
+/// order.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum RowKey {
     /// In [`Table::Meta`]: the store's ID.

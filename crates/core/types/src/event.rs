@@ -39,8 +39,8 @@ impl fmt::Display for EventId {
 )]
 pub struct OutputId {
     pub event: EventId,
-    /// The zero-based index among all outputs of the event, ordered by store and then by the order
-    /// in which the store produced them.
+    /// The zero-based index of this output among all outputs of the event. Outputs are sorted by
+    /// store, and each store's outputs keep the order in which it produced them.
     pub nth: u32,
 }
 

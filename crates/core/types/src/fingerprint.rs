@@ -1,9 +1,10 @@
-//! A fast hash of events and outputs, used to compute the run hash.
+//! A fast hash of events and outputs, used to compute the run hash, which shows whether two runs of
+//! a cluster are identical.
 //!
 //! There are thousands of events per virtual second, so values are hashed directly instead of being
-//! encoded first: each number is mixed in as a 64-bit word. Every step is invertible, so two runs
-//! that differ once have different hashes from then on. Native and WebAssembly builds produce the
-//! same hash, unlike `std::hash`, which hashes lengths as `usize`.
+//! encoded first: each number is mixed in as a 64-bit word. Each mixing step is invertible, so a
+//! difference between two hashes persists when the same values are added to both. Native and
+//! WebAssembly builds produce the same hash, unlike `std::hash`, which hashes lengths as `usize`.
 //!
 //! This is not a cryptographic hash and does not resist deliberate collisions.
 
@@ -250,7 +251,8 @@ impl Serializer for &mut Hasher {
         Ok(self)
     }
 
-    /// Returns `false`, as in `codec`, so that types use their compact representation.
+    /// Returns `false`, like the serializer in `codec`, so that types use their compact
+    /// representation.
     fn is_human_readable(&self) -> bool {
         false
     }

@@ -29,7 +29,7 @@ pub struct Frame {
     /// The last event before this instant.
     pub event: EventId,
     pub now: VirtualTime,
-    /// The running hash of all events and outputs so far.
+    /// The cumulative hash of all events and outputs so far. Identical runs have the same hash.
     pub run_hash: u64,
     pub pace: Pace,
     pub settings: Settings,
@@ -49,9 +49,9 @@ pub struct Frame {
     pub cut: Vec<Vec<StoreId>>,
     /// The blocked links, as (sender, receiver) pairs.
     pub blocked: Vec<(StoreId, StoreId)>,
-    /// The links that override the cluster settings.
+    /// The network links whose properties, such as latency, override the cluster settings.
     pub links: Vec<LinkOverride>,
-    /// The newest operations, oldest first; at most [`MAX_FRAME_OPERATIONS`].
+    /// The most recent client operations, oldest first; at most [`MAX_FRAME_OPERATIONS`].
     pub operations: Vec<OperationFrame>,
     /// The log positions of the most recent operations, oldest first; at most
     /// [`MAX_FRAME_OPERATIONS`].
@@ -59,19 +59,21 @@ pub struct Frame {
     /// All pending administrative requests and the most recent finished ones, oldest first.
     pub admin: Vec<AdminOperation>,
     pub load: LoadFrame,
-    /// The facts since the previous frame, oldest first; at most [`MAX_FRAME_FACTS`].
+    /// The facts (state changes) that stores reported since the previous frame, oldest first; at
+    /// most [`MAX_FRAME_FACTS`].
     pub facts: Vec<FactFrame>,
     /// The number of facts since the previous frame that did not fit into `facts`.
     pub facts_skipped: u64,
-    /// The results of the correctness checks so far. The conductor does not set the `history`
-    /// result; its caller does.
+    /// The results of the correctness checks so far. The caller of the conductor fills in
+    /// `history`, the result of the linearizability check.
     pub checks: Checks,
     /// The most recent messages delivered since the previous frame, in arrival order; at most
-    /// [`MAX_FRAME_ARRIVALS`]. Many messages are sent and delivered between two frames.
+    /// [`MAX_FRAME_ARRIVALS`]. This includes messages that were sent and delivered between two
+    /// frames, and so never appear in `messages`.
     pub arrived: Vec<MessageFrame>,
 }
 
-/// How long a lost message remains in frames, in microseconds of virtual time.
+/// How long a lost message stays in [`Frame::lost`], in microseconds of virtual time.
 pub const LOST_RETENTION_US: u64 = 400_000;
 /// The maximum length of [`Frame::arrived`].
 pub const MAX_FRAME_ARRIVALS: usize = 256;
@@ -128,9 +130,9 @@ pub enum ProcessStatus {
 /// A region in the key space overview.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionFrame {
-    /// The newest version that a peer has reported.
+    /// The newest region metadata that any of its peers has reported.
     pub region: Region,
-    /// The leader with the highest term.
+    /// The store of the region's leader. If several peers claim leadership, the highest term wins.
     pub leader: Option<StoreId>,
     /// The leader's term.
     pub term: Term,
@@ -142,7 +144,7 @@ pub struct RegionFrame {
     pub joint: Option<JointVoters>,
 }
 
-/// A store and its peer of the displayed region.
+/// The state of a store, including the Raft state of its peer in the region that the UI displays.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreFrame {
     pub id: StoreId,
@@ -150,7 +152,7 @@ pub struct StoreFrame {
     /// known values.
     pub life: ProcessStatus,
     pub incarnation: Incarnation,
-    /// The name of the injected bug, or `None` for the correct rules.
+    /// The name of the injected bug, or `None` if no bug is injected.
     pub rules: Option<String>,
     /// The injected bug that the store last reported. Differs from `rules` while the store is down
     /// or a change is in flight.
@@ -190,14 +192,14 @@ pub struct StoreFrame {
     pub progress: Vec<(StoreId, LogIndex, LogIndex)>,
     /// For a leader: when it last received a message of this region from each store.
     pub received_at: Vec<(StoreId, VirtualTime)>,
-    /// The disk transaction in progress.
+    /// The sequence number of the disk transaction in progress, if any.
     pub writing: Option<Cycle>,
     /// Disk transactions in the last second of virtual time.
     pub writes_per_second: u32,
     /// Whether the disk is full. While it is, the pending write fails and is retried.
     pub disk_full: bool,
     pub clock_rate: ClockRate,
-    /// The store's scheduled crash point, if any.
+    /// The point at which the store is scheduled to crash, if any.
     pub crashes_at: Option<CrashMoment>,
 }
 
@@ -223,7 +225,7 @@ pub struct MessageFrame {
     pub term: Term,
     pub detail: MessageDetail,
     pub sent: VirtualTime,
-    /// The arrival time. For a held message, the time at which it would have arrived.
+    /// When the message is due to arrive. For a held message, this is when it would have arrived.
     pub due: VirtualTime,
     /// Whether this is the second copy of a duplicated message.
     pub duplicate: bool,
@@ -231,7 +233,7 @@ pub struct MessageFrame {
     pub held: Option<Held>,
 }
 
-/// When and why a message was held.
+/// When and why a message's delivery was suspended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
     pub since: VirtualTime,
@@ -243,7 +245,7 @@ pub struct Held {
 pub enum HoldReason {
     /// Held by the user.
     User,
-    /// Queued on a clogged link.
+    /// Queued on a clogged network link, which delivers nothing until it is unclogged.
     Link,
 }
 
@@ -256,9 +258,9 @@ pub enum MessageDetail {
     Entries(LogIndex, LogIndex),
     /// Whether the vote was granted.
     Vote(bool),
-    /// The log matches up to this index.
+    /// The follower accepted an append, and its log matches the leader's up to this index.
     Matched(LogIndex),
-    /// The log does not match.
+    /// The follower rejected an append.
     Rejected,
     Commit(LogIndex),
     /// The number of a snapshot chunk, starting at 1.
@@ -288,7 +290,7 @@ pub enum LossReason {
     User,
 }
 
-/// A fact or an action, as shown in *Why?* explanations and on the timeline.
+/// A store's state change or a user action, as shown on the timeline and in *Why?* explanations.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TimelineItem {
     Fact(Box<FactFrame>),
@@ -307,8 +309,8 @@ pub enum WhyTopic {
     Role(StoreId),
     /// Why a store voted as it did in its current term, or why it has not voted.
     Vote(StoreId),
-    /// A fact that a store reported in response to this event: it became leader or candidate,
-    /// voted, rejected a message, or destroyed its peer.
+    /// Why a store changed its state during this event, for example by becoming a leader or
+    /// candidate, voting, rejecting a message or destroying its peer.
     Report(StoreId, EventId),
     /// Why the region has no leader.
     NoLeader,
@@ -329,7 +331,7 @@ pub struct OperationFrame {
     pub via: Option<StoreId>,
     /// The store that the latest attempt was sent to.
     pub asked: Option<StoreId>,
-    /// The number of attempts.
+    /// The number of times that the client has sent the operation, including retries.
     pub sendings: u32,
     pub submitted: VirtualTime,
     pub state: OperationState,
@@ -347,7 +349,7 @@ pub struct LoggedOperation {
 /// The state of an operation from the client's point of view.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperationState {
-    /// Waiting for a response or for a leader.
+    /// The client is waiting for a response, or for a leader to send the operation to.
     Open,
     /// The operation succeeded.
     Done {

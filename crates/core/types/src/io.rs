@@ -29,7 +29,7 @@ pub struct BootConfig {
     pub first_region: Region,
     pub options: StoreOptions,
     pub scheduler: SchedulerOptions,
-    /// The name of the injected bug, or `None` for the correct rules.
+    /// The name of the injected bug, or `None` if no bug is injected.
     pub rules: Option<String>,
 }
 
@@ -44,11 +44,11 @@ pub struct StoreOptions {
     /// `[election_ticks, 2 * election_ticks)`.
     pub election_ticks: u32,
     pub dialect: Dialect,
-    /// The number of applied entries above which the leader proposes log compaction (TinyKV:
-    /// `RaftLogGcCountLimit`). Zero disables it.
+    /// The leader proposes log compaction once its log holds more than this many applied entries
+    /// (TinyKV: `RaftLogGcCountLimit`). Zero disables this compaction.
     pub log_gc_entries: u64,
     /// The log size in bytes above which a peer compacts its own log (MIT 6.824: `maxraftstate`).
-    /// Zero disables it.
+    /// Zero disables this compaction.
     pub max_raft_state_bytes: u64,
     /// The size of keys and values in bytes above which a region is split (TinyKV:
     /// `RegionMaxSize`). Zero disables automatic splits.
@@ -62,11 +62,12 @@ pub struct StoreOptions {
     /// The interval between store heartbeats to the scheduler, in ticks. Zero if there is no
     /// scheduler.
     pub store_heartbeat_ticks: u32,
-    /// The number of peers on the store above which idle regions hibernate (TiKV: Hibernate
-    /// Region). Zero disables hibernation.
+    /// Idle regions hibernate if the store has more than this many peers (TiKV: Hibernate Region).
+    /// Zero disables hibernation.
     pub hibernate_above: u32,
     pub read_mode: ReadMode,
-    /// The maximum size of a snapshot chunk, in bytes. A smaller snapshot is sent inline.
+    /// The maximum size of a snapshot chunk, in bytes. A smaller snapshot is sent inside the Raft
+    /// message.
     pub snapshot_chunk_bytes: u32,
 }
 
@@ -79,14 +80,14 @@ pub struct Envelope {
     pub inputs: Vec<Delivered>,
 }
 
-/// An input and the event that it belongs to.
+/// An input for a store, with the ID of the event that delivered it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivered {
     pub event: EventId,
     pub input: Input,
 }
 
-/// One input of a store.
+/// An input that a store or the scheduler processes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Input {
     /// The deadline in [`Output::wake_at`] has been reached.
@@ -111,7 +112,7 @@ pub enum Input {
     Operator(OperatorRequest),
     /// New options for the scheduler.
     SchedulerOptions(SchedulerOptions),
-    /// Switches to the named injected bug, or to the correct rules if `None`.
+    /// Injects the bug with this name, replacing any previous one. `None` removes the bug.
     Rules(Option<String>),
 }
 
@@ -119,8 +120,8 @@ pub enum Input {
 /// write, so the host can send all output immediately.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Output {
-    /// The next disk transaction. The store does not start another until this one is durable.
-    /// Shared between the host and the conductor.
+    /// The next disk transaction. The store does not start another until this one is durable. The
+    /// `Arc` lets the host and the conductor share the data without copying it.
     pub write: Option<Arc<DiskWrite>>,
     /// Messages to other stores.
     pub messages: Vec<StoreMessage>,
@@ -138,7 +139,7 @@ pub struct Output {
     /// When to send [`Input::Wake`] if no other input arrives first. Replaces the deadline from the
     /// previous output.
     pub wake_at: Option<StoreTime>,
-    /// Set if the store stopped because of a fatal error. It receives no further input.
+    /// The fatal error that stopped the store, if any. A stopped store receives no further input.
     pub stop: Option<Stop>,
 }
 

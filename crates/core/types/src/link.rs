@@ -7,13 +7,13 @@ use crate::{
     settings::{SettingError, Settings},
 };
 
-/// The distribution of latencies within their range.
+/// How message latencies are distributed between the minimum and the maximum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum LatencyShape {
     #[default]
     Uniform,
-    /// Most latencies are short, a few are long: half of them are in the lowest sixteenth of the
-    /// range, and one in twenty is in its upper half.
+    /// Most latencies are short, but a few are long. Half of all latencies fall in the lowest
+    /// sixteenth of the range, and 5% fall in the upper half of the range.
     LongTail,
 }
 
@@ -21,7 +21,7 @@ impl LatencyShape {
     /// All shapes, in the order of their numeric setting values.
     pub const ALL: [Self; 2] = [Self::Uniform, Self::LongTail];
 
-    /// The name used in settings.
+    /// The name of this shape as a value of the `latency_shape` setting.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -31,8 +31,8 @@ impl LatencyShape {
     }
 }
 
-/// The properties of one directed link. They override the cluster settings of the same names and
-/// have the same ranges.
+/// The properties of the network link from one store to another. They override the cluster settings
+/// of the same names and have the same ranges.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkPlan {
     /// The minimum latency, in milliseconds.
@@ -52,7 +52,7 @@ pub struct LinkPlan {
     pub clogged: bool,
 }
 
-/// A link that overrides the cluster settings.
+/// A network link with its own properties, which override the cluster settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkOverride {
     pub from: StoreId,
@@ -76,7 +76,7 @@ impl LinkPlan {
         }
     }
 
-    /// Whether the link delivers no messages at all.
+    /// Whether the link delivers no messages at all, because it is clogged or has 100% packet loss.
     #[must_use]
     pub const fn is_closed(&self) -> bool {
         self.clogged || self.loss_permille >= 1_000

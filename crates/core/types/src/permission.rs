@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A group of actions that can be listed in the `allow` parameter.
+/// A group of user actions that an embedded playground or an exercise can permit by listing it in
+/// the `allow` parameter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Permission {
     /// Crash stores, immediately or at a scheduled point.
@@ -51,7 +52,7 @@ pub const PERMISSIONS: [(&str, Permission); 13] = [
     ("bugs", Permission::Bugs),
 ];
 
-/// The valid names in `allow`, for error messages.
+/// The names that the `allow` parameter accepts, formatted as a list for error messages.
 pub const VALID_NAMES: &str = "none, crash, restart, pause, partition, client, campaign, transfer, \
     messages, regions, disks, stores, settings, bugs";
 

@@ -25,8 +25,8 @@ number! {
     Term, "T"
 }
 number! {
-    /// A log index. The first entry has index 1, or 6 in a TinyKV region, whose log starts as if
-    /// truncated at index 5.
+    /// A log index. The first entry has index 1. In a TinyKV region it has index 6, because a new
+    /// region's log starts as if it had been compacted up to index 5.
     LogIndex, ""
 }
 
@@ -35,9 +35,9 @@ number! {
 pub enum EntryKind {
     /// A state machine command.
     Normal,
-    /// An empty entry. A leader appends one at the start of its term (paper, section 8), when the
-    /// user forces a snapshot (so that the snapshot includes an entry that the follower lacks), and
-    /// when a client's region epoch is newer than the leader's.
+    /// An empty entry. A leader appends one at the start of its term (paper, section 8), and when a
+    /// client's region epoch is newer than its own. It also appends one when the user forces a
+    /// snapshot, so that the snapshot includes an entry that the follower lacks.
     NoOp,
     /// A membership change.
     ConfChange,
@@ -106,7 +106,7 @@ pub enum Role {
     Leader,
 }
 
-/// An entry without its data.
+/// The metadata of a log entry, without its payload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryBrief {
     pub index: LogIndex,
@@ -139,7 +139,8 @@ pub enum Preset {
     Etcd,
 }
 
-/// The options in which Raft variants differ. Each is also a setting for new clusters.
+/// The options in which Raft variants differ. Each option has a setting of the same name, which
+/// applies when a cluster is created.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dialect {
     /// Whether a new leader appends an empty entry (paper, section 8). TinyKV requires it, MIT
@@ -148,17 +149,18 @@ pub struct Dialect {
     /// Whether heartbeats are empty appends, which also run the log consistency check (paper,
     /// figure 2; MIT 6.824). Otherwise they are a separate message type (TinyKV, etcd).
     pub heartbeat_as_append: bool,
-    /// Whether a peer checks that it could win an election before incrementing its term (thesis,
-    /// section 9.6).
+    /// Whether pre-vote is enabled, so that a peer checks that it could win an election before
+    /// incrementing its term (thesis, section 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down if it cannot reach a quorum, and followers ignore vote requests
-    /// while their leader is active (thesis, sections 4.2.3 and 6.2).
+    /// Whether check quorum is enabled, so that a leader steps down when it loses contact with a
+    /// quorum. Followers then also ignore vote requests while their leader is active (thesis,
+    /// sections 4.2.3 and 6.2).
     pub check_quorum: bool,
     /// Whether a leader that is no longer a voter steps down (etcd: `StepDownOnRemoval`).
     pub step_down_on_removal: bool,
     /// Whether membership changes are disabled (MIT 6.824).
     pub fixed_membership: bool,
-    /// Whether each peer compacts its own log, depending on its size in bytes (MIT 6.824:
+    /// Whether each peer compacts its own log, based on the log's size in bytes (MIT 6.824:
     /// `maxraftstate`). Otherwise the leader decides for all peers, depending on the number of
     /// entries (TinyKV: `CompactLog`).
     pub own_compaction: bool,
@@ -187,7 +189,7 @@ impl Preset {
         }
     }
 
-    /// The stable name used in files and links.
+    /// The preset's name in saved files and share links. It must not change.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

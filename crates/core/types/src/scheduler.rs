@@ -25,9 +25,9 @@ pub struct SchedulerOptions {
     /// Whether a new replica joins as a learner and becomes a voter when it has caught up. In
     /// TinyKV it is a voter from the start.
     pub via_learner: bool,
-    /// The time without a message after which a store is considered disconnected.
+    /// A store is considered disconnected after this long without a message from it.
     pub disconnected_us: u64,
-    /// The time without a message after which a store is considered down and its replicas are
+    /// A store is considered down after this long without a message from it. Its replicas are then
     /// replaced.
     pub store_down_us: u64,
     /// The interval between patrols, each of which checks all regions.
@@ -40,7 +40,7 @@ pub struct SchedulerOptions {
 }
 
 impl Default for SchedulerOptions {
-    /// TinyKV's defaults: three replicas, 20 s, 30 min, 100 ms, 10 s, 10 min.
+    /// Returns TinyKV's default options.
     fn default() -> Self {
         const SECOND: u64 = 1_000_000;
         Self {
@@ -112,7 +112,8 @@ pub enum ToScheduler {
 /// A user's membership change that is waiting for the IDs of its new peers.
 ///
 /// The IDs are valid only while the region has this `conf_ver`. This guarantees that they are
-/// higher than the ID of every removed peer, whose tombstone would reject a lower one.
+/// higher than the ID of every removed peer. Otherwise, a removed peer's tombstone would make its
+/// store reject the new peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoterChange {
     /// The event that delivered the user's request.
@@ -127,8 +128,8 @@ pub struct VoterChange {
     pub jointly: bool,
 }
 
-/// A message from the scheduler to a store. It carries the epoch that it was created for, and the
-/// store ignores it if that epoch is stale.
+/// A message from the scheduler to a store. The store ignores the message if the region epoch in it
+/// is stale.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromScheduler {
     /// One step of an operator, for the leader of a region.
@@ -189,7 +190,7 @@ pub enum OperatorStep {
 impl OperatorStep {
     /// Whether this step changes the membership.
     #[must_use]
-    pub const fn changes_members(&self) -> bool {
+    pub const fn is_membership_change(&self) -> bool {
         match self {
             Self::AddPeer { .. }
             | Self::AddLearner { .. }
@@ -286,7 +287,7 @@ impl OperatorRequest {
 
     /// Whether this request changes the membership.
     #[must_use]
-    pub const fn changes_members(&self) -> bool {
+    pub const fn is_membership_change(&self) -> bool {
         match self {
             Self::AddPeer { .. }
             | Self::RemovePeer { .. }
@@ -300,7 +301,7 @@ impl OperatorRequest {
     }
 }
 
-/// Whether a store should have replicas (TinyKV: `StoreState`).
+/// Whether a store is in service or being decommissioned (TinyKV: `StoreState`).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -355,7 +356,7 @@ pub enum OperatorReason {
     AddMissing,
     /// A region has too many replicas.
     RemoveExtra,
-    /// A replica is still a learner.
+    /// A learner needs to be promoted to a voter.
     PromoteLearner,
 }
 
@@ -435,7 +436,7 @@ pub struct SchedulerView {
     pub is_prepared: bool,
     /// The next ID to allocate.
     pub next_id: u64,
-    /// The first ID that is not durably reserved.
+    /// The exclusive upper bound of the IDs that the scheduler has reserved on disk.
     pub reserved_to: u64,
     /// The known stores, sorted by ID.
     pub stores: Vec<KnownStore>,

@@ -1,5 +1,5 @@
-//! The table of all settings. The `Settings` struct, forms, validation, links and URL parameters
-//! are generated from it.
+//! The table of all settings. The `Settings` struct, forms, validation, share links and URL
+//! parameters are generated from it.
 
 mod election;
 mod value;
@@ -62,7 +62,7 @@ macro_rules! settings {
 settings! {
     /// The number of stores in a new cluster.
     stores: u64 = 5, NewCluster, range(3, 9, "");
-    /// The variant of Raft.
+    /// The course or library whose variant of Raft the cluster uses.
     preset: Preset = Preset::TinyKv, NewCluster, choice::<Preset>();
     /// The seed for all random number generators, below 2^53.
     seed: u64 = 1, NewCluster, range(0, MAX_SAFE, "");
@@ -94,11 +94,12 @@ settings! {
     client_timeout_ms: u64 = 3_000, Live, range(100, 600_000, "ms");
     /// Whether the cluster has a scheduler (TinyKV's placement driver).
     scheduler: bool = false, NewCluster, choice::<bool>();
-    /// The number of replicas per region. The first region is placed on the first stores.
+    /// The number of replicas per region. The initial region is placed on the stores with the
+    /// lowest IDs.
     replicas: u64 = 9, NewCluster, range(1, 9, "");
-    /// The number of applied entries above which the leader proposes log compaction. Zero disables
-    /// compaction. The default is far below TinyKV's 128,000, because one browser tab holds the
-    /// logs of all stores, plus the copies kept for rewinding.
+    /// The leader proposes log compaction once its log holds more than this many applied entries.
+    /// Zero disables compaction. The default is far below TinyKV's 128,000, because one browser tab
+    /// holds the logs of all stores, plus the copies kept for rewinding.
     log_gc_entries: u64 = 1_000, Live, range(0, 1_000_000_000, "entries");
     /// The log size above which a peer compacts its log, if `own_compaction` is on. Zero disables
     /// compaction.
@@ -113,24 +114,25 @@ settings! {
     region_heartbeat_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
     /// The interval between store heartbeats to the scheduler, in ticks.
     store_heartbeat_ticks: u64 = 10, Live, range(1, 100_000, "ticks");
-    /// The number of peers on a store above which idle regions hibernate. Zero disables
+    /// Idle regions hibernate if their store has more than this many peers. Zero disables
     /// hibernation.
     hibernate_above: u64 = 64, Live, range(0, 1_000_000, "");
-    /// How reads are served.
+    /// Whether the leader serves reads through the log, with ReadIndex, or under a lease.
     read_mode: ReadMode = ReadMode::Log, NewCluster, choice::<ReadMode>();
     /// The maximum size of a snapshot chunk, in bytes.
     snapshot_chunk_bytes: u64 = 65_536, Live, range(1, 1_048_576, "bytes");
-    /// Whether clients number their operations, so that each is executed at most once. Enabled by
-    /// default only for MIT 6.824.
+    /// Whether client sessions are enabled. Clients then attach a sequence number to each
+    /// operation, so that it is executed at most once. Enabled by default only for MIT 6.824.
     sessions: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a new leader appends an empty entry.
     no_op_on_election: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a heartbeat is an empty append, as in the paper, instead of its own message type.
     heartbeat_as_append: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether a peer checks that it could win an election before incrementing its term.
+    /// Whether pre-vote is enabled, so that a peer checks that it could win an election before
+    /// incrementing its term.
     pre_vote: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether a leader steps down if it cannot reach a quorum, and followers ignore vote requests
-    /// while their leader is active.
+    /// Whether check quorum is enabled, so that a leader steps down when it loses contact with a
+    /// quorum. Followers then also ignore vote requests while their leader is active.
     check_quorum: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a leader steps down when it is no longer a voter.
     step_down_on_removal: Override = Override::Preset, NewCluster, choice::<Override>();
@@ -150,14 +152,16 @@ settings! {
     /// The scheduler considers a store down after this many milliseconds without a message from it,
     /// but never sooner than five store heartbeat intervals.
     store_down_ms: u64 = 1_800_000, Live, range(1_000, 86_400_000, "ms");
-    /// Whether a cluster starts with term 0 and an empty log, instead of TinyKV's term and index 5.
+    /// Whether a cluster starts with term 0 and an empty log, instead of at term 5 and index 5 as
+    /// in TinyKV.
     empty_log_at_start: Override = Override::Preset, NewCluster, choice::<Override>();
 }
 
-/// A row of the settings table. Forms, links and recordings represent every value as a number; for
-/// a choice, this is the index of the selected option.
+/// The definition of one setting. Forms, share links and recordings represent every value as a
+/// number. For a setting with named options, the number is the index of the selected option.
 pub struct SettingSpec {
-    /// The name in files, links and URLs; `settings-<name>` is its locale key.
+    /// The setting's name in files, share links and URL parameters. Its translation key is
+    /// `settings-<name>`.
     pub name: &'static str,
     /// When a change takes effect.
     pub scope: Scope,
@@ -232,12 +236,13 @@ impl SettingSpec {
         Ok(())
     }
 
-    /// Parses an integer or an option name. An empty string means `on` if that is an option. Does
-    /// not check the range.
+    /// Parses an integer or an option name. An empty string is parsed as `on` if the setting has an
+    /// option of that name. Does not check the range.
     ///
     /// # Errors
     ///
-    /// Returns [`SettingError::NotANumber`], or [`SettingError::NoSuchChoice`] for a choice.
+    /// Returns [`SettingError::NotANumber`], or [`SettingError::NoSuchChoice`] if the setting has
+    /// named options.
     pub fn parse(&self, text: &str) -> Result<u64, SettingError> {
         let trimmed = match text.trim() {
             "" if self.option_names().contains(&"on") => "on",
@@ -261,7 +266,7 @@ impl SettingSpec {
         })
     }
 
-    /// Formats `value` for forms and links, as an option name or a number.
+    /// Formats `value` for forms and share links, as an option name or a number.
     #[must_use]
     pub fn format(&self, value: u64) -> String {
         let mut choices = (0..).zip(self.option_names());
@@ -319,7 +324,8 @@ impl Settings {
     ///
     /// # Errors
     ///
-    /// [`SettingError`] if the name, the text or the value is invalid.
+    /// Returns a [`SettingError`] if `name` is unknown, `text` cannot be parsed, or the value is
+    /// invalid.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), SettingError> {
         let spec = SettingSpec::by_name(name)?;
         let value = spec.parse(text)?;
@@ -333,7 +339,8 @@ impl Settings {
     ///
     /// # Errors
     ///
-    /// The first [`SettingError`] in table order.
+    /// Returns the first [`SettingError`] found. Ranges are checked first, in the order of
+    /// [`TABLE`].
     pub fn validate(mut self) -> Result<Self, SettingError> {
         for spec in TABLE {
             let value = spec.get(&self);
@@ -505,7 +512,7 @@ mod tests {
     }
 
     #[test]
-    fn every_value_of_a_choice_has_a_name() {
+    fn choice_settings_name_every_valid_value() {
         let choices = TABLE.iter().filter(|spec| !spec.option_names().is_empty());
         for spec in choices {
             assert_eq!(

@@ -1,7 +1,8 @@
 //! Stable sorting optimized for code size.
 //!
 //! The standard library's sort adds about 4 KB to the binary for each element type and comparator.
-//! Here, all long lists share one instantiation of it, and short lists use insertion sort.
+//! This module instantiates that sort only once, for indexes, and uses it for all long lists. Short
+//! lists use insertion sort.
 
 use std::cmp::Ordering;
 
@@ -35,7 +36,8 @@ pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     }
 }
 
-/// Returns the sequence of swaps that sorts a list.
+/// Returns the sequence of swaps that sorts a list of `length` elements. `compare` compares the
+/// elements at two indexes.
 fn sorting_swaps(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
     let mut sources: Vec<usize> = (0..length).collect();
     sources.sort_by(|a, b| compare(*a, *b));

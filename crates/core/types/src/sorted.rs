@@ -1,8 +1,9 @@
 //! Small maps and sets backed by sorted vectors.
 //!
 //! Most maps in a cluster have one entry per store or region. At that size, a vector is faster than
-//! a tree and generates a tenth of the code: with trees, the page's engine would be a third larger.
-//! For many thousands of entries, use a [`BTreeMap`](std::collections::BTreeMap).
+//! a tree and generates a tenth of the code. With trees, the WebAssembly module that runs the
+//! cluster would be a third larger. For many thousands of entries, use a
+//! [`BTreeMap`](std::collections::BTreeMap).
 //!
 //! The methods and serialized form match `BTreeMap` and `BTreeSet`.
 

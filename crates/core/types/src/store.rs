@@ -87,7 +87,7 @@ impl ColumnFamily {
     /// All column families, in declaration order.
     pub const ALL: [Self; 3] = [Self::Default, Self::Lock, Self::Write];
 
-    /// The column family's name. TinyKV stores user data under `<name>_` + key.
+    /// The column family's name. TinyKV prefixes each user key with this name and an underscore.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -116,7 +116,7 @@ pub enum ReadMode {
 impl ReadMode {
     pub const ALL: [Self; 3] = [Self::Log, Self::ReadIndex, Self::Lease];
 
-    /// The name used in settings.
+    /// The name of this mode as a value of the `read_mode` setting.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -204,7 +204,7 @@ impl Change {
 }
 
 impl Command {
-    /// Writes a value to [`ColumnFamily::Default`].
+    /// Creates a command that writes a value to [`ColumnFamily::Default`].
     #[must_use]
     pub fn put(key: impl Into<Bytes>, value: impl Into<Bytes>) -> Self {
         Self::Put {
@@ -214,7 +214,7 @@ impl Command {
         }
     }
 
-    /// Deletes a key from [`ColumnFamily::Default`].
+    /// Creates a command that deletes a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn delete(key: impl Into<Bytes>) -> Self {
         Self::Delete {
@@ -223,7 +223,7 @@ impl Command {
         }
     }
 
-    /// Reads a key from [`ColumnFamily::Default`].
+    /// Creates a command that reads a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn get(key: impl Into<Bytes>) -> Self {
         Self::Get {
@@ -232,8 +232,8 @@ impl Command {
         }
     }
 
-    /// Reads at most `limit` keys in `[start, end)` from [`ColumnFamily::Default`]. An empty `end`
-    /// means unbounded.
+    /// Creates a command that reads at most `limit` keys in `[start, end)` from
+    /// [`ColumnFamily::Default`]. An empty `end` means unbounded.
     #[must_use]
     pub fn scan(start: impl Into<Bytes>, end: impl Into<Bytes>, limit: u32) -> Self {
         Self::Scan {
@@ -390,10 +390,12 @@ pub enum AdminCommand {
     },
     /// Starts an election.
     Campaign,
-    /// Clears the peer's known leader, so that it can vote for another candidate.
+    /// Resets the peer's known leader to none, so that the peer can vote without waiting for an
+    /// election timeout (etcd: `ForgetLeader`).
     ForgetLeader,
-    /// Executes a step as if it came from the scheduler. A new peer uses the ID given in the step.
-    /// Standalone Raft groups (without stores) ignore this and all following variants.
+    /// Executes an operator step as if it came from the scheduler. If the step adds a peer, it must
+    /// supply the peer's ID. Standalone Raft groups (without stores) ignore this variant and all
+    /// variants after it.
     Step(OperatorStep),
     /// Changes several peers at once, with joint consensus. Steps that do not change the membership
     /// are ignored.
@@ -419,7 +421,7 @@ impl AdminCommand {
     /// Whether the command supplies the ID of a new peer or region. Only hosts that allocate IDs
     /// themselves, such as single-store tests, may send such a command.
     #[must_use]
-    pub const fn supplies_new_ids(&self) -> bool {
+    pub const fn has_new_ids(&self) -> bool {
         matches!(
             self,
             Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })
@@ -430,13 +432,13 @@ impl AdminCommand {
 
     /// Whether the command changes the membership.
     #[must_use]
-    pub const fn changes_members(&self) -> bool {
+    pub const fn is_membership_change(&self) -> bool {
         match self {
             Self::ChangePeers { .. }
             | Self::ChangeJointly(_)
             | Self::AddVoter { .. }
             | Self::ChangeVoters { .. } => true,
-            Self::Step(step) => step.changes_members(),
+            Self::Step(step) => step.is_membership_change(),
             Self::TransferLeader { .. }
             | Self::CompactLog { .. }
             | Self::Campaign
@@ -454,7 +456,8 @@ pub struct AdminRequest {
     pub command: AdminCommand,
 }
 
-/// The response to a client request. Each request gets exactly one, unless the store crashes.
+/// The response to a client request. Each request gets exactly one response, unless the store
+/// crashes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reply {
     /// The ID of the request.
@@ -488,7 +491,7 @@ pub enum ReplyError {
     /// Another leader overwrote the command in the log.
     #[error("stale command: the entry was overwritten in term {term}")]
     StaleCommand {
-        /// The term of that leader's entry.
+        /// The term of the entry that replaced the command.
         term: Term,
     },
     /// The store is overloaded. The client may retry.
@@ -534,8 +537,8 @@ pub enum PeerMessage {
     /// The receiver was removed from its group in the message's epoch (TinyKV: a message with
     /// `is_tombstone`).
     Tombstone {
-        /// The last entry that the sender knows to be committed. The removed peer sends it to peers
-        /// that still ask for its vote.
+        /// The last entry that the sender knows to be committed. The removed peer passes this
+        /// position on to peers that still request its vote, so that they can commit the removal.
         committed: LogPosition,
     },
     /// Transfers a snapshot in chunks.
@@ -554,7 +557,7 @@ pub enum HibernateMessage {
     /// The leader asks a follower to hibernate.
     Ask {
         term: Term,
-        /// The leader's last entry. It is committed.
+        /// The position of the leader's last entry, which is already committed.
         last: LogPosition,
     },
     /// The follower agrees to hibernate.
@@ -564,7 +567,7 @@ pub enum HibernateMessage {
         /// The last entry, which is the same in the leader's and the follower's log.
         last: LogPosition,
     },
-    /// The receiver must restart its timers.
+    /// Asks a hibernating peer to restart its timers.
     WakeUp,
 }
 
@@ -586,8 +589,8 @@ pub enum TransferMessage {
         /// CRC-32 (IEEE) over `bytes`.
         crc: u32,
     },
-    /// The sender has already answered this request on the same link. If the chunk has not arrived
-    /// before this message, the receiver treats it as lost.
+    /// The response to a repeated request for a chunk that was already sent. This message cannot
+    /// overtake the chunk, so the receiver treats a chunk that is still missing as lost.
     Sent {
         /// Echoed from the request.
         nth: u32,

@@ -79,8 +79,8 @@ impl StoreClock {
         self.rate
     }
 
-    /// The virtual time or the clock's reading at the last rate change, whichever is larger, in
-    /// microseconds. Used to validate saved clocks.
+    /// Returns the larger of the two timestamps stored at the last rate change (virtual time and
+    /// clock reading), in microseconds. Used to check that a saved clock is in range.
     #[must_use]
     pub fn max_timestamp_us(&self) -> u64 {
         self.since.get().max(self.reading.get())

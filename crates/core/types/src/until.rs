@@ -1,5 +1,5 @@
-//! Breakpoints: events at which a run can pause. They can also be searched for in the run's
-//! history.
+//! Breakpoint conditions. The user can run the cluster until an event matches a condition, or
+//! search the cluster's history for a matching event.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,7 @@ use crate::{
     view::{FactBody, RegionChange},
 };
 
-/// An event to pause at, or to search for in the history.
+/// A breakpoint condition: the event to pause at, or to search for in the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Until {
     pub event: UntilEvent,
@@ -39,7 +39,7 @@ pub enum UntilEvent {
     Split,
     /// A region first reaches this term. If a store is specified, only its peer is considered.
     Term(Term),
-    /// This index is first committed in a region. If a store is specified, only its peer is
+    /// A region's commit index first reaches this index. If a store is specified, only its peer is
     /// considered.
     Index(LogIndex),
     /// A store sends a message of this kind, whether or not it is delivered.
@@ -183,8 +183,8 @@ mod tests {
         })
     }
 
-    /// Returns the indexes of the first and the last occurrence that match `until`. A run pauses at
-    /// the first, and a backward search finds the last.
+    /// Returns the indexes of the first and the last occurrence in `run` that match `until`. A
+    /// breakpoint would pause at the first, and a backward search would find the last.
     fn first_and_last_match(
         until: Until,
         run: &[Occurrence<'_>],

@@ -15,7 +15,7 @@ use crate::{
     time::VirtualTime,
 };
 
-/// A point in a run, identified by its virtual time and event.
+/// A point in a cluster's history, identified by its virtual time and event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Moment {
     pub at: VirtualTime,
@@ -51,25 +51,27 @@ pub enum Invariant {
     CommittedOnQuorum,
     /// R7: a committed entry never changes, not even after restarts.
     CommittedImmutable,
-    /// R8: the term and the commit, applied, snapshot and first index never decrease. Term and vote
-    /// survive restarts.
+    /// R8: the term, commit index, applied index, snapshot index and first log index never
+    /// decrease. The term and the vote survive restarts.
     Monotonic,
     /// R9: a peer votes for at most one candidate in a term (paper, section 5.2).
     OneVotePerTerm,
-    /// R10: truncated <= snapshot <= applied <= committed <= last, and applied <= durable.
+    /// R10: a peer's log indexes satisfy `truncated <= snapshot <= applied <= committed <= last`
+    /// and `applied <= durable`.
     Order,
-    /// R11: a leader counts replicas only for entries of its own term (paper, section 5.4.2).
+    /// R11: a leader commits an entry by counting replicas only if the entry is from its own term
+    /// (paper, section 5.4.2).
     CurrentTermCommit,
     /// R12: a peer sends or counts votes and acknowledgments only after persisting them (paper,
     /// figure 2).
     PersistBeforePromise,
-    /// R13: there is one membership change at a time, old and new quorums intersect, and learners
-    /// never count (thesis, chapter 4).
+    /// R13: at most one membership change is in progress, old and new quorums intersect, and
+    /// learners never count toward a quorum (thesis, chapter 4).
     Membership,
     /// R14: a read sees everything that was committed when it began (thesis, section 6.4).
     ReadSafety,
-    /// R15: `match < next`, the number of appends in flight is limited, and a follower that waits
-    /// for a snapshot gets no entries.
+    /// R15: a follower's match index is below its next index, the number of in-flight appends is
+    /// limited, and no entries are sent to a follower that is waiting for a snapshot.
     Progress,
     /// R16: client histories are linearizable. Checked by the `linearizability` crate.
     Linearizable,
@@ -78,12 +80,13 @@ pub enum Invariant {
     Liveness,
     /// M2: regions on the same store do not overlap.
     DisjointRanges,
-    /// M4: an epoch never decreases. It determines the range and the peers of its region.
+    /// M4: a region's epoch never decreases, and replicas with the same epoch agree on the region's
+    /// range and peers.
     EpochConsistency,
     /// M6: the two regions after a split cover exactly the old range.
     SplitCoverage,
-    /// M8: a removed peer returns only through a later membership change, and its ID is never
-    /// reused.
+    /// M8: a removed peer rejoins its group only through a later membership change, and its ID is
+    /// never reused.
     RemovalPermanent,
     /// M1: the newest versions of all regions cover every key exactly once.
     KeyCoverage,
@@ -112,7 +115,8 @@ impl Invariant {
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("same length");
 
-    /// The number of an M invariant, or `None` for R1 to R17.
+    /// The number in a multi-region invariant's label, such as 4 for M4, or `None` for a
+    /// single-group invariant.
     const fn multi_region_number(self) -> Option<u8> {
         match self {
             Self::KeyCoverage => Some(1),
@@ -152,7 +156,7 @@ impl Invariant {
         }
     }
 
-    /// The name of the invariant: "log matching" for R3.
+    /// The human-readable name of the invariant, such as "log matching" for R3.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -357,7 +361,7 @@ fn fmt_disk_write(
     }
 }
 
-/// The checker results so far for a live run.
+/// The results of the correctness checks on a running cluster so far.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Checks {
     /// The number of facts, messages and disk changes that were checked since the cluster was
@@ -369,7 +373,7 @@ pub struct Checks {
     pub history: HistoryCheck,
 }
 
-/// A violation without its trace.
+/// A summary of a [`Violation`], without its message and trace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Broken {
     pub invariant: Invariant,

@@ -1,4 +1,5 @@
-//! Facts and views of a store's state, for the checkers and the UI.
+//! Facts (the state changes that a store reports) and read-only views of its state, for the
+//! checkers and the UI.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -17,7 +18,8 @@ use crate::{
 pub struct Fact {
     /// The event that triggered this fact.
     pub cause: EventId,
-    /// The event that this fact had to wait for, such as a disk write completing.
+    /// The event that had to occur before this change could happen, such as the completion of a
+    /// disk write.
     pub waited_for: Option<EventId>,
     pub region: RegionId,
     pub body: FactBody,
@@ -26,7 +28,7 @@ pub struct Fact {
 impl Fact {
     /// The region that this fact concerns, or `None` if it concerns the whole store.
     #[must_use]
-    pub const fn scope_region(&self) -> Option<RegionId> {
+    pub const fn affected_region(&self) -> Option<RegionId> {
         match self.body {
             FactBody::Crashed(_) => None,
             _ => Some(self.region),
@@ -91,7 +93,7 @@ pub enum FactBody {
         name: Option<String>,
     },
     /// The store reached its scheduled crash point. The conductor reports this on the store's
-    /// behalf. It applies to all of the store's regions, not just the fact's region.
+    /// behalf. The crash affects all of the store's regions, not just [`Fact::region`].
     Crashed(crate::action::CrashMoment),
 }
 

@@ -12,8 +12,8 @@ pub struct Workload {
     pub write_percent: u32,
     /// The number of keys, named `k000`, `k001` and so on. Keys are chosen uniformly at random.
     pub keys: u32,
-    /// The size in bytes that values are padded to. A value can be longer, because its
-    /// `client@event` prefix is never truncated.
+    /// The size in bytes that values are padded to. Each value starts with a unique `client@event`
+    /// tag, which is never truncated, so a value can exceed this size.
     pub value_bytes: u32,
 }
 
@@ -93,10 +93,10 @@ impl Workload {
     }
 }
 
-/// The length of a [`LoadSample`], in virtual microseconds.
+/// The duration of a [`LoadSample`], in virtual microseconds.
 pub const SAMPLE_INTERVAL_US: u64 = 500_000;
-/// The maximum number of samples in a frame. They cover 16 s, so none are missed at low frame
-/// rates.
+/// The maximum length of [`LoadFrame::samples`]. This many samples cover 16 s, so the UI misses
+/// none even at a low frame rate.
 pub const MAX_FRAME_SAMPLES: usize = 32;
 
 /// The throughput and latency of a workload over one sampling interval.
@@ -110,7 +110,7 @@ pub struct LoadSample {
     pub latency_us: u64,
 }
 
-/// The workload's state and statistics in a frame.
+/// The workload's state and statistics, as part of a [`Frame`](crate::frame::Frame).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadFrame {
     /// The running workload, if any.

@@ -26,8 +26,8 @@ struct Options {
 }
 
 impl Options {
-    /// A hash of the options, the input and the generated module. The output is included so that
-    /// the hash changes if it is deleted, or overwritten by another `wasm-bindgen`.
+    /// Returns a hash of the options, the input module and the output module. Including the output
+    /// forces a rebuild if that file is deleted, or overwritten by another `wasm-bindgen`.
     fn fingerprint(&self, name: &str) -> String {
         let output = self.out_dir.join(format!("{name}_bg.wasm"));
         let modules = [&self.input, &output].map(|path| fs::read(path).ok());

@@ -17,7 +17,7 @@ pub(crate) struct CheckDisk {
     file: PathBuf,
 }
 
-/// Audits the disks and fails if there are any findings.
+/// Audits the exported disks and prints a report. Returns an error if the audit finds a problem.
 pub(crate) fn run(options: &CheckDisk) -> Result<()> {
     let report = audit_file(options)?;
     print_report(&report);
@@ -57,7 +57,8 @@ fn print_report(report: &Report) {
     }
 }
 
-/// Describes the agreement check, which only applies to disks that share a region.
+/// Describes the outcome of comparing replicas across disks, for a report without findings. The
+/// comparison is only possible if at least two disks share a region.
 fn describe_agreement(report: &Report) -> &'static str {
     let mut seen = BTreeSet::new();
     let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
@@ -106,7 +107,7 @@ mod tests {
         file
     }
 
-    fn check_bytes(name: &str, bytes: &[u8]) -> Result<()> {
+    fn run_check_disk_on(name: &str, bytes: &[u8]) -> Result<()> {
         let file = write_temp_file(name, bytes);
         let options = CheckDisk { file: file.clone() };
         let result = run(&options);
@@ -123,38 +124,39 @@ mod tests {
     }
 
     #[test]
-    fn healthy_disks_pass() {
+    fn healthy_disks_pass_audit() {
         let disks = simulated_disks();
         assert!(disks.len() >= 3, "{} disks", disks.len());
-        check_bytes("correct", &types::export::encode(&disks)).expect("healthy disks should pass");
+        run_check_disk_on("correct", &types::export::encode(&disks))
+            .expect("healthy disks should pass");
     }
 
     #[test]
-    fn empty_disks_do_not_pass() {
+    fn audit_fails_when_all_disks_are_empty() {
         let disks = [(StoreId::new(1), DiskImage { rows: Vec::new() })];
-        assert!(check_bytes("blank", &types::export::encode(&disks)).is_err());
+        assert!(run_check_disk_on("blank", &types::export::encode(&disks)).is_err());
     }
 
     #[test]
-    fn single_disk_is_not_reported_as_agreeing() {
+    fn replica_comparison_is_skipped_for_single_disk() {
         let disks = simulated_disks();
         assert_eq!(describe_agreement(&audit::check(&disks)), "the disks agree");
         assert!(describe_agreement(&audit::check(&disks[..1])).contains("not checked"));
     }
 
     #[test]
-    fn missing_log_row_fails() {
+    fn missing_log_row_fails_audit() {
         let mut disks = simulated_disks();
         let rows = &mut disks[0].1.rows;
         let log = rows
             .iter()
             .position(|row| matches!(row.key, RowKey::RaftLog { .. }));
         rows.remove(log.expect("disk should have a log row"));
-        assert!(check_bytes("lost", &types::export::encode(&disks)).is_err());
+        assert!(run_check_disk_on("lost", &types::export::encode(&disks)).is_err());
     }
 
     #[test]
-    fn corrupt_row_fails() {
+    fn corrupt_row_fails_audit() {
         let row = Row {
             key: RowKey::LastCycle,
             value: RowValue {
@@ -163,15 +165,16 @@ mod tests {
             },
         };
         let disks = [(StoreId::new(1), DiskImage { rows: vec![row] })];
-        let error = check_bytes("damaged", &types::export::encode(&disks)).expect_err("must fail");
+        let error =
+            run_check_disk_on("damaged", &types::export::encode(&disks)).expect_err("must fail");
         assert!(error.to_string().contains("problems"), "{error:#}");
     }
 
     #[test]
     fn empty_or_invalid_export_fails() {
-        let error = check_bytes("empty", &types::export::encode(&[])).expect_err("must fail");
+        let error = run_check_disk_on("empty", &types::export::encode(&[])).expect_err("must fail");
         assert!(error.to_string().contains("no disk"), "{error:#}");
-        let error = check_bytes("other", b"not an export").expect_err("must fail");
+        let error = run_check_disk_on("other", b"not an export").expect_err("must fail");
         assert!(
             format!("{error:#}").contains("not a disk export file"),
             "{error:#}"

@@ -1,8 +1,8 @@
 //! `cargo xtask check-links FILE`: checks which student submissions reach an exercise's goal.
 //!
-//! Prints the same table as the submissions page (`docs/guide/submissions.md`). Exits with 1 if any
-//! submission fails, otherwise with 2 if a link, the list or the exercise cannot be checked, and
-//! otherwise with 0.
+//! Prints the same table as the submissions page (`docs/guide/submissions.md`). The exit code is 1
+//! if any submission fails, and 0 if all of them pass. It is 2 if none fails, but a link, the input
+//! file or the exercise cannot be checked.
 
 use std::io::{self, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -40,7 +40,7 @@ pub(crate) struct CheckLinks {
     zh: bool,
 }
 
-/// Checks the links and prints the table.
+/// Checks the submitted share links and prints a table of the results.
 pub(crate) fn run(options: &CheckLinks) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
     match check_submissions(options, &report::load_locale(lang)) {
@@ -78,7 +78,7 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
         allow: options.allow.clone().unwrap_or_default(),
     })?;
     let File { name, bytes } = read_file(&options.file)?;
-    let list = submissions::read_list(&String::from_utf8_lossy(&bytes));
+    let list = submissions::parse_submission_list(&String::from_utf8_lossy(&bytes));
     let has_link = list.iter().any(|entry| !entry.runs.is_empty());
     ensure!(has_link, "{name} has no link with #run=");
     let next = AtomicUsize::new(0);

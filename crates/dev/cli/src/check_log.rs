@@ -1,8 +1,8 @@
 //! `cargo xtask check-log FILE…`: checks a Raft log file for invariant violations.
 //!
-//! Reads state lines and the logs of etcd, TiKV and TinyKV (`docs/reference/log-formats.md`), and
-//! prints the first pair of contradictory lines. Exit codes: 0 no violation, 1 a definite or
-//! possible violation, 2 inconclusive.
+//! Reads JSON state lines (the playground's own log format) and the logs of etcd, TiKV and TinyKV
+//! (`docs/reference/log-formats.md`), and prints the first pair of contradictory lines. Exit codes:
+//! 0 no violation, 1 a definite or possible violation, 2 inconclusive.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -40,7 +40,8 @@ pub(crate) fn run(options: &CheckLog) -> ExitCode {
         Ok(report) => (exit_code(&report), format_report(&report, lang)),
         Err(error) => (EXIT_INCONCLUSIVE, error),
     };
-    // Ignore a broken pipe, as with `head`, so that the exit code still reports the verdict.
+    // Ignore a broken pipe (for example, when piping to `head`), so that the exit code still
+    // reports the verdict.
     let _ = match code {
         EXIT_INCONCLUSIVE => writeln!(io::stderr(), "{text}"),
         _ => writeln!(io::stdout(), "{text}"),
@@ -81,7 +82,8 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
     Ok(files)
 }
 
-/// Reads the line at `place` again. Returns an empty line if it no longer exists.
+/// Rereads the log line at the file position `place`, so that the report can quote it. Returns an
+/// empty vector if the line no longer exists.
 fn read_line_at(files: &mut [File], place: Place) -> Vec<u8> {
     let mut line = Vec::new();
     if let Some(file) = files.get_mut(usize::from(place.file))

@@ -99,7 +99,7 @@ struct RunSummary {
     schedule: u32,
     verdict: Verdict,
     has_passed: bool,
-    /// The title of the failure cause, or `None` for a clean run.
+    /// The title of the failure cause, or `None` if no failure was detected.
     cause: Option<String>,
     /// Elapsed virtual time in milliseconds.
     virtual_ms: u64,
@@ -130,7 +130,7 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
     })))
 }
 
-/// Starts the first runner and reads the program's metadata.
+/// Starts a runner process for the student's program, and returns it with the program's metadata.
 fn open_program(options: &CheckRaft) -> Result<(Runner, Program)> {
     let CheckRaft { program: path, .. } = options;
     let runner = Runner::start(&options.runner, path)?;
@@ -342,8 +342,8 @@ fn format_table(program: &Program, progress: &Progress, locale: &Locale) -> Stri
     format!("{text}\n{totals}")
 }
 
-/// Executes runs until none remain. `all_tests` lists every test in the program's own order, while
-/// `program` contains only the selected tests.
+/// Runs the schedules that `search` hands out until none remain. `program` contains only the
+/// selected tests, so `all_tests` is needed to look up a test's index in the unfiltered program.
 fn run_worker(
     options: &CheckRaft,
     program: &Program,

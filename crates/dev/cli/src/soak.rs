@@ -61,7 +61,8 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
 }
 
 fn default_output_path() -> Result<PathBuf> {
-    // Read the variable at run time, because clones may share a target directory.
+    // Read `CARGO_MANIFEST_DIR` at run time, because clones that share a target directory also
+    // share this binary.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     let dir = package.join("../../../target");
@@ -113,7 +114,7 @@ fn find_rule(name: &str) -> Result<&'static str> {
     })
 }
 
-/// Fails if the profile cannot exercise the bug.
+/// Fails if `profile` does not run the code that `bug` is injected into.
 fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
     if bug.can_run_in(profile) {
         return Ok(());

@@ -14,12 +14,12 @@ fn share_link(lines: &str) -> String {
         .expect("scenario should parse");
     let (recording, _) =
         scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("scenario should run");
-    let fragment = protocol::link::fragment(&recording.encode_link());
+    let fragment = protocol::link::encode_fragment(&recording.encode_link());
     format!("https://course.example/{fragment}")
 }
 
 #[test]
-fn preserves_list_order_and_sets_exit_code() {
+fn prints_verdicts_in_input_order_and_sets_exit_code() {
     let dir = tempfile::tempdir().expect("failed to create temp dir");
     let write =
         |name, text| std::fs::write(dir.path().join(name), text).expect("failed to write file");

@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 /// Runs a `cargo xtask` command line in a shell at the workspace root.
 fn run_shell(line: &str) -> Output {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
-    // Use the binary built for this test, because Cargo would rebuild it.
+    // Call the binary built for this test directly, because `cargo xtask` would rebuild it.
     let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
     let out = std::env::temp_dir().join(format!("xtask-soak-{}.json", std::process::id()));
     let line = format!("{line} --out {}", out.display());
@@ -18,7 +18,7 @@ fn run_shell(line: &str) -> Output {
 }
 
 /// Runs a soak with an injected bug, then runs the reproduction command of the first failure.
-fn find_and_reproduce(profile: &str, seeds: &str, rule: &str) {
+fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
     let search = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
     let found = run_shell(&search);
     assert!(!found.status.success(), "the injected bug was not found");
@@ -48,9 +48,9 @@ fn find_and_reproduce(profile: &str, seeds: &str, rule: &str) {
 
 #[test]
 fn printed_command_reproduces_failure_with_trace() {
-    find_and_reproduce("raft", "0..3", "reads_without_a_lease");
-    find_and_reproduce("store", "0..1", "applies_once_more");
-    find_and_reproduce("multiraft", "1..2", "every_operation_is_new");
+    assert_failure_is_reproducible("raft", "0..3", "reads_without_a_lease");
+    assert_failure_is_reproducible("store", "0..1", "applies_once_more");
+    assert_failure_is_reproducible("multiraft", "1..2", "every_operation_is_new");
 }
 
 #[test]

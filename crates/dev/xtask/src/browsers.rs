@@ -13,8 +13,8 @@ use crate::tools::InstalledTools;
 
 const CHROMIUM: SystemPackage = SystemPackage {
     programs: &["chromium", "chromium-browser", "google-chrome"],
-    // The CJK fonts are for the Chinese UI. The headless shell, which most tests prefer, is
-    // optional: it is given as a pattern, which apt accepts even if no package matches.
+    // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell, but it is
+    // optional. It is therefore given as an apt pattern, which does not fail if no package matches.
     packages: &[
         "chromium",
         "fonts-noto-cjk",

@@ -1,5 +1,5 @@
-//! Forwards the commands that need the engine to `crates/dev/cli`. That crate is built on demand so
-//! that it does not slow down building the page.
+//! Forwards the commands that depend on the simulator to `crates/dev/cli`. That crate is built on
+//! demand so that it does not slow down building the page.
 
 use std::ffi::OsString;
 use std::path::PathBuf;

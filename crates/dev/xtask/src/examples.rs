@@ -11,7 +11,8 @@ use crate::tools::InstalledTools;
 
 /// The playground's URL in the examples. The tests replace it with the test server's URL.
 const PLAYGROUND_URL: &str = "https://your.host/playground/";
-/// The slides load reveal.js from here. The tests have no network, so the site gets a copy.
+/// The CDN from which the example slides load reveal.js. The tests have no network access, so the
+/// test site uses a local copy instead.
 const REVEAL_CDN: &str = "https://cdn.jsdelivr.net/npm/reveal.js@6.0.2/dist/";
 const REVEAL_FILES: [&str; 3] = ["reveal.js", "reveal.css", "theme/white.css"];
 

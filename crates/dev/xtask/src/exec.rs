@@ -20,7 +20,8 @@ const MAX_LOG_LINES: usize = 60;
 
 /// Returns the workspace root.
 pub(crate) fn root() -> PathBuf {
-    // Read the variable at run time, because several clones may share a target directory.
+    // Read `CARGO_MANIFEST_DIR` at run time, because clones that share a target directory also
+    // share this binary.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     package

@@ -17,7 +17,8 @@ use crate::steps::Steps;
 use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
 
-/// Prints each file's size after Brotli compression at maximum quality, which is Node's default.
+/// A Node script that prints each file's size after Brotli compression at maximum quality, which is
+/// Node's default.
 const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
@@ -116,8 +117,8 @@ struct FetchedPaths {
     all: Vec<String>,
 }
 
-/// Takes the measurements unless `--check` is given, then prints them with their targets and saves
-/// them.
+/// Measures the page, prints the results with their targets, and saves them. With `--check`, skips
+/// the benchmarks and fails if a size exceeds its limit.
 pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
         run_benchmarks(options, steps)?;
@@ -155,7 +156,7 @@ fn run_benchmarks(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.no_build {
         page::build_release(steps)?;
     }
-    page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
+    page::Trunk::prepare(page::Profile::Quick, steps)?.build_test_hooks(steps)?;
     let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     let go = go_tests::prepare(steps)?;
     let log = exec::report_dir("logs")?.join("figures.log");
@@ -196,7 +197,10 @@ fn load_saved_json<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
 fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
     let fetched: FetchedPaths = load_saved_json("fetched")?;
     let size = |paths: &BTreeSet<String>| -> Result<f64> {
-        let files: Vec<PathBuf> = paths.iter().map(|path| dist_file(dist, path)).collect();
+        let files: Vec<PathBuf> = paths
+            .iter()
+            .map(|path| url_path_to_file(dist, path))
+            .collect();
         let files: Vec<PathBuf> = files.into_iter().filter(|file| file.is_file()).collect();
         Ok(compressed_sizes(&files)?.iter().sum::<usize>() as f64 / 1_024.0)
     };
@@ -213,7 +217,7 @@ fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
     ])
 }
 
-fn dist_file(dist: &Path, path: &str) -> PathBuf {
+fn url_path_to_file(dist: &Path, path: &str) -> PathBuf {
     match path.trim_start_matches('/') {
         "" => dist.join("index.html"),
         name => dist.join(name),
@@ -280,7 +284,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_sizes_over_limit_fail() {
+    fn size_limits_are_enforced_but_timing_goals_are_not() {
         let figures = [
             Figure::new(DEFERRED_DOWNLOAD_SIZE, 9_999.0, "KB"),
             Figure::new(INITIAL_DOWNLOAD_SIZE, 1.0, "KB"),

@@ -69,7 +69,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
         ],
     ),
     ("lab-protocol", &["i18n", "types", "protocol"]),
-    // `cargo xtask serve` compiles these first, so they must stay small.
+    // `cargo xtask serve` must compile these crates before it can build the page, so they must not
+    // depend on other workspace crates.
     ("xtask", &[]),
     ("bindgen", &[]),
 ];
@@ -140,7 +141,8 @@ fn check_graph(layers: &[String], graph: &Graph) -> Vec<String> {
 }
 
 fn is_browser_crate(name: &str) -> bool {
-    // The `wasm-bindgen-cli` crates run on the build machine.
+    // Despite their prefix, the `wasm-bindgen-cli` crates run on the build machine, not in a
+    // browser.
     !name.starts_with("wasm-bindgen-cli")
         && BROWSER_CRATE_PREFIXES
             .iter()

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-/// Directories that contain no Markdown files of ours.
+/// Directories that the link check skips, because they contain only generated or third-party files.
 const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
 
 /// An inline link or image.
@@ -37,7 +37,7 @@ pub(crate) fn relative_links(markdown: &str) -> impl Iterator<Item = Link<'_>> {
 }
 
 /// Returns the anchors that GitHub and mdBook generate for the headings.
-fn anchors(markdown: &str) -> impl Iterator<Item = String> {
+fn heading_anchors(markdown: &str) -> impl Iterator<Item = String> {
     let lines = markdown.split("```").step_by(2).flat_map(str::lines);
     lines.filter(|line| line.starts_with('#')).map(|line| {
         let title = line.trim_start_matches('#').trim().to_lowercase();
@@ -72,7 +72,8 @@ pub(crate) fn find_problems(root: &Path) -> Result<Vec<String>> {
                 "" => file.clone(),
                 path => file.with_file_name(path),
             };
-            let has_anchor = |text: String| anchors(&text).any(|anchor| anchor == link.anchor);
+            let has_anchor =
+                |text: String| heading_anchors(&text).any(|anchor| anchor == link.anchor);
             let is_valid = match link.anchor {
                 "" => target.exists(),
                 _ => std::fs::read_to_string(target).is_ok_and(has_anchor),

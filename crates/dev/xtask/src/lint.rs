@@ -39,16 +39,17 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     }
 }
 
-/// The Cargo invocations, by name. All native ones select the whole workspace so that they share
-/// build artifacts. `--no-default-features` only leaves out the `wasm-bindgen` test runner.
+/// The Cargo checks, as `(name, arguments)`. All native checks select the whole workspace so that
+/// they share build artifacts. The only effect of `--no-default-features` is to leave out the
+/// `wasm-bindgen` test runner.
 const CARGO_CHECKS: [(&str, &str); 5] = [
     ("fmt", "fmt --all --check"),
     (
         "clippy",
         "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
     ),
-    // These targets are checked separately, because `--all-targets` skips those with `test =
-    // false`.
+    // These targets are checked separately, because `--all-targets` skips targets that set
+    // `test = false`.
     (
         "clippy-e2e",
         "clippy --workspace --no-default-features --test e2e --test shots --bench page \

@@ -25,7 +25,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     if !options.no_build {
         page::build_release(steps)?;
     }
-    page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
+    page::Trunk::prepare(page::Profile::Quick, steps)?.build_test_hooks(steps)?;
     let dir = exec::report_dir("shots")?;
     let log = exec::report_dir("logs")?.join("shots.log");
     let mut command = test::e2e_command(["--test", "shots"]);

@@ -18,7 +18,7 @@ pub(crate) struct SystemPackage {
     pub(crate) packages: &'static [&'static str],
 }
 
-/// Returns the paths of these programs, installing any that are missing. Runs as one step.
+/// Returns the paths of the `needed` programs, installing any that are missing.
 pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
     let find = |needed: &SystemPackage| {
         needed

@@ -11,8 +11,9 @@ use crate::exec;
 use crate::steps::Steps;
 use crate::tools::{self, GECKODRIVER, InstalledTools};
 
-/// Timeouts in seconds for a test binary and for starting the browser's driver.
+/// Timeout for running one test binary, in seconds.
 const SUITE_TIMEOUT_SECS: &str = "1200";
+/// Timeout for starting the browser's WebDriver server, in seconds.
 const DRIVER_TIMEOUT_SECS: &str = "60";
 
 /// Options of `wasm-runner`.
@@ -34,7 +35,8 @@ pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
     let tools = tools::prepare(needed, steps)?.with_test_runner(steps)?;
     let browser = browser.prepare(&tools, steps)?;
     let mut command = exec::command(tools.program("wasm-bindgen-test-runner")?);
-    // The runner serves the files in the package's directory.
+    // Keep the package directory as the working directory, because the runner serves files from
+    // there.
     command.current_dir(std::env::current_dir()?);
     configure(&mut command, &tools, &browser)?;
     let status = command.args(&options.arguments).status();
@@ -44,7 +46,8 @@ pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
     }
 }
 
-/// Sets the environment of the runner, or of a Cargo command that calls it.
+/// Sets the environment variables for `wasm-bindgen-test-runner` on `command`, which is either the
+/// runner itself or a Cargo command that calls it.
 pub(crate) fn configure(
     command: &mut std::process::Command,
     tools: &InstalledTools,

@@ -1,9 +1,9 @@
 //! Messages between the page and the worker behind *Run your own Raft*.
 //!
-//! The worker owns the student's program, the search and the trace of the open run. The page sends
-//! [`ToLab`] requests, and passes a file that the user has chosen as a JavaScript value. The worker
-//! replies with batches of [`FromLab`]. The page applies a batch at once, so the stage and the
-//! [`view::View`] show the same moment.
+//! The worker owns the student's program, the bug search and the trace of the open run. The page
+//! sends [`ToLab`] requests, and passes a file that the user has chosen as a JavaScript value. The
+//! worker replies with batches of [`FromLab`]. The page applies each batch atomically, so the stage
+//! (the cluster diagram) and the [`view::View`] always show the same point in time.
 
 pub mod view;
 
@@ -11,31 +11,33 @@ use protocol::{FromConductor, ReplayError, ReplayResult, ToConductor, watched::W
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, time::VirtualTime};
 
-/// The index of a test in the program, and the number of one of its schedules.
+/// Identifies a test run as `(test index, schedule number)`.
 pub type ScheduleId = (u16, u32);
 
 /// A request from the page to the worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToLab {
     Command(Command),
-    /// Opens the run that the log reader reconstructed: an encoded `log_check::LoggedRun`.
+    /// Opens a run that was reconstructed from the user's log. The bytes are an encoded
+    /// `log_check::LoggedRun`.
     OpenLog(Vec<u8>),
     /// The user opened (`true`) or left the *Run your own Raft* page. The search pauses while that
     /// page is hidden.
     Visible(bool),
-    /// A request about the run with this [`Watch::run`]. Ignored if that run has been closed.
+    /// A request for the run whose ID ([`Watch::run`]) is the first field. It is ignored if that
+    /// run has been closed.
     Stage(u32, StageRequest),
 }
 
 /// A request about the run that is shown on the stage (the cluster diagram).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StageRequest {
-    /// A conductor message, such as a seek or a user action. The worker handles it instead of the
-    /// conductor.
+    /// A playback or control message, such as a seek or a user action. It uses the protocol of the
+    /// conductor, which drives the simulated cluster, but the lab worker handles it.
     Conductor(Box<ToConductor>),
     /// The user selected a server.
     Select(Option<StoreId>),
-    /// The page has closed the stage.
+    /// The page has stopped showing the run in the cluster diagram.
     Close,
 }
 
@@ -48,7 +50,7 @@ pub enum Command {
     Resume,
     /// Extends the search with more runs.
     More,
-    /// Runs a schedule again and shows it.
+    /// Reruns a test with the given schedule and shows the result.
     Show(ScheduleId),
     /// Shows the next failed run.
     Next,
@@ -69,7 +71,7 @@ pub enum Command {
     Why(Option<Topic>),
     /// Expands a collapsed list in a bug report.
     Unfold(Fold),
-    /// Scrolls the selected store's database rows, so that this row is the first one rendered.
+    /// Scrolls the selected store's database view, so that rendering starts at this row index.
     Scroll(u32),
 }
 
@@ -95,30 +97,30 @@ pub enum Fold {
 pub enum FromLab {
     /// Replaces the view model that the page renders.
     View(Box<view::View>),
-    /// Opens a run on the stage, with its timeline and first frame.
+    /// Shows a run in the cluster diagram. Includes its timeline and the initial cluster state.
     Watch(Watch, Box<Result<ReplayResult, ReplayError>>),
     /// The response to [`StageRequest::Conductor`].
     Conductor(Box<FromConductor>),
-    /// Closes the stage.
+    /// Stops showing the run in the cluster diagram.
     Close,
     /// Reopens the dialog in which the user loaded their log.
     BackToLog,
-    /// Downloads a file.
+    /// Saves `bytes` as a browser download with the file name `name`.
     Save { name: String, bytes: Vec<u8> },
 }
 
-/// Parameters for showing a run on the stage.
+/// Parameters for showing a run in the cluster diagram.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Watch {
     /// Identifies the run in [`ToLab::Stage`].
     pub run: u32,
-    /// The key moments that explain the run's outcome, in chronological order.
+    /// The key events that explain the run's outcome, in chronological order.
     pub moments: Vec<WatchedMoment>,
     /// The virtual time to show first.
     pub at: VirtualTime,
     /// The server that acted at time `at`.
     pub server: Option<StoreId>,
-    /// The index of the log entry that the moments are about, or 0.
+    /// The index of the log entry that the key events concern, or 0 if there is none.
     pub entry: u64,
     /// The schedule of the run, or `None` if the user cannot take over its servers.
     pub schedule: Option<ScheduleId>,

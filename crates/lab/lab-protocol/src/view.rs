@@ -47,7 +47,7 @@ pub struct Button {
     pub command: Command,
 }
 
-/// A result with an icon: a test, a group of tests, or a bug of the previous build.
+/// The displayed status of a test, a group of tests, or a bug found in the previous build.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     /// The CSS state class, without its `is-` prefix.
@@ -57,11 +57,11 @@ pub struct Status {
     pub summary: Text,
 }
 
-/// The progress of the search, its bugs, and all tests.
+/// The test overview page: the progress of the bug search, the bugs found, and all tests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tests {
     pub title: Text,
-    /// How long `go test` would have taken.
+    /// A note on how long the finished runs would have taken with `go test`.
     pub subtitle: Option<Text>,
     /// The number of finished runs and the number of planned runs.
     pub progress: (u32, u32),
@@ -77,7 +77,7 @@ pub struct Tests {
     pub notes: Vec<Text>,
     pub parts: Vec<Part>,
     pub can_start_servers: bool,
-    /// The name and build time of the file.
+    /// The name and modification time of the program file.
     pub file: Text,
 }
 
@@ -170,7 +170,8 @@ pub struct Run {
     pub panels: Vec<Panel>,
     /// The server that the *Why?* questions refer to.
     pub why_server: Option<u32>,
-    /// For each server, the persisted values that differ from those in memory.
+    /// For each server whose persisted state differs from its in-memory state, the server ID and
+    /// the persisted values that differ.
     pub unsaved: Vec<(u32, Vec<Span>)>,
 }
 
@@ -191,7 +192,8 @@ pub struct Card {
     pub notes: Vec<Text>,
 }
 
-/// An event in a list: a step towards the bug, a reason in an answer, or a fault.
+/// An event shown in a list: a step that led to the bug, a reason in the answer to a *Why?*
+/// question, or an injected fault.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     pub title: Text,
@@ -211,7 +213,7 @@ pub struct Step {
 pub struct Evidence {
     /// The server's term, and its role if that is known.
     pub role: Option<(u64, Option<Text>)>,
-    /// A short summary of the main fact.
+    /// A short summary of the step's main fact, which is the one marked with [`Fact::is_subject`].
     pub label: Option<Text>,
     pub facts: Vec<Fact>,
 }
@@ -237,8 +239,8 @@ pub enum Span {
         value: String,
         is_persisted: bool,
     },
-    /// A label for what precedes the shown entries, such as a snapshot, and each index range with
-    /// its term.
+    /// A summary of a log. The first field labels the omitted prefix, such as a snapshot. The
+    /// second lists the remaining entries as `(index range, term)`.
     Entries(Option<Text>, Vec<(String, u64)>),
 }
 
@@ -297,7 +299,8 @@ pub struct Operation {
 pub struct Disk {
     pub store: u32,
     pub title: Text,
-    /// The name and the fields of each raft, apply and region state.
+    /// The store's Raft, apply and region state records, each as a name and a list of
+    /// `(field, value)` pairs.
     pub states: Vec<(String, Vec<(String, String)>)>,
     /// The total number of rows. `rows` holds only those starting at index `first`.
     pub count: u32,
@@ -320,7 +323,7 @@ pub struct DiskRow {
 pub struct Fields {
     pub server: u32,
     pub fields: Vec<Field>,
-    /// The newest log entries. Each has a label with its index and term, and its command.
+    /// The newest log entries as `(label, command)`. The label contains the index and term.
     pub entries: Vec<(String, String)>,
 }
 
@@ -354,7 +357,7 @@ pub struct Guess {
 pub struct Output {
     /// The point in time, or `None` for the end of the run.
     pub us: Option<u64>,
-    /// Each line with its time, or `None` while the run is loading.
+    /// The output lines as `(time, text)`, or `None` while the run is loading.
     pub lines: Option<Vec<(u64, String)>>,
 }
 
@@ -377,7 +380,7 @@ const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
     code: "rf.votedFor = args.CandidateId",
 };
 /// The steps of the run that is recorded in `www/own-raft.example.run`.
-pub const EXAMPLE: [ExampleStep; 3] = [
+pub const EXAMPLE_STEPS: [ExampleStep; 3] = [
     FIRST_VOTE_STEP,
     ExampleStep {
         title: "example-clear",

@@ -8,18 +8,20 @@ use crate::{
     run::{Place, TraceRun},
 };
 
-/// Maximum number of actions reported. The most recent ones are kept.
+/// Maximum number of actions marked on the timeline. The most recent ones are kept.
 const MAX_ACTIONS: usize = 400;
 
 impl TraceRun {
-    /// Returns the actions, oldest first. The initial start of a server is not an action.
-    pub(crate) fn actions(&self) -> Vec<TimelineItem> {
+    /// Returns the crashes, restarts and network changes to mark on the timeline, oldest first. The
+    /// initial start of a server is omitted.
+    pub(crate) fn timeline_actions(&self) -> Vec<TimelineItem> {
         let mut actions = Vec::new();
         let mut blocked = SortedSet::new();
         let mut started = SortedSet::new();
         for place in 0..self.end() {
             let action = match self.line(place) {
-                // In TinyKV, these lines refer to peers. `store_actions` reports the stores.
+                // In TinyKV, these trace lines refer to individual peers. Crashes and restarts of
+                // whole stores come from `store_actions` instead.
                 Some(Line::Crash { .. } | Line::Start { .. }) if self.has_stores() => continue,
                 Some(Line::Crash { server, .. }) => Action::Crash {
                     store: store_id(server),
@@ -49,7 +51,7 @@ impl TraceRun {
                 _ => continue,
             };
             let event = event_id(place);
-            let at = self.moment_at(place + 1).now;
+            let at = self.playback_point_at(place + 1).now;
             actions.push(TimelineItem::Act { at, event, action });
         }
         actions.extend(self.store_actions());
@@ -62,7 +64,7 @@ impl TraceRun {
     }
 
     fn is_simultaneous_cut(&self, place: Place, last: Option<&TimelineItem>) -> bool {
-        let now = self.moment_at(place + 1).now;
+        let now = self.playback_point_at(place + 1).now;
         matches!(
             last,
             Some(TimelineItem::Act { at, action: Action::Block { .. }, .. }) if *at == now

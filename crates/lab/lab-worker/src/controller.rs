@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// The cluster configuration for an interactive session without a test.
-const INTERACTIVE_SERVERS: OtherRun = OtherRun::Servers {
+const INTERACTIVE_CLUSTER: OtherRun = OtherRun::Servers {
     servers: 5,
     // This delay is long enough for the user to see a message in flight.
     delay_us: 20_000,
@@ -57,7 +57,7 @@ impl Controller {
                 self.state.answer_question(topic, self.player.trace());
             }
             ToLab::Command(Command::Save { with_output }) => {
-                let file = self.state.save_run(with_output, self.player.trace());
+                let file = self.state.export_run(with_output, self.player.trace());
                 self.replies.extend(file);
             }
             ToLab::Command(command) => return self.handle(Event::Command(command)),
@@ -100,9 +100,10 @@ impl Controller {
     fn open_run(&mut self, watch: Watch, lines: Vec<u8>) {
         self.run += 1;
         let run = if watch.is_live {
-            // The student's code may never return, so send the view with the back button first.
+            // Starting the student's servers may hang, so first send a view that has the back
+            // button.
             self.flush();
-            INTERACTIVE_SERVERS
+            INTERACTIVE_CLUSTER
         } else {
             OtherRun::Trace {
                 lines,
@@ -124,7 +125,7 @@ impl Controller {
         self.replies.push(FromLab::Watch(watch, Box::new(result)));
         // Reply now, so that the page can draw the run while a long trace is being indexed.
         self.flush();
-        if let Some(shown) = self.state.staged_run() {
+        if let Some(shown) = self.state.playback_run_mut() {
             shown.index_trace(self.player.trace());
         }
     }
@@ -145,21 +146,21 @@ impl Controller {
     }
 
     fn select_server(&mut self, server: Option<StoreId>) {
-        if let Some(shown) = self.state.staged_run() {
+        if let Some(shown) = self.state.playback_run_mut() {
             shown.select_server(server.and_then(|server| server.get().try_into().ok()));
         }
     }
 
-    /// Updates the side panels to the time and region of the frame in `result`.
+    /// Updates the side panels to match the playback time and the region in `result`.
     fn sync_panels(&mut self, result: &ReplayResult) {
-        let (Some(shown), Some(frame)) = (self.state.staged_run(), &result.frame) else {
+        let (Some(shown), Some(frame)) = (self.state.playback_run_mut(), &result.frame) else {
             return;
         };
         shown.stage_us = Some(frame.now.get());
         shown.region = frame.region.id.get().try_into().unwrap_or(1);
         if self.player.is_live() {
-            // The page requests new timeline frames after each action, which may have rewritten the
-            // run.
+            // A user action may have rewritten the run, which makes the indexed data stale. The
+            // page requests new timeline frames after each action, so their presence indicates one.
             if !result.frames.is_empty() || !shown.is_taken_over {
                 shown.take_over();
             }

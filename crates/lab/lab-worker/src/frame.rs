@@ -18,41 +18,44 @@ use types::{
 };
 
 use crate::{
-    message::{INSTANT_US, clamp_safe, event_id, log_index, store_id},
+    message::{INSTANT_LATENCY_US, clamp_for_js, event_id, log_index, store_id},
     run::{MessageRecord, Place, TraceRun},
     world::{Group, Server, World},
 };
 
-/// Number of entries included on each side of the run's focused entry.
+/// Number of log entries to include before and after the entry that the run focuses on.
 const CONTEXT_ENTRIES: u64 = 9;
 
-/// A moment of a run: a trace position and a time. Time can advance without new trace lines.
+/// A point in the playback of a run: a trace position and a time. Both are needed, because time can
+/// advance without new trace lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct At {
+pub(crate) struct PlaybackPoint {
     pub(crate) place: Place,
     pub(crate) now: VirtualTime,
 }
 
 impl TraceRun {
-    /// Returns the moment at `place`, which has the time of the preceding line.
-    pub(crate) fn moment_at(&self, place: Place) -> At {
-        At {
+    /// Returns the playback point at trace position `place`. Its time is that of the preceding
+    /// line.
+    pub(crate) fn playback_point_at(&self, place: Place) -> PlaybackPoint {
+        PlaybackPoint {
             place,
-            now: VirtualTime::new(clamp_safe(self.us_at(place))),
+            now: VirtualTime::new(clamp_for_js(self.time_us_at(place))),
         }
     }
 
-    /// The frame at `at`, including the messages that arrived after `since`.
-    pub(crate) fn frame(&self, at: At, since: Place, group: u32) -> Frame {
+    /// Builds the snapshot of Raft group `group` that the page draws at `at`. It includes the
+    /// messages that arrived after trace position `since`.
+    pub(crate) fn build_frame(&self, at: PlaybackPoint, since: Place, group: u32) -> Frame {
         let world = self.world_at(at.place);
         let mut frame = self.base_frame(&world, at, group);
         self.add_messages(&mut frame, &world, at, since);
         self.add_entries(&mut frame, &world, group);
-        // The page animates a message from its send and due times, so give instant messages a
-        // duration.
+        // The page interpolates a message's position between its send and arrival times, so a
+        // message with almost no latency needs an artificial duration.
         for message in &mut frame.messages {
-            if message.due.since(message.sent) < INSTANT_US {
-                let half = INSTANT_US / 2;
+            if message.due.since(message.sent) < INSTANT_LATENCY_US {
+                let half = INSTANT_LATENCY_US / 2;
                 message.sent = VirtualTime::new(at.now.get().saturating_sub(half));
                 message.due = at.now.plus(half);
             }
@@ -60,8 +63,15 @@ impl TraceRun {
         frame
     }
 
-    /// Adds in-flight messages, lost messages, and those that arrived after `since`.
-    pub(crate) fn add_messages(&self, frame: &mut Frame, world: &World, at: At, since: Place) {
+    /// Adds to `frame` the messages in flight, the recently lost messages, and the messages that
+    /// arrived after trace position `since`.
+    pub(crate) fn add_messages(
+        &self,
+        frame: &mut Frame,
+        world: &World,
+        at: PlaybackPoint,
+        since: Place,
+    ) {
         let ways = world.in_flight.iter().map(|record| &self.records[*record]);
         frame.messages = ways
             .filter_map(|record| self.in_flight_frame(record, at))
@@ -81,8 +91,8 @@ impl TraceRun {
         }
     }
 
-    /// The frame of a known state, without messages and entries.
-    pub(crate) fn base_frame(&self, world: &World, at: At, group: u32) -> Frame {
+    /// Builds a frame from the cluster state `world`, without messages or log entries.
+    pub(crate) fn base_frame(&self, world: &World, at: PlaybackPoint, group: u32) -> Frame {
         let regions: Vec<RegionFrame> = world
             .groups
             .iter()
@@ -139,7 +149,7 @@ impl TraceRun {
             admin: Vec::new(),
             arrived: Vec::new(),
         };
-        self.add_stores(&mut frame, world);
+        self.add_tinykv_state(&mut frame, world);
         frame
     }
 
@@ -167,7 +177,7 @@ impl TraceRun {
         newest
     }
 
-    fn recent_losses(&self, at: At) -> Vec<LostMessage> {
+    fn recent_losses(&self, at: PlaybackPoint) -> Vec<LostMessage> {
         let first = at.now.get().saturating_sub(LOST_RETENTION_US);
         let lost = self.messages_ended_between(0, at.place).rev();
         // The trace is in chronological order, so stop at the first message that is too old.
@@ -216,14 +226,14 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
             start: from_hex(&group.keys.0).into(),
             end: from_hex(&group.keys.1).into(),
             epoch: RegionEpoch {
-                conf_ver: clamp_safe(conf_ver),
-                version: clamp_safe(version),
+                conf_ver: clamp_for_js(conf_ver),
+                version: clamp_for_js(version),
             },
             peers: peers.map(|(id, _)| peer_meta(id)).collect(),
             ..placeholder_region(id)
         },
         leader: leader.map(|(id, _)| store_id(id)),
-        term: Term::new(clamp_safe(
+        term: Term::new(clamp_for_js(
             leader.map_or(0, |(_, server)| server.state.term),
         )),
         size: None,
@@ -239,7 +249,7 @@ fn peer_meta(id: u32) -> PeerMeta {
     }
 }
 
-fn role(server: &Server) -> Role {
+fn raft_role(server: &Server) -> Role {
     match () {
         () if server.state.is_leader() => Role::Leader,
         () if server.is_candidate() => Role::Candidate,
@@ -251,13 +261,13 @@ fn role(server: &Server) -> Role {
 fn peer_roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
     let peers = world.groups.iter().filter_map(|(id, group)| {
         let server = group.servers.get(store as usize)?;
-        (server.starts > 0).then(|| (region_id(*id), role(server)))
+        (server.starts > 0).then(|| (region_id(*id), raft_role(server)))
     });
     peers.collect()
 }
 
 fn store_frame(id: u32, server: &Server) -> StoreFrame {
-    let role = role(server);
+    let role = raft_role(server);
     let life = match (server.starts, server.is_up) {
         (0, _) => ProcessStatus::Starting,
         (_, true) => ProcessStatus::Up,
@@ -276,7 +286,7 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
         roles: Vec::new(),
         members: None,
         role,
-        term: Term::new(clamp_safe(server.state.term)),
+        term: Term::new(clamp_for_js(server.state.term)),
         vote: server.voted_for.map(store_id),
         leader: server.leader().map(store_id),
         truncated: LogPosition {
@@ -285,7 +295,7 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
         },
         last: LogPosition {
             index: log_index(server.state.log.last),
-            term: Term::new(clamp_safe(last_term.unwrap_or(0))),
+            term: Term::new(clamp_for_js(last_term.unwrap_or(0))),
         },
         durable: log_index(server.saved.unwrap_or(server.state.log.last)),
         commit: log_index(server.state.commit.unwrap_or(0)),
@@ -308,7 +318,8 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
     }
 }
 
-/// The latest log entries, preceded by those around index `focus` unless it is 0.
+/// Returns summaries of the server's latest log entries. If `focus` is not 0, the entries around
+/// that index are included too.
 fn entry_briefs(server: &Server, focus: u64) -> Vec<EntryBrief> {
     let log = &server.state.log;
     let newest = log.last.saturating_sub(MAX_FRAME_ENTRIES as u64 - 1);
@@ -319,11 +330,11 @@ fn entry_briefs(server: &Server, focus: u64) -> Vec<EntryBrief> {
     let entry = |at: u64| {
         Some(EntryBrief {
             index: log_index(at),
-            term: Term::new(clamp_safe(log.reported_term(at)?)),
+            term: Term::new(clamp_for_js(log.reported_term(at)?)),
             kind: EntryKind::Normal,
         })
     };
-    // The file is untrusted, so cap the number of entries.
+    // The log indexes come from an untrusted trace file, so cap the number of entries.
     let all = (first..=log.last).take(MAX_FRAME_ENTRIES);
     around.chain(all).filter_map(entry).collect()
 }

@@ -10,10 +10,11 @@ use crate::source::method_lines;
 pub(crate) const RUN_FILE: &str = "own-raft.lesson.run";
 /// The functions in which the user looks for the bug.
 const LISTED_FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
-/// The prefix of the buggy line, and the line that the trace points to.
+/// The text that the buggy source line starts with.
 const BUGGY_LINE_PREFIX: &str = "isUpToDate :=";
+/// The source line that the bug report points to. It grants the vote but is not the root cause.
 const BLAMED_LINE: &str = "rf.votedFor = args.CandidateId";
-/// The corrected line.
+/// The correct replacement for the buggy line.
 pub(crate) const CORRECTED_LINE: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
     args.LastLogTerm == rf.lastTerm() &&
     args.LastLogIndex >= rf.lastIndex()";
@@ -30,14 +31,14 @@ pub(crate) struct Lesson {
 pub(crate) enum Guess {
     /// The buggy line.
     Found,
-    /// A line that grants the invalid vote but does not make the decision.
+    /// A line that is involved in granting the invalid vote, but is not the root cause.
     Near,
     /// A line unrelated to the bug.
     Missed,
 }
 
 /// The source lines to show, grouped by function.
-pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
+pub(crate) fn listed_source_lines(program: &Program) -> Vec<Vec<SourceLine>> {
     LISTED_FUNCTIONS
         .map(|name| method_lines(program, name))
         .into()
@@ -45,7 +46,7 @@ pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
 
 /// The line number of the bug.
 pub(crate) fn buggy_line(program: &Program) -> Option<u32> {
-    let mut lines = listing(program).into_iter().flatten();
+    let mut lines = listed_source_lines(program).into_iter().flatten();
     let wrong = lines.find(|line| line.text.trim().starts_with(BUGGY_LINE_PREFIX));
     wrong.map(|line| line.number)
 }
@@ -54,7 +55,7 @@ impl Lesson {
     /// The most recently chosen line and how close it is.
     pub(crate) fn last_guess(&self, program: &Program) -> Option<(u32, Guess)> {
         let number = *self.guesses.last()?;
-        let mut lines = listing(program).into_iter().flatten();
+        let mut lines = listed_source_lines(program).into_iter().flatten();
         let line = lines.find(|line| line.number == number)?;
         let guess = match line.text.trim() {
             text if text.starts_with(BUGGY_LINE_PREFIX) => Guess::Found,
@@ -71,11 +72,11 @@ mod tests {
 
     use super::*;
 
-    const RUN: &[u8] = include_bytes!("../../../../www/own-raft.lesson.run");
+    const RECORDED_RUN: &[u8] = include_bytes!("../../../../www/own-raft.lesson.run");
 
     #[test]
     fn only_buggy_line_is_accepted_as_answer() {
-        let run = SavedRun::read(RUN).expect("stale run; see docs/internals/own-raft.md");
+        let run = SavedRun::read(RECORDED_RUN).expect("stale run; see docs/internals/own-raft.md");
         let cause = run.result.cause.expect("run should have a cause");
         assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program {
@@ -88,7 +89,7 @@ mod tests {
                 .last_guess(&program)
                 .map(|(_, guess)| guess)
         };
-        let lines = listing(&program).into_iter().flatten();
+        let lines = listed_source_lines(&program).into_iter().flatten();
         let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));
         let found: Vec<u32> = found.map(|line| line.number).collect();
         assert_eq!(
@@ -97,6 +98,10 @@ mod tests {
         );
         let blamed = cause.code().expect("cause should have a location").line;
         assert_eq!(guess(blamed), Some(Guess::Near));
-        assert!(listing(&program).iter().all(|lines| lines.len() > 3));
+        assert!(
+            listed_source_lines(&program)
+                .iter()
+                .all(|lines| lines.len() > 3)
+        );
     }
 }

@@ -1,8 +1,9 @@
-//! The web workers of *Run your own Raft* and of the log checker. `start` runs one of them.
+//! The web workers of *Run your own Raft* and of the log checker. `start` selects the one to run.
 //!
-//! The lab worker owns the student's program, the search and the open trace. Its entry point is
-//! [`Controller`]: `update` changes the `state`, and `view` derives what the page draws. [`Player`]
-//! turns the trace into frames for playback, as the conductor does for the simulated cluster.
+//! The lab worker owns the student's program, the bug search and the open trace. Its entry point is
+//! [`Controller`]. The `update` module changes the state, and the `view` module derives what the
+//! page draws. [`Player`] turns the trace into frames for playback, as the conductor does for the
+//! simulated cluster.
 
 #![deny(clippy::float_arithmetic)]
 

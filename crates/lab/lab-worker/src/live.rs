@@ -14,13 +14,14 @@ use types::{
 };
 
 use crate::{
-    frame::{At, region_id},
-    message::{clamp_safe, store_id},
+    frame::{PlaybackPoint, region_id},
+    message::{clamp_for_js, store_id},
     run::{Place, TraceRun},
 };
 
-/// The playground settings that apply to the user's servers: maximum latency and message loss rate.
+/// The name of the maximum latency setting, which also applies to the user's servers.
 const LATENCY_SETTING: &str = "latency_ms_max";
+/// The name of the message loss setting. Any nonzero value makes the lab's network unreliable.
 const LOSS_SETTING: &str = "loss_permille";
 
 /// How long the servers run after an action, so that its first effects are visible.
@@ -35,7 +36,7 @@ const STORE_TIMEOUT_US: u64 = 5_000_000;
 pub struct UserProgram {
     /// Executes the program.
     pub machine: Box<dyn Machine>,
-    /// The metadata embedded by the kit.
+    /// The metadata that raftkit embedded in the program.
     pub program: Program,
 }
 
@@ -47,7 +48,7 @@ pub(crate) struct Session {
 }
 
 impl Session {
-    /// Starts the servers and runs them until they accept orders.
+    /// Starts the servers and runs them until they are ready for user actions.
     pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
         let UserProgram { machine, program } = program;
         let stores = match begin {
@@ -60,12 +61,12 @@ impl Session {
         };
         *run = TraceRun::default();
         session.run_until(run, VirtualTime::new(SETTLE_US));
-        session.await_stores(run, |run| run.history.status_changes.len() < stores);
+        session.wait_for_stores(run, |run| run.history.status_changes.len() < stores);
         session
     }
 
     /// Runs the servers until pending store starts and stops have completed.
-    fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
+    fn wait_for_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
         let until = self.now().plus(STORE_TIMEOUT_US);
         while is_changing(run) && self.now() < until && self.stopped().is_none() {
             self.run_until(run, self.now().plus(SETTLE_US));
@@ -74,19 +75,19 @@ impl Session {
 
     /// Ends the session and returns the program for reuse.
     pub(crate) fn into_program(self) -> UserProgram {
-        let (machine, program) = self.live.into_machine();
+        let (machine, program) = self.live.into_parts();
         UserProgram { machine, program }
     }
 
     /// The current virtual time of the servers.
     pub(crate) fn now(&self) -> VirtualTime {
-        VirtualTime::new(clamp_safe(self.live.now_us()))
+        VirtualTime::new(clamp_for_js(self.live.now_us()))
     }
 
-    /// Returns the latest moment of the run. Some TinyKV trace lines are not indexed, so the
-    /// servers' clock may be ahead of the last indexed line.
-    pub(crate) fn latest_moment(&self, run: &TraceRun) -> At {
-        let mut at = run.moment_at(run.end());
+    /// Returns the latest playback point of the run. Some TinyKV trace lines are not indexed, so
+    /// the servers' clock may be ahead of the last indexed line.
+    pub(crate) fn latest_playback_point(&self, run: &TraceRun) -> PlaybackPoint {
+        let mut at = run.playback_point_at(run.end());
         if run.has_stores() {
             at.now = at.now.max(self.now());
         }
@@ -112,7 +113,7 @@ impl Session {
         while self.now() < until && self.stopped().is_none() {
             let next = self.now().plus(1);
             self.run_until(run, next);
-            if let Some(place) = run.next_step(end) {
+            if let Some(place) = run.next_step_position(end) {
                 return place;
             }
         }
@@ -136,7 +137,7 @@ impl Session {
         self.live.submit_order(order).map_err(to_misuse)?;
         self.live.ignore_violation();
         self.run_until(run, self.now().plus(SETTLE_US));
-        self.await_stores(run, |run| run.is_store_change_pending(action));
+        self.wait_for_stores(run, |run| run.is_store_change_pending(action));
         if !is_command {
             return Ok(ActionOutcome::Done);
         }
@@ -145,7 +146,8 @@ impl Session {
     }
 }
 
-/// Converts the first invariant violation for the page. Returns `None` if there is none.
+/// Returns the invariant violation that stopped the servers, in the form that the page displays.
+/// Returns `None` if they are running or stopped for another reason.
 pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
     let Some(Stopped::Broken { rule, .. }) = stopped else {
         return None;
@@ -159,7 +161,7 @@ pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
         term: Term::ZERO,
         index: LogIndex::ZERO,
         moment: Moment {
-            at: VirtualTime::new(clamp_safe(last.us)),
+            at: VirtualTime::new(clamp_for_js(last.us)),
             event: EventId::default(),
         },
         // The message is unused, because the page derives its own title from the cause.
@@ -168,7 +170,7 @@ pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
     })
 }
 
-/// Translates a UI action into an order for the user's servers.
+/// Translates a UI action into an [`Order`], the command format of the user's servers.
 pub(crate) fn to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
     if let Some(order) = run.tinykv_order(action) {
         return order;
@@ -182,7 +184,7 @@ pub(crate) fn to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse>
                 |(from, to): &(StoreId, StoreId)| Ok((server_number(*from)?, server_number(*to)?));
             Order::Cut(ways.iter().map(link).collect::<Result<_, Misuse>>()?)
         }
-        Action::Partition { groups } => Order::Cut(links_between(groups)?),
+        Action::Partition { groups } => Order::Cut(links_across_partition(groups)?),
         Action::Submit { command, via } => Order::Command {
             server: via.map(server_number).transpose()?,
             text: command_text(command)?,
@@ -219,8 +221,8 @@ fn server_number(store: StoreId) -> Result<u32, Misuse> {
     u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
 }
 
-/// All directed links between different groups.
-fn links_between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
+/// Returns all directed network links between servers on different sides of a partition.
+fn links_across_partition(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
     let mut links = Vec::new();
     for from in groups {
         for to in groups.iter().filter(|to| *to != from) {
@@ -235,8 +237,8 @@ fn links_between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
     Ok(links)
 }
 
-/// The command for the student's `Start`. Raft has no notion of keys, so a key without a value is
-/// used as the whole command.
+/// Formats a put as the command to pass to the student's `Start` method: `key=value`, or only the
+/// key if the value is empty.
 fn command_text(command: &Command) -> Result<String, Misuse> {
     let Command::Put { key, value, .. } = command else {
         return Err(Misuse::OwnServers);
@@ -274,7 +276,7 @@ pub(crate) fn to_misuse(refused: OrderError) -> Misuse {
 }
 
 impl TraceRun {
-    /// The request number of a message, if the message is in flight.
+    /// Returns the RPC ID of the message `id`, or `None` if it is not in flight.
     fn rpc_id_of(&self, id: OutputId) -> Option<u64> {
         let place = usize::try_from(id.event.seq).ok()?;
         let record = self

@@ -10,19 +10,20 @@ use types::{
 };
 
 use crate::{
-    frame::{At, region_id},
+    frame::{PlaybackPoint, region_id},
     run::{MessageRecord, Place, TraceRun},
 };
 
-/// Messages take no time on the labs' reliable network. A message faster than this, in
-/// microseconds, is drawn halfway along its link until its arrival is shown.
-pub(crate) const INSTANT_US: u64 = 1_000;
+/// The latency below which a message counts as instant, in microseconds. Messages on the labs'
+/// reliable network have no latency, so they are drawn halfway between sender and receiver until
+/// their arrival is shown.
+pub(crate) const INSTANT_LATENCY_US: u64 = 1_000;
 
 impl MessageRecord {
     /// Whether the message arrives almost instantly.
     pub(crate) fn is_instant(&self) -> bool {
         let elapsed = self.end.map(|(_, us)| us.saturating_sub(self.sent.1));
-        elapsed.is_some_and(|us| us < INSTANT_US)
+        elapsed.is_some_and(|us| us < INSTANT_LATENCY_US)
     }
 }
 
@@ -46,7 +47,7 @@ impl TraceRun {
         let term = reply.as_ref().and_then(Fields::term);
         let term = term.or_else(|| request.fields.term()).unwrap_or(0);
         // The arrival time is unknown if the run ended first.
-        let latency_us = record.latency_us.unwrap_or(INSTANT_US);
+        let latency_us = record.latency_us.unwrap_or(INSTANT_LATENCY_US);
         let due = record.end.map_or(record.sent.1 + latency_us, |(_, us)| us);
         Some(MessageFrame {
             id: output_id(record.sent.0),
@@ -58,7 +59,7 @@ impl TraceRun {
                 "MsgTransferLeader" => MessageKind::TransferLeader,
                 _ => message_kind(kind, record.is_response, has_entries),
             },
-            term: Term::new(clamp_safe(term)),
+            term: Term::new(clamp_for_js(term)),
             detail: message_detail(&request, kind, record.is_response, success),
             sent: VirtualTime::new(record.sent.1),
             due: VirtualTime::new(due),
@@ -68,13 +69,18 @@ impl TraceRun {
     }
 
     /// The frame data of a message at `at`, or `None` if the message is no longer in flight.
-    pub(crate) fn in_flight_frame(&self, record: &MessageRecord, at: At) -> Option<MessageFrame> {
+    pub(crate) fn in_flight_frame(
+        &self,
+        record: &MessageRecord,
+        at: PlaybackPoint,
+    ) -> Option<MessageFrame> {
         let Some(since) = record.held_since(at.place) else {
             return self
                 .message_frame(record)
                 .filter(|_| self.is_in_flight(record, at.now));
         };
-        // A held message stays in place, regardless of when it arrives.
+        // The user has paused this message. Ignore its later arrival, so that it is drawn at a
+        // fixed position.
         let mut message = self.message_frame(&MessageRecord {
             end: None,
             ..*record
@@ -90,8 +96,12 @@ impl TraceRun {
     pub(crate) fn lost_frame(&self, record: &MessageRecord) -> Option<LostMessage> {
         let mut message = self.message_frame(record)?;
         let (_, at) = record.end?;
-        // Extend the due time, so that the message is lost partway along its link.
-        message.due = message.due.plus(at - record.sent.1).plus(INSTANT_US);
+        // Delay the expected arrival, so that the animation shows the loss before the message
+        // reaches the receiver.
+        message.due = message
+            .due
+            .plus(at - record.sent.1)
+            .plus(INSTANT_LATENCY_US);
         Some(LostMessage {
             message,
             at: VirtualTime::new(at),
@@ -121,11 +131,11 @@ fn message_detail(
     success: Option<bool>,
 ) -> MessageDetail {
     let entries = request.fields.entries().iter().copied();
-    let entries = entries.fold(0, |sum, (count, _)| clamp_safe(clamp_safe(count) + sum));
+    let entries = entries.fold(0, |sum, (count, _)| clamp_for_js(clamp_for_js(count) + sum));
     let before = request.fields.prev_log_index();
     let before = before
         .and_then(|index| u64::try_from(index).ok())
-        .map(clamp_safe);
+        .map(clamp_for_js);
     match (kind, is_response) {
         (Kind::Vote, true) => success.map_or(MessageDetail::Plain, MessageDetail::Vote),
         (Kind::Append, true) if success == Some(false) => MessageDetail::Rejected,
@@ -141,12 +151,12 @@ fn message_detail(
 }
 
 /// Clamps a number from an untrusted file to a range that is safe in JavaScript.
-pub(crate) fn clamp_safe(number: u64) -> u64 {
+pub(crate) fn clamp_for_js(number: u64) -> u64 {
     number.min(types::id::MAX_SAFE / 2)
 }
 
 pub(crate) fn log_index(number: u64) -> LogIndex {
-    LogIndex::new(clamp_safe(number))
+    LogIndex::new(clamp_for_js(number))
 }
 
 /// The store ID of a server or peer.

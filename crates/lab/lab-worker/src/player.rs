@@ -1,4 +1,5 @@
-//! Serves the page's requests about a trace, using the conductor's protocol.
+//! Handles the page's playback requests for a trace, using the same protocol as the simulated
+//! cluster.
 
 use lab::{Begin, Schedule};
 use protocol::{
@@ -15,7 +16,7 @@ use types::{
 };
 
 use crate::{
-    frame::At,
+    frame::PlaybackPoint,
     live::{self, Session, UserProgram},
     message::{event_id, store_id},
     run::{Place, TraceRun},
@@ -29,12 +30,12 @@ const NO_TRACE_ERROR: &str = "no servers in the trace; rebuild with the latest r
 pub struct Player {
     run: Option<TraceRun>,
     /// The current playback position.
-    at: At,
+    at: PlaybackPoint,
     /// The shown Raft group.
     group: u32,
-    /// The schedule of the shown run, if the user can take it over.
+    /// The schedule of the shown run, or `None` if the user cannot take control of its servers.
     schedule: Option<Schedule>,
-    /// `None` while an interactive session owns the program.
+    /// The user's program. `None` if none is loaded, or while an interactive session owns it.
     program: Option<UserProgram>,
     session: Option<Session>,
 }
@@ -46,7 +47,7 @@ impl Player {
         self.program = Some(program);
     }
 
-    /// All lines of the open run.
+    /// Returns the raw trace of the open run, or an empty slice if no run is open.
     pub(crate) fn trace(&self) -> &[u8] {
         self.run.as_ref().map_or(&[], TraceRun::text)
     }
@@ -56,7 +57,8 @@ impl Player {
         self.session.is_some()
     }
 
-    /// Handles a message. Most conductor messages do not apply to a trace and are ignored.
+    /// Handles a message from the page and returns the response. Most [`ToConductor`] messages do
+    /// not apply to a trace and are ignored.
     pub fn handle_message(&mut self, message: ToConductor) -> Option<FromConductor> {
         let (id, result) = match message {
             ToConductor::Watch { id, run } => (id, self.open_run(run)),
@@ -70,7 +72,7 @@ impl Player {
         Some(FromConductor::Replay { id, result })
     }
 
-    /// Opens a run.
+    /// Replaces the open run with `run`, and returns the data that the page needs to show it.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
         let ended = self.session.take().map(Session::into_program);
         self.program = ended.or(self.program.take());
@@ -90,9 +92,9 @@ impl Player {
                     return Err(replay_error(NO_TRACE_ERROR));
                 }
                 run.entry = entry;
-                self.at = run.moment_after_step(at, server);
+                self.at = run.playback_point_after_step(at, server);
                 self.group = run.group_at(self.at.place);
-                Ok(initial_result(run, self.at, self.group))
+                Ok(initial_replay_result(run, self.at, self.group))
             }
             OtherRun::Servers {
                 servers,
@@ -111,19 +113,20 @@ impl Player {
                 if run.stores().is_empty() {
                     return Err(replay_error("no server started"));
                 }
-                self.at = session.latest_moment(run);
+                self.at = session.latest_playback_point(run);
                 self.group = u32::from(run.has_stores());
-                Ok(initial_result(run, self.at, self.group))
+                Ok(initial_replay_result(run, self.at, self.group))
             }
             _ => Err(replay_error("unsupported kind of run")),
         }
     }
 
-    /// Executes an action at the current moment. From then on, the test no longer drives the
-    /// servers.
+    /// Applies a user action at the current playback time. From then on, the user controls the
+    /// servers instead of the test.
     fn apply_action(&mut self, action: &Action) -> Result<ActionOutcome, Misuse> {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
-        // Validate before the slow replay. Message IDs can be checked only after the replay.
+        // Validate the action first, because taking over requires a slow rerun of the test. Message
+        // IDs can be checked only after that rerun.
         match live::to_order(run, action) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
@@ -139,7 +142,7 @@ impl Player {
             }
         };
         let result = session.apply_action(run, now, action);
-        self.at = session.latest_moment(run);
+        self.at = session.latest_playback_point(run);
         result
     }
 
@@ -151,7 +154,7 @@ impl Player {
                     .run
                     .as_ref()
                     .ok_or_else(|| replay_error("no run is open"))?;
-                return Ok(initial_result(run, self.at, self.group));
+                return Ok(initial_replay_result(run, self.at, self.group));
             }
             _ => return Err(replay_error("not supported for your own servers")),
         };
@@ -186,7 +189,7 @@ impl Player {
                     _ => Goal::Toward(now),
                 }
             }
-            Goal::Forward if run.next_step(self.at.place).is_none() => {
+            Goal::Forward if run.next_step_position(self.at.place).is_none() => {
                 let place = session.step(run);
                 Goal::Event(event_id(place))
             }
@@ -199,35 +202,37 @@ impl Player {
         let run = self.run.as_ref();
         let run = run.ok_or_else(|| replay_error("no run is open"))?;
         let before = self.at;
-        let end_of_instant = |now| At {
-            place: run.place_after(now),
+        let end_of_instant = |now| PlaybackPoint {
+            place: run.position_after_time(now),
             now,
         };
         self.at = match to {
             Goal::Time(now) => end_of_instant(now),
-            Goal::AfterStep(now, server) => run.moment_after_step(now, Some(server)),
-            Goal::Toward(now) => match run.next_instant_message(before.place, now) {
-                Some(place) => run.moment_at(place),
+            Goal::AfterStep(now, server) => run.playback_point_after_step(now, Some(server)),
+            Goal::Toward(now) => match run.next_instant_send_position(before.place, now) {
+                Some(place) => run.playback_point_at(place),
                 None => end_of_instant(now),
             },
             Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
-                run.moment_at(usize::try_from(event.seq).unwrap_or(run.end()))
+                run.playback_point_at(usize::try_from(event.seq).unwrap_or(run.end()))
             }
-            Goal::Forward => run.moment_at(run.next_step(before.place).unwrap_or(run.end())),
-            Goal::Back => run.moment_at(run.previous_step(before.place)),
+            Goal::Forward => {
+                run.playback_point_at(run.next_step_position(before.place).unwrap_or(run.end()))
+            }
+            Goal::Back => run.playback_point_at(run.previous_step_position(before.place)),
             Goal::Search { until, is_later } => {
                 return Err(ReplayError::NotFound { until, is_later });
             }
         };
         self.at.place = self.at.place.min(run.end());
-        // Show arrivals only during normal playback, not those skipped by a jump.
+        // Animate message arrivals only during normal playback, not when seeking past them.
         let is_jump =
             !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > MAX_PLAYBACK_STEP_US;
         let since = match self.at.place >= before.place && !is_jump {
             true => before.place,
             false => self.at.place,
         };
-        Ok(run.frame(self.at, since, self.group))
+        Ok(run.build_frame(self.at, since, self.group))
     }
 }
 
@@ -238,20 +243,21 @@ fn replay_error(reason: &str) -> ReplayError {
 }
 
 /// Everything the page needs to show a newly opened run.
-fn initial_result(run: &TraceRun, at: At, group: u32) -> ReplayResult {
+fn initial_replay_result(run: &TraceRun, at: PlaybackPoint, group: u32) -> ReplayResult {
     ReplayResult {
         frames: run.timeline_frames(at.place, group),
-        happenings: run.actions(),
-        frame: Some(Box::new(run.frame(at, at.place, group))),
+        happenings: run.timeline_actions(),
+        frame: Some(Box::new(run.build_frame(at, at.place, group))),
         ..ReplayResult::default()
     }
 }
 
 impl TraceRun {
-    /// The moment right after a server's last state change at time `at`, including the reply that
-    /// it sends. If `server` is `None` or did nothing, returns the end of that instant.
-    fn moment_after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
-        let end = self.place_after(at);
+    /// Returns the playback point just after the last state change of `server` at time `at`, and
+    /// after any reply that it sends in that step. If `server` is `None` or its state did not
+    /// change, returns the point after all events at that time.
+    fn playback_point_after_step(&self, at: VirtualTime, server: Option<StoreId>) -> PlaybackPoint {
+        let end = self.position_after_time(at);
         let is_match = |place: &Place| {
             let state = match self.line(*place) {
                 Some(Line::State(state)) => Some(store_id(state.server)),
@@ -259,13 +265,13 @@ impl TraceRun {
             };
             state.is_some() && state == server
         };
-        let first = self.place_after(VirtualTime::new(at.get().saturating_sub(1)));
+        let first = self.position_after_time(VirtualTime::new(at.get().saturating_sub(1)));
         let state = (first..end).rev().find(is_match);
         let place = state.map_or(end, |state| {
-            let sends_response = self.sends_message(state + 1);
+            let sends_response = self.is_send_event(state + 1);
             state + 1 + usize::from(sends_response)
         });
-        At { place, now: at }
+        PlaybackPoint { place, now: at }
     }
 
     /// The Raft group of the last state line before `place`.
@@ -275,28 +281,29 @@ impl TraceRun {
         states.next().map_or(0, |line| self.group(line))
     }
 
-    /// Whether this line sends a message.
-    fn sends_message(&self, place: Place) -> bool {
+    /// Whether the trace line at `place` records the sending of a message.
+    fn is_send_event(&self, place: Place) -> bool {
         self.records
             .binary_search_by_key(&place, |record| record.sent.0)
             .is_ok()
     }
 
-    /// The position at which the next instant message is in flight, if it is sent by `until`.
-    fn next_instant_message(&self, from: Place, until: VirtualTime) -> Option<Place> {
+    /// Finds the next message from position `from` on that is delivered instantly. Returns the
+    /// trace position just after it is sent, or `None` if it is sent later than `until`.
+    fn next_instant_send_position(&self, from: Place, until: VirtualTime) -> Option<Place> {
         let first = self.records.partition_point(|record| record.sent.0 < from);
         let mut later = self.records[first..].iter();
         let next = later.find(|record| record.is_instant() && record.loss.is_none())?;
         (next.sent.1 <= until.get()).then_some(next.sent.0 + 1)
     }
 
-    /// Whether this line causes a visible change.
-    fn is_step(&self, line: Place) -> bool {
+    /// Whether the trace line causes a change that is visible in the cluster diagram.
+    fn is_visible_change(&self, line: Place) -> bool {
         match self.line(line) {
             Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
                 true
             }
-            Some(Line::Progress { .. }) => self.sends_message(line),
+            Some(Line::Progress { .. }) => self.is_send_event(line),
             // A test cuts many links at once, so only the last cut counts as a step.
             Some(Line::Link { .. }) => !matches!(self.line(line + 1), Some(Line::Link { .. })),
             _ => false,
@@ -304,14 +311,14 @@ impl TraceRun {
     }
 
     /// The position after the next visible change.
-    pub(crate) fn next_step(&self, place: Place) -> Option<Place> {
-        let next = (place..self.end()).find(|line| self.is_step(*line));
+    pub(crate) fn next_step_position(&self, place: Place) -> Option<Place> {
+        let next = (place..self.end()).find(|line| self.is_visible_change(*line));
         next.map(|line| line + 1)
     }
 
-    fn previous_step(&self, place: Place) -> Place {
+    fn previous_step_position(&self, place: Place) -> Place {
         let lines = (0..place.saturating_sub(1)).rev();
-        let last = lines.into_iter().find(|line| self.is_step(*line));
+        let last = lines.into_iter().find(|line| self.is_visible_change(*line));
         last.map_or(0, |line| line + 1)
     }
 }

@@ -57,7 +57,7 @@ impl RowKind {
     }
 }
 
-/// The `PeerState` value of a removed peer.
+/// The value of `PeerState::Tombstone`, which marks a removed peer.
 const TOMBSTONE: u64 = 2;
 
 /// Decodes a row.
@@ -91,7 +91,8 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
         RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
         RowKind::Other => return decode_data_row(row),
     };
-    // Omitted fields default to zero, but only if the whole message could be parsed.
+    // Protobuf omits fields that are zero, so a missing field means zero only if the whole message
+    // was parsed. Otherwise, show no fields.
     let is_parsed = value.is_whole && row.is_whole();
     let fields = if is_parsed { fields } else { Vec::new() };
     DecodedRow { meaning, fields }
@@ -130,7 +131,8 @@ fn format_peer(peer: &Message<'_>) -> String {
     format!("{}@S{}", peer.integer(1), peer.integer(2))
 }
 
-/// The fields of a log entry. Students define the data format, and most use `RaftCmdRequest`.
+/// Returns the displayed fields of a log entry. Students choose the format of the entry's data, so
+/// this tries `RaftCmdRequest`, which most use, and falls back to raw bytes.
 fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
     let term = ("term", entry.integer(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
@@ -297,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn states_use_course_field_names() {
+    fn state_rows_decode_with_tinykv_field_names() {
         let raft = [encode_field(1, &[8, 6, 24, 0xac, 2]), vec![16, 9, 24, 6]].concat();
         assert_eq!(
             describe_row(&local_key(2, &[2]), &raft, 0),

@@ -1,4 +1,4 @@
-//! An indexed trace that supports seeking to any moment.
+//! An indexed trace that supports seeking to any point in time.
 
 use lab::StoreHistory;
 use trace::{
@@ -10,7 +10,7 @@ use types::{
     time::VirtualTime,
 };
 
-use crate::{message::clamp_safe, world::World};
+use crate::{message::clamp_for_js, world::World};
 
 /// Number of lines between state checkpoints, which keep seeks fast.
 const CHECKPOINT_INTERVAL: usize = 512;
@@ -24,14 +24,15 @@ struct LineAt {
     start: usize,
     end: usize,
     us: u64,
-    /// Whether the line can change a server or a link. If not, seeking does not parse it again.
+    /// Whether the line can change the state of a server or a network link. Seeking skips parsing
+    /// the lines that cannot.
     affects_state: bool,
 }
 
 /// The lifecycle of one request or reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct MessageRecord {
-    /// The line of the request.
+    /// The position of the trace line that contains the request.
     pub(crate) request: Place,
     /// The kind of the request, and its term if known.
     pub(crate) request_info: (Kind, Option<u64>),
@@ -42,7 +43,8 @@ pub(crate) struct MessageRecord {
     pub(crate) sent: (Place, u64),
     /// The expected latency in microseconds. Known only in interactive runs.
     pub(crate) latency_us: Option<u64>,
-    /// When the user last held the message: the start time in microseconds and the range of lines.
+    /// The most recent period in which the user paused this message, as
+    /// `(start time in microseconds, start position, end position)`.
     pub(crate) held: Option<(u64, Place, Place)>,
     /// The line and time at which the message arrives or is lost, or `None` if the run ended first.
     pub(crate) end: Option<(Place, u64)>,
@@ -56,14 +58,14 @@ pub(crate) struct TraceRun {
     text: Vec<u8>,
     lines: Vec<LineAt>,
     pub(crate) records: Vec<MessageRecord>,
-    /// Message arrivals and losses, in order: the line and the index into `records`.
+    /// Message arrivals and losses in trace order, as `(trace position, index into records)`.
     pub(crate) ends: Vec<(Place, usize)>,
     indexer: Indexer,
-    /// The state before each [`CHECKPOINT_INTERVAL`]th line.
+    /// Snapshots of the cluster state, taken every [`CHECKPOINT_INTERVAL`] lines.
     checkpoints: Vec<World>,
     /// The state after the last line.
     latest: World,
-    /// The positions at which a server's state on the timeline changes.
+    /// The trace positions at which a server's role or status, as shown on the timeline, changes.
     pub(crate) changes: Vec<Place>,
     /// The log index to focus on, or 0 for none. Frames include the entries around it.
     pub(crate) entry: u64,
@@ -72,7 +74,8 @@ pub(crate) struct TraceRun {
 }
 
 impl TraceRun {
-    /// Appends whole lines. Those that are not trace events are kept, but not indexed.
+    /// Appends `text`, which must consist of complete lines. Lines that are not trace events are
+    /// stored but not indexed.
     pub(crate) fn extend(&mut self, text: Vec<u8>) {
         let first = self.lines.len();
         self.indexer.first = first;
@@ -84,7 +87,7 @@ impl TraceRun {
                 Some(timed) if timed.line.is_auxiliary() => self.history.apply(&timed),
                 Some(timed) => {
                     self.indexer
-                        .process(&timed, self.lines.len(), &mut self.records);
+                        .index_line(&timed, self.lines.len(), &mut self.records);
                     let us = self.indexer.us;
                     let affects_state = World::affects_state(&timed.line);
                     self.lines.push(LineAt {
@@ -124,7 +127,7 @@ impl TraceRun {
         &self.indexer.stores
     }
 
-    /// All lines, including what the program printed.
+    /// Returns the raw trace, including the program's own output.
     pub(crate) fn text(&self) -> &[u8] {
         &self.text
     }
@@ -135,13 +138,13 @@ impl TraceRun {
     }
 
     /// The time of the last line before `place`, in microseconds.
-    pub(crate) fn us_at(&self, place: Place) -> u64 {
+    pub(crate) fn time_us_at(&self, place: Place) -> u64 {
         let last = place.checked_sub(1).and_then(|last| self.lines.get(last));
         last.map_or(0, |line| line.us)
     }
 
     /// The position after all events up to and including time `at`.
-    pub(crate) fn place_after(&self, at: VirtualTime) -> Place {
+    pub(crate) fn position_after_time(&self, at: VirtualTime) -> Place {
         self.lines.partition_point(|line| line.us <= at.get())
     }
 
@@ -188,13 +191,14 @@ impl TraceRun {
                 line: Line::Progress { step, .. },
                 ..
             }) => {
-                for record in self.records_at(place) {
+                for record in self.record_indexes_at(place) {
                     world.apply_rpc_step(group, &self.records[record], &step);
                 }
             }
             Some(Timed { group, line, .. }) => {
                 if let (0, Line::Crash { server, .. }) = (group, &line) {
-                    // The trace has no further events for the calls of a crashed server.
+                    // The trace never reports how a crashed server's pending RPCs end, so drop
+                    // their in-flight messages now.
                     let is_from_other_caller =
                         |record: &usize| self.records[*record].caller() != *server;
                     world.in_flight.retain(is_from_other_caller);
@@ -215,8 +219,9 @@ impl TraceRun {
         );
     }
 
-    /// The indexes of the messages that arrive, are lost or are sent at this line.
-    fn records_at(&self, place: Place) -> impl Iterator<Item = usize> {
+    /// Returns the indexes into `records` of the messages that are sent, delivered or lost at the
+    /// trace line `place`.
+    fn record_indexes_at(&self, place: Place) -> impl Iterator<Item = usize> {
         let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
         let sent = self
             .records
@@ -230,9 +235,11 @@ impl MessageRecord {
     /// Applies a latency or hold update to an in-flight message.
     fn update_delivery(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
         match *step {
-            Step::Latency(us) => self.latency_us = Some(clamp_safe(us)),
+            Step::Latency(us) => self.latency_us = Some(clamp_for_js(us)),
             Step::Delayed(us) => {
-                self.latency_us = Some(clamp_safe(self.latency_us.unwrap_or(0) + clamp_safe(us)));
+                self.latency_us = Some(clamp_for_js(
+                    self.latency_us.unwrap_or(0) + clamp_for_js(us),
+                ));
             }
             Step::Held(true) => self.held = Some((now, place, Place::MAX)),
             Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
@@ -240,13 +247,14 @@ impl MessageRecord {
         }
     }
 
-    /// When the user's hold began, in microseconds, or `None` if the message is not held at `at`.
+    /// Returns the time at which the user paused this message, in microseconds, or `None` if it is
+    /// not paused at trace position `at`.
     pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
         let (since, from, to) = self.held?;
         (from < at && at <= to).then_some(since)
     }
 
-    /// The server that waits for the response.
+    /// The server that made the RPC that this message belongs to.
     const fn caller(&self) -> u32 {
         if self.is_response { self.to } else { self.from }
     }
@@ -260,12 +268,13 @@ impl MessageRecord {
 /// Indexes the trace in a single pass.
 #[derive(Debug, Default)]
 struct Indexer {
-    /// The first line of the current batch. Results for earlier lines are final.
+    /// The position of the first line in the batch being indexed. The results for earlier lines no
+    /// longer change.
     first: Place,
     /// Message arrivals and losses in this batch: the line and the message index.
     ends: Vec<(Place, usize)>,
-    /// The latest message of each request: its index into `records`, and whether its link was cut
-    /// when it was sent.
+    /// Maps each RPC ID to its latest message, as
+    /// `(index into records, link was cut at send time)`.
     open: SortedMap<u64, (usize, bool)>,
     vote_encoding: VoteEncoding,
     stores: SortedSet<u32>,
@@ -277,9 +286,9 @@ struct Indexer {
 }
 
 impl Indexer {
-    fn process(&mut self, timed: &Timed<'_>, place: Place, records: &mut Vec<MessageRecord>) {
+    fn index_line(&mut self, timed: &Timed<'_>, place: Place, records: &mut Vec<MessageRecord>) {
         // Keep time monotonic, even for a malformed file.
-        self.us = self.us.max(clamp_safe(timed.us));
+        self.us = self.us.max(clamp_for_js(timed.us));
         let here = (place, self.us);
         match &timed.line {
             Line::Start { server, size, .. } => {
@@ -333,7 +342,7 @@ impl Indexer {
                 rpc,
                 step: Step::Lost,
             } if timed.group > 0 && self.has_arrived(*rpc, records) => {}
-            Line::Progress { rpc, step } => self.on_progress(*rpc, step, here, records),
+            Line::Progress { rpc, step } => self.on_rpc_progress(*rpc, step, here, records),
             _ => {}
         }
     }
@@ -343,7 +352,7 @@ impl Indexer {
         latest.is_some_and(|(record, _)| records[*record].end.is_some())
     }
 
-    fn on_progress(
+    fn on_rpc_progress(
         &mut self,
         rpc: u64,
         step: &Step<'_>,
@@ -382,8 +391,9 @@ impl Indexer {
                     (false, true) => LossReason::Down,
                     (false, false) => LossReason::Random,
                 };
-                // The caller sees the failure later, but the message was never sent. If an earlier
-                // batch already showed it in flight, it is lost now instead.
+                // If the link was cut or the receiver is down, the trace reports the loss only when
+                // the caller sees the failure. Backdate the loss to the send time, unless an
+                // earlier batch has already shown the message in flight.
                 let never_sent = (is_cut || is_down) && record.sent.0 >= self.first;
                 (if never_sent { record.sent } else { here }, Some(loss))
             }

@@ -11,14 +11,15 @@ const MAX_LINE_CHARS: usize = 200;
 /// Maximum number of lines to search upward for the enclosing `if`.
 const MAX_CONDITION_DISTANCE: usize = 7;
 
-/// The line of `code` with `around` lines of context, extended to a nearby enclosing `if` unless
-/// `around` is 0. Empty if the program has no such line.
-pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
+/// Returns the source line at location `code`, with `around` lines of context on each side. If
+/// `around` is not 0, the excerpt extends up to a nearby enclosing `if`. Returns no lines if the
+/// program has no such location.
+pub(crate) fn source_excerpt(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
     let Some(file) = program.files.iter().find(|file| file.name == code.file) else {
         return Vec::new();
     };
     let first = code.line.saturating_sub(around);
-    let condition = enclosing_condition(&file.text, code.line).filter(|_| around > 0);
+    let condition = enclosing_if_line(&file.text, code.line).filter(|_| around > 0);
     let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
     let numbered = (1..).zip(file.text.lines());
     let near = numbered.skip_while(|(number, _)| !range.contains(number));
@@ -52,7 +53,7 @@ pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLi
 }
 
 /// The line number of the `if` whose block contains line `number`.
-fn enclosing_condition(text: &str, number: u32) -> Option<u32> {
+fn enclosing_if_line(text: &str, number: u32) -> Option<u32> {
     let lines = (1..=number).zip(text.lines());
     let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
     let depth = indentation(lines.pop()?.1);
@@ -92,9 +93,9 @@ mod tests {
     use crate::tests::{code, program};
 
     #[test]
-    fn quote_includes_context_and_is_dedented() {
+    fn excerpt_includes_context_and_is_dedented() {
         let program = program();
-        let quoted = quote(&program, &code(4), 1);
+        let quoted = source_excerpt(&program, &code(4), 1);
         let texts: Vec<_> = quoted
             .iter()
             .map(|line| (line.number, line.text.as_str(), line.is_marked))
@@ -105,17 +106,20 @@ mod tests {
             (5, "}", false),
         ];
         assert_eq!(texts, expected);
-        assert_eq!(quote(&program, &code(4), 0)[0].text, "rf.votedFor = -1");
+        assert_eq!(
+            source_excerpt(&program, &code(4), 0)[0].text,
+            "rf.votedFor = -1"
+        );
     }
 
     #[test]
-    fn quote_extends_to_enclosing_condition() {
+    fn excerpt_extends_to_enclosing_condition() {
         let first = |head: &str, between: usize| {
             let mut program = program();
             let steps = "\t\tstep()\n".repeat(between);
             program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
             let line = u32::try_from(between).expect("line number should fit in u32") + 2;
-            quote(&program, &code(line), 1)[0].text.clone()
+            source_excerpt(&program, &code(line), 1)[0].text.clone()
         };
         assert_eq!(first("if isFree", 6), "if isFree {");
         assert_eq!(first("if isFree", 7).trim(), "step()");
@@ -123,14 +127,14 @@ mod tests {
     }
 
     #[test]
-    fn quote_of_missing_line_is_empty() {
+    fn excerpt_of_missing_line_is_empty() {
         let program = program();
-        assert_eq!(quote(&program, &code(0), 2), []);
-        assert_eq!(quote(&program, &code(99), 2), []);
+        assert_eq!(source_excerpt(&program, &code(0), 2), []);
+        assert_eq!(source_excerpt(&program, &code(99), 2), []);
         let other = Code {
             file: "log.go".to_owned(),
             ..code(4)
         };
-        assert_eq!(quote(&program, &other, 2), []);
+        assert_eq!(source_excerpt(&program, &other, 2), []);
     }
 }

@@ -35,7 +35,7 @@ pub struct File {
 /// Why a file could not be opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The named file is not a valid program built by the kit.
+    /// The file with this name is not a valid program built by raftkit.
     Refused(String, Refusal),
     /// The named file is a saved run that cannot be read.
     BadRun(String, ReadRunError),
@@ -52,7 +52,7 @@ pub struct Search {
     pub is_running: bool,
     /// Number of workers.
     pub workers: u32,
-    /// Whether the browser ran out of memory for workers.
+    /// Whether a worker crashed because the browser ran out of memory.
     pub is_memory_full: bool,
 }
 
@@ -74,7 +74,8 @@ pub(crate) struct Build {
 pub(crate) struct ShownRun {
     /// The schedule of the run.
     pub schedule: Schedule,
-    /// Why the run failed. `None` until the rerun finishes, unless the search recorded the cause.
+    /// Why the run failed. If the search did not record the cause, this is `None` until the rerun
+    /// finishes.
     pub cause: Option<Cause>,
     /// The result without its trace, or `None` until the run has finished.
     pub result: Option<Box<RunResult>>,
@@ -88,7 +89,7 @@ pub(crate) struct ShownRun {
     pub region: u32,
     /// The time of the most recent *Why?* question, and its answer.
     pub why: Option<(u64, Explanation)>,
-    /// The number of questions asked.
+    /// The number of *Why?* questions that the user has asked about this run.
     pub questions: u32,
     /// The faults that the test injected.
     pub actions: TestActions,
@@ -96,7 +97,7 @@ pub(crate) struct ShownRun {
     pub evidence: Vec<Option<Evidence>>,
     /// The history of the servers' fields.
     pub fields: FieldHistory,
-    /// The starts, stops and operations of the stores in a TinyKV run.
+    /// The store starts, store stops and client operations in a TinyKV run.
     pub stores: StoreHistory,
     /// The database rows of the stores in a TinyKV run.
     pub disks: DiskHistory,
@@ -166,7 +167,7 @@ pub(crate) struct State {
     pub shown: Option<ShownRun>,
     /// The collapsible lists that the user has expanded.
     pub unfolded: SortedSet<Fold>,
-    /// The interactive session without a test, if the stage shows one.
+    /// The interactive session that runs without a test, if one is open.
     pub servers: Option<ShownRun>,
     /// Whether the user has switched from this page to the simulated cluster.
     pub is_hidden: bool,
@@ -184,8 +185,9 @@ impl State {
         test.map(String::as_str)
     }
 
-    /// The run that is open for playback. If it is dropped, [`Self::update`] closes the stage.
-    pub(crate) fn staged_run(&mut self) -> Option<&mut ShownRun> {
+    /// Returns the run that is open for playback in the cluster diagram. When an event removes that
+    /// run, [`Self::update`] closes the diagram.
+    pub(crate) fn playback_run_mut(&mut self) -> Option<&mut ShownRun> {
         let shown = self.shown.as_mut().or(self.servers.as_mut());
         shown.filter(|shown| shown.is_staged)
     }
@@ -236,7 +238,8 @@ impl Search {
         (spent_ms * left).checked_div(u64::from(runs) * workers)
     }
 
-    /// Whether every test has run at least once.
+    /// Whether each of the lab's own tests has run at least once. The extra test that raftkit adds
+    /// is not counted.
     pub(crate) fn has_run_all_tests(&self) -> bool {
         let tests = &self.progress.tests;
         let added = self.progress.added.map(usize::from);

@@ -17,13 +17,13 @@ pub(crate) struct Step {
     pub server: Option<u32>,
     /// Whether this is one of the conflicting events that prove the violation.
     pub is_proof: bool,
-    /// The responsible line of the user's code.
+    /// The line of the user's code that caused this step, if known.
     pub code: Option<Code>,
     /// Index into [`Cause::moments`], or `None` if the step does not come from that list.
     pub moment: Option<usize>,
 }
 
-/// All steps, in chronological order.
+/// Returns the steps that explain `cause`, in chronological order.
 pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
     let at = |title: Text, code: &Code| Step {
         title,
@@ -67,8 +67,9 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
     steps
 }
 
-/// The step at which a run opens: the violation if there is one, otherwise the step at the
-/// responsible line, otherwise the last step with a known time.
+/// Returns the index of the step that is selected when a run is opened. Only steps with a known
+/// time qualify. The last step that proves the violation is preferred, then the last step at the
+/// source line of `cause`, and then the last step.
 pub(crate) fn initial_step(steps: &[Step], cause: &Cause) -> Option<usize> {
     let last = |is_match: &dyn Fn(&Step) -> bool| {
         let mut steps = steps.iter();
@@ -80,7 +81,7 @@ pub(crate) fn initial_step(steps: &[Step], cause: &Cause) -> Option<usize> {
 }
 
 /// Returns a timeline marker for each step that has a time.
-pub(crate) fn timeline_moments(steps: &[Step]) -> Vec<WatchedMoment> {
+pub(crate) fn timeline_markers(steps: &[Step]) -> Vec<WatchedMoment> {
     let moment = |(number, step): (u32, &Step)| {
         Some(WatchedMoment {
             number,
@@ -127,7 +128,7 @@ mod tests {
         assert_eq!(initial_step(&steps[..1], &panic(4)), None);
         (steps[1].is_proof, steps[3].is_proof) = (true, true);
         assert_eq!(initial_step(&steps, &panic(4)), Some(3));
-        let numbers = timeline_moments(&steps)
+        let numbers = timeline_markers(&steps)
             .into_iter()
             .map(|moment| moment.number);
         assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);

@@ -11,7 +11,7 @@ use types::{
 
 use crate::{
     live::to_misuse,
-    message::{INSTANT_US, clamp_safe, event_id, store_id},
+    message::{INSTANT_LATENCY_US, clamp_for_js, event_id, store_id},
     run::{MessageRecord, TraceRun},
     world::{Group, World},
 };
@@ -22,8 +22,9 @@ impl TraceRun {
         !self.history.status_changes.is_empty()
     }
 
-    /// Adds TinyKV state to a frame. A store's status is independent of its peers.
-    pub(crate) fn add_stores(&self, frame: &mut Frame, world: &World) {
+    /// Adds TinyKV-specific state to `frame`: the scheduler, and whether each store is running. A
+    /// store can be running even if it has no peers.
+    pub(crate) fn add_tinykv_state(&self, frame: &mut Frame, world: &World) {
         if !self.has_stores() {
             return;
         }
@@ -53,10 +54,11 @@ impl TraceRun {
         }
     }
 
-    /// Whether a message is still in flight. A store discards some messages before they reach a
-    /// peer, which the trace does not record.
+    /// Whether a message is still in flight at `now`. A TinyKV store can discard a message without
+    /// the trace recording it, so a message with no recorded outcome counts as in flight only until
+    /// its expected arrival time.
     pub(crate) fn is_in_flight(&self, record: &MessageRecord, now: VirtualTime) -> bool {
-        let due = record.sent.1 + record.latency_us.unwrap_or(INSTANT_US);
+        let due = record.sent.1 + record.latency_us.unwrap_or(INSTANT_LATENCY_US);
         !self.has_stores() || record.end.is_some() || now.get() <= due
     }
 
@@ -77,13 +79,14 @@ impl TraceRun {
         let operations = operations.filter(|item| !matches!(item.action, Action::Submit { .. }));
         let operations = operations.map(|item| (item.started_us, item.action.clone()));
         lives.chain(operations).map(|(us, action)| {
-            let at = VirtualTime::new(clamp_safe(us));
-            let event = event_id(self.place_after(at));
+            let at = VirtualTime::new(clamp_for_js(us));
+            let event = event_id(self.position_after_time(at));
             TimelineItem::Act { at, event, action }
         })
     }
 
-    /// Translates an action that needs TinyKV-specific handling. Returns `None` for other actions.
+    /// Converts a client command or region operation to an [`Order`] for TinyKV. Returns `None` for
+    /// other actions, or if this is not a TinyKV run.
     pub(crate) fn tinykv_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
         match action {
             _ if !self.has_stores() => None,
@@ -105,7 +108,8 @@ impl TraceRun {
         self.history.is_up(store, u64::MAX) == Some(!is_up)
     }
 
-    /// Attributes a wrong response to the store that sent it. The checker knows only the client.
+    /// Attributes a linearizability violation to the store that sent the wrong response, because
+    /// the checker only knows which client received it.
     pub(crate) fn attribute_to_store(&self, mut violation: Violation) -> Violation {
         let is_match = |us: u64| us == violation.moment.at.get();
         let mut operations = self.history.operations.iter();

@@ -55,7 +55,7 @@ const fn run(test: u16, number: u32) -> Schedule {
     Schedule { test, number }
 }
 
-/// A bug that panics on `line` in the given schedules of one test.
+/// Returns a bug that causes a panic on `line` in the given schedules of `test`.
 fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
         cause: Cause::Crash(Crash::Panic {
@@ -180,7 +180,7 @@ fn title_summarizes_search_state() {
 }
 
 #[test]
-fn title_does_not_count_unknown_results_as_success() {
+fn title_reports_inconclusive_and_pending_tests() {
     let locale = english_locale();
     let title_for = |passed, unclear| {
         let mut search = search(600, Vec::new());
@@ -278,7 +278,7 @@ fn new_build_reports_status_of_old_bugs() {
 }
 
 #[test]
-fn search_pauses_while_cluster_is_shown() {
+fn search_pauses_while_lab_page_is_hidden() {
     let mut state = State::default();
     load_build(&mut state, search(90, Vec::new()));
     assert_eq!(
@@ -316,8 +316,9 @@ fn saved_run(schedule: Schedule) -> Box<SavedRun> {
     })
 }
 
-/// Returns one state for each kind of open run: a test run, live servers, a saved run, the lesson.
-fn staged_states() -> [State; 4] {
+/// Returns one state for each kind of run that can be played back: a test run, an interactive
+/// session, a saved run and the lesson.
+fn states_with_open_run() -> [State; 4] {
     let scenarios = [
         vec![show_event(run(0, 3)), Event::Ran(hung_result(run(0, 3)))],
         vec![Event::Command(Command::StartServers)],
@@ -330,14 +331,17 @@ fn staged_states() -> [State; 4] {
         for event in events {
             state.update(event);
         }
-        state.staged_run().expect("run should be staged").stage_us = Some(7);
+        state
+            .playback_run_mut()
+            .expect("run should be staged")
+            .stage_us = Some(7);
         state
     })
 }
 
 #[test]
 fn loading_new_program_closes_open_run() {
-    for mut state in staged_states() {
+    for mut state in states_with_open_run() {
         state.update(Event::Chosen(file("raft.wasm")));
         assert_eq!(
             state.update(Event::Opened(Rc::new(program()))),
@@ -348,8 +352,8 @@ fn loading_new_program_closes_open_run() {
 }
 
 #[test]
-fn run_stays_open_after_failed_load_until_back() {
-    for mut state in staged_states() {
+fn failed_load_keeps_current_run_open() {
+    for mut state in states_with_open_run() {
         state.update(Event::Chosen(file("notes.txt")));
         assert_eq!(state.update(Event::Refused(Refusal::NoModule)), []);
         assert_eq!(state.update(Event::Command(Command::Back)), [Effect::Close]);
@@ -360,11 +364,11 @@ fn run_stays_open_after_failed_load_until_back() {
 
 #[test]
 fn next_run_ignores_events_of_the_previous_one() {
-    let [mut state, ..] = staged_states();
+    let [mut state, ..] = states_with_open_run();
     let effects = state.update(Event::Command(Command::Next));
     assert_eq!(effects, [Effect::Close, rerun_effect(run(0, 5))]);
     let before = state.clone();
-    assert_eq!(state.staged_run(), None);
+    assert_eq!(state.playback_run_mut(), None);
     state.on_stage_closed();
     state.update(Event::Ran(hung_result(run(0, 3))));
     assert_eq!(state, before);
@@ -372,7 +376,7 @@ fn next_run_ignores_events_of_the_previous_one() {
 
 #[test]
 fn late_result_does_not_replace_a_saved_run() {
-    let [_, _, mut state, _] = staged_states();
+    let [_, _, mut state, _] = states_with_open_run();
     let before = state.clone();
     assert_eq!(state.update(Event::Ran(hung_result(run(0, 3)))), []);
     assert_eq!(state, before);
@@ -381,7 +385,7 @@ fn late_result_does_not_replace_a_saved_run() {
 #[test]
 fn closing_stage_ends_live_session_and_lesson() {
     const TEST_RUN_VIEW: View = View::Run(RunKind::Test);
-    let views = staged_states().map(|mut state| {
+    let views = states_with_open_run().map(|mut state| {
         state.on_stage_closed();
         current_page(&state)
     });
@@ -400,7 +404,7 @@ fn search_pauses_if_program_loads_while_page_is_hidden() {
     assert_eq!(effects, [Effect::Task(Task::Stop)]);
 }
 
-/// A controller, and the batches that it has sent.
+/// A controller under test, together with the message batches that it has sent to the page.
 struct Worker(Controller, Rc<RefCell<Vec<Vec<FromLab>>>>);
 
 impl Worker {
@@ -413,7 +417,7 @@ impl Worker {
 
     /// Opens the example run and returns its ID.
     fn open_example(&mut self) -> u32 {
-        let run = SavedRun::read(EXAMPLE).map(Box::new);
+        let run = SavedRun::read(EXAMPLE_RUN).map(Box::new);
         self.1.take();
         self.0.handle(Event::Read(run));
         match &self.1.borrow()[0][..] {
@@ -445,7 +449,7 @@ impl Worker {
 }
 
 /// The example run. `docs/internals/own-raft.md` explains how to regenerate it.
-const EXAMPLE: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
+const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
 
 #[test]
 fn run_is_shown_before_its_trace_is_indexed() {
@@ -502,18 +506,18 @@ fn saved_file_contains_the_trace() {
             .expect("saved run should parse")
             .result
     };
-    assert_eq!(result(bytes), result(EXAMPLE));
+    assert_eq!(result(bytes), result(EXAMPLE_RUN));
 }
 
 #[test]
-fn start_page_describes_the_example_run() {
+fn start_page_description_matches_example_run() {
     let mut worker = Worker::new();
     worker.open_example();
     let card = worker.take_run_views().remove(0).card;
     let locale = english_locale();
     assert_eq!(locale.format_arg(&card.title), locale.t("example-title"));
-    assert_eq!(card.steps.len(), view::EXAMPLE.len());
-    for (step, described) in card.steps.iter().zip(view::EXAMPLE) {
+    assert_eq!(card.steps.len(), view::EXAMPLE_STEPS.len());
+    for (step, described) in card.steps.iter().zip(view::EXAMPLE_STEPS) {
         assert_eq!(locale.format_arg(&step.title), locale.t(described.title));
         let time = step.us.map(i18n::format::seconds);
         assert_eq!(time.as_deref(), Some(described.at));

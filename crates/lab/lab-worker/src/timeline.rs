@@ -1,4 +1,4 @@
-//! Frames spanning a whole run, from which the page draws the timeline.
+//! Samples cluster snapshots (frames) across a whole run. The page draws the timeline from them.
 
 use std::ops::Range;
 
@@ -11,16 +11,16 @@ use crate::{
 
 /// Maximum number of timeline frames.
 const MAX_FRAMES: usize = 3_000;
-/// Number of messages kept before and after the run's key moment.
+/// Number of messages that the timeline includes before and after the focused trace position.
 const MESSAGES_BEFORE: usize = 1_000;
 const MESSAGES_AFTER: usize = 400;
-/// Maximum number of other Raft groups included.
+/// Maximum number of Raft groups that the timeline includes in addition to the selected one.
 const MAX_OTHER_GROUPS: usize = 7;
 
 impl TraceRun {
-    /// Returns the timeline frames of `group`, with the messages near `focus`. They begin once all
-    /// servers have started. Frames of the other groups come first, without messages, so that the
-    /// timeline can show them on demand.
+    /// Returns the timeline frames of `group`, starting when all servers have started. Only frames
+    /// near `focus` include messages. The result begins with the frames of the other groups,
+    /// without messages, so that the timeline can show those groups on demand.
     pub(crate) fn timeline_frames(&self, focus: Place, group: u32) -> Vec<Frame> {
         let groups = self.world_at(self.end()).groups;
         let others = groups.keys().filter(|other| **other != group);
@@ -44,10 +44,10 @@ impl TraceRun {
                 self.apply_line(line, &mut world);
             }
             applied = place;
-            let mut frame = self.base_frame(&world, self.moment_at(place), group);
+            let mut frame = self.base_frame(&world, self.playback_point_at(place), group);
             let ended = self.ends.partition_point(|(end, _)| *end < place);
             if near.contains(&ended) {
-                self.add_messages(&mut frame, &world, self.moment_at(place), since);
+                self.add_messages(&mut frame, &world, self.playback_point_at(place), since);
             }
             since = place;
             frames.push(frame);
@@ -55,8 +55,8 @@ impl TraceRun {
         frames
     }
 
-    /// The positions to sample: every change that the timeline shows, plus enough positions in
-    /// between that no frame exceeds its message limit.
+    /// Returns the trace positions at which to build a frame: every change that the timeline shows,
+    /// plus enough positions in between that no frame exceeds its message limit.
     fn sample_positions(&self, focus: Place, near: &Range<usize>) -> Vec<Place> {
         let start = self
             .changes

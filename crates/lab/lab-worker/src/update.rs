@@ -10,7 +10,7 @@ use lab_protocol::{Command, FromLab, Topic, Watch};
 use log_check::{
     LoggedRun,
     trace::{
-        FieldHistory, TestActions, evidence,
+        FieldHistory, TestActions, extract_evidence,
         why::{self, Question},
     },
 };
@@ -34,7 +34,7 @@ const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 /// An event that [`State::update`] handles.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
-    /// A command that does not need the trace.
+    /// A command from the page that can be handled without the run's trace.
     Command(Command),
     /// The user chose or dropped a file, which is being opened.
     Chosen(File),
@@ -46,7 +46,7 @@ pub enum Event {
     NoWorker(String),
     /// The search made progress.
     Searched(Search),
-    /// The run that is shown has ended.
+    /// The rerun of the selected schedule has finished.
     Ran(Box<RunResult>),
     /// The user chose a saved run.
     Read(Result<Box<SavedRun>, ReadRunError>),
@@ -62,9 +62,9 @@ pub enum Event {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
     Task(Task),
-    /// Open this trace on the stage.
+    /// Start playing back this trace in the cluster view (the stage).
     Watch(Watch, Vec<u8>),
-    /// Close the stage.
+    /// Close the playback view.
     Close,
     /// Return to the dialog with the user's log.
     BackToLog,
@@ -90,8 +90,8 @@ impl ShownRun {
         }
     }
 
-    /// Marks the run as taken over and discards the indexed data, because a user action has
-    /// rewritten the trace.
+    /// Records that the user has taken control of the run. Discards all data derived from the
+    /// trace, because the user's action has rewritten the trace.
     pub(crate) fn take_over(&mut self) {
         self.is_taken_over = true;
         (self.why, self.evidence) = (None, Vec::new());
@@ -100,7 +100,8 @@ impl ShownRun {
         (self.output, self.bytes_read) = (Vec::new(), None);
     }
 
-    /// Adds the unread lines of `trace` to the histories.
+    /// Indexes the lines of `trace` that were added since the last call: test actions, field
+    /// values, store status, database rows and program output.
     pub(crate) fn index_trace(&mut self, trace: &[u8]) {
         let start = self.bytes_read.replace(trace.len()).unwrap_or(0);
         let lines = trace.get(start..).unwrap_or_default();
@@ -124,11 +125,12 @@ impl ShownRun {
 impl State {
     /// Handles an event and returns the resulting effects.
     ///
-    /// The stage is closed here whenever its run is dropped, so no handler has to do that.
+    /// If the event removes the run that is being played back, this adds [`Effect::Close`], so
+    /// individual handlers do not have to.
     pub(crate) fn update(&mut self, event: Event) -> Vec<Effect> {
-        let was_staged = self.staged_run().is_some();
+        let was_staged = self.playback_run_mut().is_some();
         let effect = self.handle(event);
-        let is_dropped = was_staged && self.staged_run().is_none();
+        let is_dropped = was_staged && self.playback_run_mut().is_none();
         let close = is_dropped.then_some(Effect::Close);
         close.into_iter().chain(effect).collect()
     }
@@ -175,17 +177,19 @@ impl State {
         None
     }
 
-    /// Pauses the search while this page is hidden, because the simulated cluster needs the CPU.
+    /// Pauses the search while the lab page is hidden, to leave the CPU to the simulated cluster.
     fn pause_if_hidden(&mut self) -> Option<Effect> {
         let pauses = self.is_hidden && self.build.as_ref()?.search.is_running;
         self.resumes |= pauses;
         pauses.then_some(Effect::Task(Task::Stop))
     }
 
-    /// Handles the page closing the stage. A test run stays open, because its summary is useful
-    /// without playback. Other kinds of run are dropped.
+    /// Updates the state after the page closes the playback view. A test run stays open, because
+    /// its summary is useful without playback. Other kinds of run are closed.
     pub(crate) fn on_stage_closed(&mut self) {
-        let was_open = self.staged_run().and_then(|shown| shown.stage_us.take());
+        let was_open = self
+            .playback_run_mut()
+            .and_then(|shown| shown.stage_us.take());
         if was_open.is_some() {
             self.servers = None;
             self.shown
@@ -262,9 +266,10 @@ impl State {
         Effect::Watch(watch, lines)
     }
 
-    /// Answers a question about the selected server, or closes the answer.
+    /// Answers the *Why?* question `topic` about the selected server. If `topic` is `None`, clears
+    /// the current answer.
     pub(crate) fn answer_question(&mut self, topic: Option<Topic>, trace: &[u8]) {
-        let Some(shown) = self.staged_run() else {
+        let Some(shown) = self.playback_run_mut() else {
             return;
         };
         shown.questions += 1;
@@ -284,8 +289,8 @@ impl State {
         });
     }
 
-    /// Builds the reply that saves the shown run to a file.
-    pub(crate) fn save_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
+    /// Serializes the shown run, and returns the message that asks the page to save it as a file.
+    pub(crate) fn export_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
         let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
         let mut result = shown.result.as_deref()?.clone();
         result.lines = trace.to_vec();
@@ -310,7 +315,7 @@ impl State {
         shown.is_staged = true;
         shown.cause = result.cause.clone().or(shown.cause.take());
         let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
-        shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
+        shown.evidence = extract_evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
         let entry = shown
             .evidence
             .iter()
@@ -323,13 +328,13 @@ impl State {
         });
         shown.result = Some(result);
         let (first, steps) = steps.unwrap_or_default();
-        let first = first.and_then(|nth| steps::timeline_moments(&steps[nth..=nth]).pop());
+        let first = first.and_then(|nth| steps::timeline_markers(&steps[nth..=nth]).pop());
         let is_own = shown.saved.is_none();
         let build = self.build.as_ref().filter(|_| is_own);
         let is_interactive = build.is_some_and(|build| build.program.is_interactive);
         self.servers = None;
         let watch = Watch {
-            moments: steps::timeline_moments(&steps),
+            moments: steps::timeline_markers(&steps),
             at: first.map_or(end, |first| first.at),
             server: first.and_then(|first| first.server),
             entry: entry.unwrap_or(0),
@@ -388,8 +393,9 @@ impl State {
             Command::Unfold(fold) => {
                 self.unfolded.insert(fold);
             }
-            Command::Scroll(first) => self.staged_run()?.first_row = first,
-            // These need the trace, so the controller calls `answer_question` and `save_run`.
+            Command::Scroll(first) => self.playback_run_mut()?.first_row = first,
+            // These commands need the trace, so the controller handles them by calling
+            // `answer_question` and `export_run`.
             Command::Why(_) | Command::Save { .. } => {}
         }
         None

@@ -5,7 +5,7 @@ use trace::{
 };
 use types::sorted::{SortedMap, SortedSet};
 
-use crate::{message::clamp_safe, run::MessageRecord};
+use crate::{message::clamp_for_js, run::MessageRecord};
 
 /// The most recently traced state of a server.
 #[derive(Debug, Clone, Default)]
@@ -13,7 +13,7 @@ pub(crate) struct Server {
     /// Number of times the server has started.
     pub(crate) starts: u64,
     pub(crate) is_up: bool,
-    /// The last known state. Its indexes are clamped by [`clamp_safe`].
+    /// The last known state. Its indexes are clamped by [`clamp_for_js`].
     pub(crate) state: ServerState,
     /// The store that this server voted for.
     pub(crate) voted_for: Option<u32>,
@@ -48,7 +48,7 @@ impl Server {
     }
 
     fn start(&mut self) {
-        self.state.restart();
+        self.state.clear_volatile_state();
         (self.starts, self.is_up) = (self.starts + 1, true);
         (self.campaign, self.follows) = (None, None);
         self.votes.clear();
@@ -72,7 +72,7 @@ impl Server {
     }
 
     fn advance_applied(&mut self, index: Option<u64>) {
-        self.state.applied = self.state.applied.max(index.map(clamp_safe));
+        self.state.applied = self.state.applied.max(index.map(clamp_for_js));
     }
 
     fn record_campaign(&mut self, term: u64) {
@@ -83,13 +83,13 @@ impl Server {
     }
 }
 
-/// Applies [`clamp_safe`] to every index.
+/// Applies [`clamp_for_js`] to every index.
 fn clamp_indexes(mut state: ServerState) -> ServerState {
     let starts = state.log.terms.iter_mut().map(|(index, _)| index);
     let indexes = [&mut state.commit, &mut state.applied, &mut state.last];
     let indexes = indexes.into_iter().flatten().chain([&mut state.log.last]);
     for index in indexes.chain(starts) {
-        *index = clamp_safe(*index);
+        *index = clamp_for_js(*index);
     }
     state
 }
@@ -109,12 +109,12 @@ pub(crate) struct Group {
     pub(crate) epoch: Epoch,
 }
 
-/// All servers, links and messages in flight.
+/// The state of the whole cluster: servers, blocked links and in-flight messages.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct World {
     pub(crate) groups: SortedMap<u32, Group>,
-    /// The range split off most recently, and its new epoch. The new region does not always report
-    /// them.
+    /// The key range and epoch of the region created by the most recent split. They are saved here
+    /// because the new region does not always report them itself.
     split: Option<(Keys, Epoch)>,
     /// Blocked links as `(from, to)`.
     pub(crate) blocked: SortedSet<(u32, u32)>,
@@ -123,8 +123,7 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// What the timeline shows for each server: whether it is up, leader or candidate, and its
-    /// term.
+    /// Returns `(is_up, is_leader, is_candidate, term)` for each server, as shown on the timeline.
     pub(crate) fn roles(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
         let role = |one: &Server| {
             (
@@ -203,13 +202,15 @@ impl World {
                     self.server_mut(group, request.from).record_campaign(term);
                 }
             }
-            Line::Store(StoreLine { server, saved, .. }) => self.apply_saved(group, *server, saved),
+            Line::Store(StoreLine { server, saved, .. }) => {
+                self.apply_persisted_state(group, *server, saved);
+            }
             _ => {}
         }
     }
 
     /// Applies region state that a TinyKV store persisted.
-    fn apply_saved(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
+    fn apply_persisted_state(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
             Saved::Region {
                 is_removed: true, ..
@@ -234,7 +235,8 @@ impl World {
         }
     }
 
-    /// Applies a step of an RPC. `record` is the message that arrives or is sent in this step.
+    /// Updates a server's known leader or received votes after one step of an RPC. `record` is the
+    /// message that is sent or delivered in this step.
     pub(crate) fn apply_rpc_step(&mut self, group: u32, record: &MessageRecord, step: &Step<'_>) {
         let (kind, term) = record.request_info;
         match step {

@@ -10,8 +10,8 @@ use types::{
     time::VirtualTime,
 };
 
-/// S0 wins an election with zero network latency. It is then isolated, and S1 leads the next term
-/// with 10 ms latency. S2 crashes.
+/// A trace in which S0 wins an election with zero network latency and is then isolated. S1 leads
+/// the next term with 10 ms latency, and S2 crashes.
 const ELECTION_TRACE: &str = include_str!("election.jsonl");
 
 fn send_request(player: &mut Player, message: ToConductor) -> ReplayResult {
@@ -115,7 +115,7 @@ fn instant_message_is_shown_without_advancing_time() {
 }
 
 #[test]
-fn messages_follow_trace_times_and_cut_links() {
+fn messages_use_trace_times_and_are_lost_on_cut_links() {
     let mut player = Player::default();
     open_election_trace(&mut player, 605_000, None);
     let frame = seek(&mut player, Goal::Time(VirtualTime::new(605_000)));
@@ -127,7 +127,7 @@ fn messages_follow_trace_times_and_cut_links() {
 }
 
 #[test]
-fn stepping_visits_same_moments_in_both_directions() {
+fn stepping_back_revisits_same_events_in_reverse() {
     let mut player = Player::default();
     open_election_trace(&mut player, 300_000, Some(0));
     let mut frames = vec![seek(&mut player, Goal::Time(VirtualTime::new(300_000)))];
@@ -239,7 +239,8 @@ fn tinykv_regions_have_own_peers_and_leaders() {
     assert_eq!(roles(&first)[2], (Role::Leader, 6));
 }
 
-/// TinyKV store 2 receives a snapshot and does not reply. It loses its only peer, then crashes.
+/// A trace in which TinyKV store 2 receives a snapshot and does not reply. The store then loses its
+/// only peer and crashes.
 const STORES_TRACE: &str = include_str!("stores.jsonl");
 
 fn open_stores_trace(player: &mut Player) -> ReplayResult {
@@ -289,7 +290,7 @@ fn store_status_is_independent_of_peers() {
 }
 
 #[test]
-fn frame_has_focused_entry_and_one_loss_per_link() {
+fn frame_includes_focused_entry_and_dedups_lost_messages() {
     let lines = r#"{"us":1,"start":0,"life":1,"of":2}
 {"us":2,"id":0,"life":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
 {"us":3,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
@@ -348,7 +349,7 @@ fn frame_reflects_held_and_delayed_messages() {
 }
 
 #[test]
-fn jump_skips_arrivals_but_short_step_shows_them() {
+fn only_short_seek_reports_arrived_messages() {
     let mut player = Player::default();
     let mut arrived = |from, to| {
         open_election_trace(&mut player, from, None);

@@ -11,7 +11,7 @@ use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
 pub enum Cause {
     /// A Raft invariant was violated. The test itself may have passed.
     Rule(Box<TraceViolation>),
-    /// A server sends this RPC in a tight loop. The run is aborted early.
+    /// A server sends the named RPC in a tight loop, so the run was aborted early.
     Flood(String),
     /// The program crashed, or the test timed out.
     Crash(Crash),
@@ -98,7 +98,8 @@ impl Cause {
             Self::StackOverflow(_) => Message::new("failure-recursion-detail"),
             Self::Hang => Message::new("failure-infinite-loop-detail"),
             Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
-            // TinyKV's requests start with `Msg`. Its stores never sleep, so the advice differs.
+            // Message types that start with `Msg` come from TinyKV. Its stores do not call
+            // `time.Sleep`, so they need different advice.
             Self::Flood(call) if call.starts_with("Msg") => {
                 Message::new("failure-flood-tinykv").with("call", call.as_str())
             }
@@ -108,7 +109,7 @@ impl Cause {
         }
     }
 
-    /// The responsible line of the student's code, if known.
+    /// The line of the student's code that caused the failure, if known.
     #[must_use]
     pub fn code(&self) -> Option<&Code> {
         match self {
@@ -154,7 +155,8 @@ impl Cause {
         }
     }
 
-    /// Whether this cause is impossible for a correct solution, regardless of message delays.
+    /// Whether this failure proves a bug, because message delays cannot cause it in a correct
+    /// solution.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         match self {

@@ -1,11 +1,12 @@
 //! Detects servers that send requests in a tight loop. For example, `time.Sleep(150)` sleeps for
-//! 150 nanoseconds, and a run with that heartbeat interval would practically never finish. The same
-//! goes for a TinyKV in which each response triggers several new appends.
+//! 150 nanoseconds, and a run with that heartbeat interval would practically never finish. A TinyKV
+//! implementation that sends several new appends for each response has the same problem.
 
 use trace::{Line, Request, Timed};
 
-/// Flood threshold in requests per virtual second. Servers that send each command immediately stay
-/// below 5,000, and five servers with a 10 ms heartbeat send 400.
+/// Request rate, per virtual second, above which a run counts as flooded. For comparison, servers
+/// that replicate each command immediately stay below 5,000, and five servers with a 10 ms
+/// heartbeat interval send 400.
 const MAX_REQUESTS_PER_SECOND: u32 = 20_000;
 
 /// Counts the requests in each virtual second.
@@ -17,7 +18,7 @@ pub(crate) struct FloodDetector {
 }
 
 impl FloodDetector {
-    /// Applies the next event of a run.
+    /// Counts the trace event if it is a request.
     pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
         let (Line::Request(Request { call, .. }) | Line::Undeliverable { call }) = timed.line
         else {

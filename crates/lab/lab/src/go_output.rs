@@ -55,7 +55,8 @@ pub struct Waiting {
     pub code: Code,
     /// Number of goroutines blocked here.
     pub count: u32,
-    /// Whether the test is blocked on one of them, through a direct call or a long-pending request.
+    /// Whether the test is waiting for one of these goroutines, either in a direct call or in an
+    /// RPC that has been pending for a long time.
     pub is_test: bool,
 }
 
@@ -70,9 +71,12 @@ impl Waiting {
         (&self.code, &self.state) == (&other.code, &other.state)
     }
 
-    /// Sort key. A goroutine blocked on a send while others wait for a lock probably holds that
-    /// lock. Many requests queue on the lock too, so rare locations are more informative. Without
-    /// lock contention, the goroutines that block the test come first.
+    /// Returns a key that sorts the most likely cause of a timeout first. `has_lock` is whether any
+    /// goroutine is waiting for a lock.
+    ///
+    /// If so, goroutines blocked on a channel send come first, because they probably hold the lock.
+    /// Locations with few goroutines are preferred, because ordinary requests pile up behind the
+    /// lock. Otherwise, the goroutines that block the test come first.
     fn sort_key(&self, has_lock: bool) -> (u8, bool, u32) {
         let rank = match self.state.as_str() {
             _ if !has_lock => 0,
@@ -94,11 +98,11 @@ fn is_lock_state(state: &str) -> bool {
     state.contains("Lock") || state.starts_with("semacquire")
 }
 
-/// Prefix of the stack frame that calls a test. Its closures, such as `testing.tRunner.func1.2`,
-/// re-raise a panic and appear above the frame that caused it.
-const TEST_RUNNER: &str = "testing.tRunner(";
+/// Prefix of the stack frame that calls a test. The parenthesis excludes closures such as
+/// `testing.tRunner.func1.2`, which re-raise a panic and appear above the frame that caused it.
+const TEST_RUNNER_FRAME: &str = "testing.tRunner(";
 /// Marks a stack frame in a test file.
-const TEST_FILE: &str = "_test.go:";
+const TEST_FILE_MARKER: &str = "_test.go:";
 /// The `labrpc` function that calls a server. Since the 2026 labs, the test also calls servers
 /// through it.
 const DISPATCH_FRAME: &str = "(*Service).dispatch";
@@ -106,17 +110,18 @@ const DISPATCH_FRAME: &str = "(*Service).dispatch";
 const CREATED_BY_PREFIX: &str = "created by ";
 /// Marks a frame in TinyKV's test harness, whose clients run in separate goroutines.
 const TINYKV_HARNESS_PATH: &str = "/test_raftstore.";
-/// Marks a frame in the rest of TinyKV.
+/// Marks a stack frame in TinyKV code outside the test harness.
 const TINYKV_STORE_PATH: &str = "/kv/";
 /// Harness panics containing this string report a wrong response, which delays cannot explain.
 const WRONG_RESPONSE_MARKER: &str = "resp.";
-/// These harness functions always have a response, so a nil pointer means that a field is missing.
-/// Other functions may read a response that did not arrive in time.
+/// Name suffixes of the harness functions that read a response only after it has arrived. A nil
+/// dereference in one of them means that the response lacks a field. In other functions, it may
+/// just mean that the request timed out.
 const RESPONSE_READERS: [&str; 2] = ["CF(", "Scan("];
 /// Go's out-of-memory messages.
 const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 /// Error from TinyKV's mock scheduler when `ConfVer` increased by one but the peers are unchanged.
-const UNMATCHED_VERSION: &str = "unmatched version";
+const UNMATCHED_VERSION_ERROR: &str = "unmatched version";
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED_MARKER: &str = " [recovered";
 
@@ -144,8 +149,8 @@ pub(crate) struct GoOutput {
     pub(crate) holders: Holders,
     /// Number of goroutines seen in the dump so far. The first one is the one that panicked.
     goroutines: u32,
-    /// Whether the test itself panicked, outside the student's code. `None` until a stack frame
-    /// determines it.
+    /// Whether the panic came from the test harness rather than the student's code. `None` until a
+    /// stack frame shows which.
     harness_aborted: Option<bool>,
 }
 
@@ -164,13 +169,13 @@ impl GoOutput {
                 _ if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) => {
                     Crash::OutOfMemory(None)
                 }
-                UNMATCHED_VERSION => Crash::EpochRejected,
+                UNMATCHED_VERSION_ERROR => Crash::EpochRejected,
                 _ => Crash::Panic {
                     message: truncate_message(message),
                     code: None,
                 },
             });
-        // The student's output may precede this without a newline.
+        // Use `contains`, because the student's output may precede the result on the same line.
         } else if text.contains("--- PASS: Test") {
             self.has_passed = true;
         } else if text.contains("--- SKIP: Test") {
@@ -201,7 +206,8 @@ impl GoOutput {
             let state = rest
                 .split_once('[')
                 .and_then(|(_, state)| state.split_once(']'));
-            // For example "sync.Mutex.Lock, 2 minutes". Shorter lock waits are normal.
+            // The state looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
+            // and lock waits that short are normal.
             let (state, time) = state.map_or(("", ""), |(state, _)| {
                 state.split_once(", ").unwrap_or((state, ""))
             });
@@ -216,18 +222,17 @@ impl GoOutput {
         }
         let is_pending_request = self.is_long_wait && line.contains(DISPATCH_FRAME);
         if let (Some(Crash::Timeout(all)), Some(place)) = (&mut self.crash, self.place) {
-            all[place].is_test |=
-                line.starts_with(TEST_RUNNER) || line.contains(TEST_FILE) || is_pending_request;
+            all[place].is_test |= is_test_frame(line) || is_pending_request;
         }
         if !line.starts_with('\t') {
             self.detect_harness_abort(line);
             self.function = parse_function_name(line).to_owned();
             if !line.starts_with(CREATED_BY_PREFIX) {
                 let holders = self.holders.for_goroutine(self.id);
-                holders.for_each(|holder| holder.record_frame(&self.function));
+                holders.for_each(|holder| holder.record_stack_frame(&self.function));
             }
             let is_harness_panic = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
-            if line.starts_with(TEST_RUNNER) && is_harness_panic && self.goroutines == 1 {
+            if line.starts_with(TEST_RUNNER_FRAME) && is_harness_panic && self.goroutines == 1 {
                 self.harness_aborted.get_or_insert(true);
             }
             return;
@@ -258,7 +263,7 @@ impl GoOutput {
                     is_test: false,
                 };
                 let holders = self.holders.for_goroutine(self.id);
-                holders.for_each(|holder| holder.record_blocked(&waiting));
+                holders.for_each(|holder| holder.record_blocked_location(&waiting));
                 self.place = all.iter().position(|entry| entry.is_same_site(&waiting));
                 if let Some(place) = self.place {
                     all[place].count += 1;
@@ -271,7 +276,7 @@ impl GoOutput {
         }
     }
 
-    /// Detects whether the panic came from TinyKV's test harness, which aborts tests that way.
+    /// Detects whether the panic came from TinyKV's test harness, which panics to abort a test.
     fn detect_harness_abort(&mut self, line: &str) {
         let Some(Crash::Panic { message, code }) = &self.crash else {
             return;
@@ -297,7 +302,7 @@ impl GoOutput {
         let line = number.parse().ok()?;
         // Exclude the kit's frames, since its `client.go` may share a name with a student's file.
         let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
-        (program.has_function(file, &self.function) && !is_kit_frame).then(|| Code {
+        (program.may_define_function(file, &self.function) && !is_kit_frame).then(|| Code {
             file: file.to_owned(),
             line,
             function: self.function.clone(),
@@ -320,7 +325,7 @@ impl GoOutput {
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let crash_reason = match &self.crash {
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
-            Some(Crash::EpochRejected) => Some(format!("panic: {UNMATCHED_VERSION}")),
+            Some(Crash::EpochRejected) => Some(format!("panic: {UNMATCHED_VERSION_ERROR}")),
             _ => None,
         };
         crash_reason
@@ -338,7 +343,7 @@ impl GoOutput {
     pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
         if let Some(Crash::Timeout(all)) = &mut self.crash {
             let has_lock = all.iter().any(Waiting::waits_for_lock);
-            // Ignore the idle goroutines in every server, which wait for timers or work.
+            // Ignore idle goroutines. Every server has some that wait for timers or for work.
             let has_test = all.iter().any(|entry| entry.is_test);
             all.retain(|entry| {
                 has_lock || entry.is_test || !has_test && entry.state == "chan send"
@@ -356,7 +361,13 @@ impl GoOutput {
     }
 }
 
-/// Whether a function only locks or unlocks, like `doLock`. Its caller is more informative.
+/// Whether a line of a goroutine's stack belongs to the test runner or to a test file.
+fn is_test_frame(line: &str) -> bool {
+    line.starts_with(TEST_RUNNER_FRAME) || line.contains(TEST_FILE_MARKER)
+}
+
+/// Whether the name suggests a wrapper that only locks or unlocks, like `doLock`. Such frames are
+/// skipped because their caller is more informative.
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
     let verbs = ["do", "acquire", "release"];
@@ -384,7 +395,7 @@ fn is_test_log_line(text: &str) -> bool {
     })
 }
 
-/// The name in a line such as `6.5840/raft1.(*Raft).Snapshot(0xc000, 0x9)`.
+/// Extracts the bare function name from a line such as `6.5840/raft1.(*Raft).Snapshot(0xc0, 0x9)`.
 fn parse_function_name(line: &str) -> &str {
     let line = line.strip_prefix(CREATED_BY_PREFIX).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
@@ -544,7 +555,7 @@ mod tests {
     }
 
     #[test]
-    fn goroutine_blocking_test_takes_priority() {
+    fn timeout_reports_goroutine_that_blocks_the_test() {
         let sleeping_goroutine = |line: u32, caller: &str| {
             format!(
                 "goroutine 7 [sleep]:\nraft.(*Raft).wait(0xc0)\n\t/home/raft/raft.go:{line} +0x1\n\

@@ -23,16 +23,16 @@ pub(crate) struct Holder {
 
 impl Holder {
     /// Records that `function` is on the goroutine's stack.
-    pub(crate) fn record_frame(&mut self, function: &str) {
+    pub(crate) fn record_stack_frame(&mut self, function: &str) {
         self.is_inside |= function == self.locked.function;
     }
 
-    pub(crate) fn record_blocked(&mut self, place: &Waiting) {
+    pub(crate) fn record_blocked_location(&mut self, place: &Waiting) {
         self.blocked_at.get_or_insert_with(|| place.clone());
     }
 
-    /// Locations that explain why the lock is still held: the goroutine is blocked, or it returned
-    /// without unlocking.
+    /// Returns the source locations that explain why the lock is still held: where the goroutine is
+    /// blocked, if it is still in the locking function, and where it acquired the lock.
     fn locations(self) -> impl Iterator<Item = Waiting> {
         let lock_site = Waiting {
             state: HOLDS_LOCK_STATE.to_owned(),
@@ -53,7 +53,8 @@ pub(crate) struct Holders {
 }
 
 impl Holders {
-    /// Applies the next event of a run.
+    /// Records the lock holder that a trace event reports, if any. The first event of a new poll
+    /// discards the holders from the previous poll.
     pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
         let (us, Line::LockHeld { goroutine, causes }) = (timed.us, &timed.line) else {
             return;
@@ -76,8 +77,9 @@ impl Holders {
         all.filter(move |holder| holder.goroutine == goroutine)
     }
 
-    /// Locations that explain a run that ended at `end_us`, most relevant first. A lock that the
-    /// last poll did not report has been released.
+    /// Returns the source locations of the lock holders for a run that ended at `end_us`. Returns
+    /// nothing if no holder was reported in the last poll interval, because the locks have then
+    /// been released.
     pub(crate) fn locations(self, end_us: u64) -> impl Iterator<Item = Waiting> {
         // A test can end just before the next poll, so allow one interval plus a margin.
         let is_still_held = end_us

@@ -1,8 +1,8 @@
 //! Interactive control of a student's servers: the user cuts links, crashes servers and submits
 //! commands.
 //!
-//! A run is determined by its starting point and its timestamped orders, so rewinding is
-//! implemented by replaying from the start.
+//! A run is determined by its starting point and the user's timestamped control commands
+//! ([`Order`]), so rewinding is implemented by replaying from the start.
 
 use log_check::trace::{TraceChecker, TraceViolation};
 use serde::{Deserialize, Serialize};
@@ -17,8 +17,8 @@ mod order;
 
 pub use self::order::{MAX_COMMAND_LEN, MessageOrder, Order, OrderError};
 
-/// Orders execute at multiples of this interval, so that a run does not depend on how often it is
-/// polled.
+/// User commands execute at multiples of this interval, in microseconds, so that a run does not
+/// depend on how often it is polled.
 const ORDER_INTERVAL_US: u64 = 1_000;
 /// Maximum number of servers tracked.
 const MAX_SERVERS: u32 = 16;
@@ -43,7 +43,7 @@ pub trait Machine: std::fmt::Debug {
     /// Virtual time since the start, in microseconds.
     fn now_us(&self) -> u64;
 
-    /// Takes all lines that were written since the last call.
+    /// Returns the output lines that the program has written since the last call.
     fn take_output(&mut self) -> Vec<u8>;
 }
 
@@ -108,7 +108,7 @@ pub enum Begin {
     Test {
         /// The run to replay.
         schedule: Schedule,
-        /// The takeover time in microseconds.
+        /// The virtual time at which the user takes control, in microseconds.
         us: u64,
     },
 }
@@ -182,7 +182,7 @@ impl<M: Machine> Live<M> {
 
     /// Returns the machine and the program for reuse in another run.
     #[must_use]
-    pub fn into_machine(self) -> (M, Program) {
+    pub fn into_parts(self) -> (M, Program) {
         (self.machine, self.program)
     }
 
@@ -262,8 +262,8 @@ impl<M: Machine> Live<M> {
         Ok(())
     }
 
-    /// Advances by one millisecond, or by a larger slice before the takeover. Returns whether the
-    /// run can continue.
+    /// Advances the run by one millisecond, or by up to `SLICE_US` while the test still controls
+    /// the servers. Returns whether the run can continue.
     pub fn step(&mut self) -> bool {
         if self.run.stopped.is_some() {
             return false;
@@ -285,7 +285,8 @@ impl<M: Machine> Live<M> {
         self.run.stopped.is_none()
     }
 
-    /// Suspends the test once the takeover time is reached.
+    /// Suspends the test and gives the user control of the servers, if the takeover time has been
+    /// reached.
     fn take_over(&mut self) {
         let Begin::Test { us, .. } = self.begin else {
             return;
@@ -301,7 +302,7 @@ impl<M: Machine> Live<M> {
         }
     }
 
-    /// Executes the orders that are due.
+    /// Sends the program all pending user commands whose time has been reached.
     fn execute_due_orders(&mut self) {
         let now = self.now_us();
         while self.run.is_taken_over
@@ -319,7 +320,7 @@ impl<M: Machine> Live<M> {
         self.record_end(end.as_ref());
     }
 
-    /// Records the cause if the program has ended.
+    /// If the program has ended, stops the run and records why it ended.
     fn record_end(&mut self, end: Option<&End>) {
         if let Some(end) = end {
             self.read_output();
@@ -332,7 +333,7 @@ impl<M: Machine> Live<M> {
         }
     }
 
-    /// Processes new output.
+    /// Checks the program's new output, and stops the run at the first invariant violation.
     fn read_output(&mut self) {
         let lines = self.machine.take_output();
         for line in lines.split_inclusive(|byte| *byte == b'\n') {
@@ -360,7 +361,7 @@ impl Run {
         self.count += 1;
         let event = self
             .checker
-            .read(line)
+            .check_line(line)
             .map(|timed| (timed.group, timed.line));
         if event.is_none() {
             if self.output.len() > MAX_OUTPUT_BYTES {

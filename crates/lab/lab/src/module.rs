@@ -9,9 +9,11 @@ const HEADER_SIZE: usize = 8;
 /// ID of the memory section.
 const MEMORY_SECTION_ID: u8 = 5;
 
-/// Sets the maximum memory of a WebAssembly module. The engine enforces it even if the program
-/// never yields. Input that is not a module with exactly one memory is returned unchanged: either
-/// the engine rejects it or there is nothing to limit.
+/// Returns a copy of a WebAssembly module with its maximum memory set to `MAX_MEMORY`. The
+/// WebAssembly runtime enforces this limit even if the program never yields.
+///
+/// Input that is not a module with exactly one memory is returned unchanged, because either the
+/// runtime rejects it or there is nothing to limit.
 #[must_use]
 pub fn limit_memory(module: &[u8]) -> Vec<u8> {
     try_limit_memory(module).unwrap_or_else(|| module.to_vec())
@@ -66,7 +68,7 @@ fn write_leb128(bytes: &mut Vec<u8>, mut number: u32) {
 mod tests {
     use super::*;
 
-    /// A module with an unknown section, a memory, and one more section.
+    /// Builds a module in which the given memory section lies between two other sections.
     fn module(memory: &[u8]) -> Vec<u8> {
         let size = u8::try_from(memory.len()).expect("section size should fit in u8");
         [

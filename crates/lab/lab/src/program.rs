@@ -61,7 +61,7 @@ impl Program {
 
     /// Index of the test added by the kit, if any.
     #[must_use]
-    pub fn added_test(&self) -> Option<u16> {
+    pub fn kit_test_index(&self) -> Option<u16> {
         let index = self
             .tests
             .iter()
@@ -76,10 +76,10 @@ impl Program {
         exists && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
     }
 
-    /// Whether a stack frame for `function` can belong to the student's `file`. The name alone is
-    /// ambiguous: Go's standard library also has a `log.go`. A file without function declarations
-    /// can still contain anonymous functions.
-    pub(crate) fn has_function(&self, file: &str, function: &str) -> bool {
+    /// Whether `file` is one of the student's files and may define `function`. The file name alone
+    /// is ambiguous: for example, Go's standard library also has a `log.go`. A file without
+    /// function declarations matches any name, because it can still contain anonymous functions.
+    pub(crate) fn may_define_function(&self, file: &str, function: &str) -> bool {
         let own = self.files.iter().filter(|own| own.name == file);
         let lines = own.flat_map(|own| own.text.lines());
         let mut headers = lines
@@ -92,7 +92,7 @@ impl Program {
     /// Finds the innermost student function in a JavaScript stack trace, which contains mangled Go
     /// names such as `raft.__Raft_.persist`.
     #[must_use]
-    pub fn find_function(&self, stack: &str) -> Option<Code> {
+    pub fn innermost_function(&self, stack: &str) -> Option<Code> {
         stack.lines().find_map(|line| {
             let line = line.trim().trim_start_matches("at ");
             let name = line.split([' ', '@']).next()?.rsplit('.').next()?;
@@ -197,11 +197,11 @@ mod tests {
              raft.__Raft_.persist@https://a/b.js:wasm-function[7]:0x5",
         ] {
             let code = program
-                .find_function(stack)
+                .innermost_function(stack)
                 .expect("stack should contain a student function");
             assert_eq!((code.line, &*code.function), (3, "persist"));
         }
-        assert_eq!(program.find_function("lab.__config_.start@a"), None);
+        assert_eq!(program.innermost_function("lab.__config_.start@a"), None);
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
 
-/// Length of one execution slice, in virtual microseconds.
+/// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
 /// Maximum size of the trace and output kept in [`RunResult::lines`], in bytes.
 const MAX_TRACE_BYTES: usize = 64 << 20;
@@ -77,7 +77,7 @@ impl<'a> Observer<'a> {
     pub fn read(&mut self, lines: &[u8]) {
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
-            if let Some(timed) = self.checker.read(line) {
+            if let Some(timed) = self.checker.check_line(line) {
                 self.flood.apply(&timed);
                 self.go.holders.apply(&timed);
                 self.actions.record(&timed);
@@ -126,7 +126,7 @@ impl<'a> Observer<'a> {
             End::MemoryLimit => Some(Cause::MemoryLimit),
             End::OutputLimit => Some(Cause::OutputLimit),
             End::Trap(text) if is_stack_overflow(text) => {
-                Some(Cause::StackOverflow(self.program.find_function(text)))
+                Some(Cause::StackOverflow(self.program.innermost_function(text)))
             }
             End::Trap(text) => Some(Cause::Crash(Crash::Panic {
                 message: text.lines().next().unwrap_or_default().to_owned(),
@@ -135,13 +135,14 @@ impl<'a> Observer<'a> {
             End::TimeLimit => Some(Cause::Crash(Crash::Timeout(Vec::new()))),
             End::Exit(_) => None,
         };
-        // After a panic, Go exits with a trap. The printed output is more informative.
+        // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
+        // printed, which is more informative than the trap.
         let is_aborted = self.go.is_aborted();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
         let is_only_slow = self.schedule.has_delays()
             && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
-        let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout(cause)));
+        let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout_without_deadlock(cause)));
         let flood = self
             .flood
             .flooding_rpc()
@@ -190,7 +191,7 @@ pub(crate) fn source_files(program: &Program) -> Vec<(String, String)> {
 }
 
 /// Whether the test timed out without a deadlock.
-fn is_timeout(cause: &Cause) -> bool {
+fn is_timeout_without_deadlock(cause: &Cause) -> bool {
     matches!(cause, Cause::Crash(Crash::Timeout(all)) if !all.iter().any(Waiting::waits_for_lock))
 }
 

@@ -12,7 +12,7 @@ pub const RUN_MAGIC: &[u8] = b"RPrn";
 /// The version of the format.
 const VERSION: u8 = 1;
 
-/// A run from a file.
+/// A test run in the form in which it is saved to a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedRun {
     /// The name of the test.

@@ -8,14 +8,14 @@ use crate::program::Program;
 
 /// Maximum virtual duration of a run. No lab test takes longer than two minutes.
 const MAX_RUN_TIME_NS: u64 = 600_000_000_000;
-/// Go's test timeout, which fires first so that we get a goroutine dump. The lab allows two minutes
-/// per test, but correct solutions can take longer under injected delays.
+/// Go's test timeout. It expires before `MAX_RUN_TIME_NS`, so that Go prints a goroutine dump. The
+/// lab allows two minutes per test, but correct solutions can take longer under injected delays.
 const TEST_TIMEOUT_SECS: u32 = 130;
 const DELAYED_TEST_TIMEOUT_SECS: u32 = 300;
 /// The test timeout for TinyKV. It is longer because the course sets no per-test limit, and some
 /// tests delete all keys one at a time.
 const TINYKV_TEST_TIMEOUT_SECS: u32 = 580;
-/// Disturbances applied in rotation to every second run.
+/// Delay settings for even-numbered runs, which cycle through this list.
 const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::overloaded(5_000),
     Disturbance::network_delay(20_000),
@@ -23,8 +23,8 @@ const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::network_delay(100_000),
     Disturbance::overloaded(5_000),
 ];
-/// Disturbances for TinyKV. Its messages are delivered in order, so a delayed one blocks all later
-/// ones. Longer delays would exceed the election timeout and fail correct solutions.
+/// Delay settings for TinyKV. Its messages are delivered in order, so a delayed message blocks all
+/// later ones. Longer delays would exceed the election timeout and fail correct solutions.
 const TINYKV_DISTURBANCES: [Disturbance; 5] = [
     Disturbance::overloaded(5_000),
     Disturbance::network_delay(12_000),
@@ -32,13 +32,13 @@ const TINYKV_DISTURBANCES: [Disturbance; 5] = [
     Disturbance::network_delay(2_000),
     Disturbance::overloaded(5_000),
 ];
-/// Time limit of an interactive session, in virtual seconds. All limits have the same number of
-/// digits, because changing the length of the arguments would change the run.
+/// Go's test timeout for an interactive session, in virtual seconds. It must have as many digits as
+/// the other timeouts, because the length of the command line affects how a run executes.
 const LIVE_TIMEOUT_SECS: u32 = 999;
 /// The test that starts servers for interactive control.
-const LIVE_TEST: &str = "TestByHand";
-/// Probability, in percent, of yielding to another goroutine at a lock.
-const SHUFFLE_PERCENT: u32 = 10;
+const LIVE_TEST_NAME: &str = "TestByHand";
+/// Probability, in percent, that a goroutine yields to another one at a lock operation.
+const YIELD_PERCENT: u32 = 10;
 /// Write latency in microseconds for one in four TinyKV runs. Fast writes let clients send many
 /// more requests, and some bugs appear only under load.
 const FAST_WRITE_US: u32 = 2_000;
@@ -50,8 +50,8 @@ struct Disturbance {
     delay_us: u32,
     /// Maximum pause of a yielding goroutine, in microseconds. This simulates a slow CPU.
     pause_us: u32,
-    /// Maximum extra delay for one in eight replies, in microseconds. The caller may have become
-    /// leader of another term in the meantime.
+    /// Maximum extra delay for one in eight replies, in microseconds. This tests replies that
+    /// arrive after the requester has become leader of a later term.
     late_us: u32,
 }
 
@@ -64,7 +64,8 @@ impl Disturbance {
         }
     }
 
-    /// Simulates overloaded machines.
+    /// Adds goroutine pauses and late replies to the network delay, to simulate overloaded
+    /// machines.
     const fn overloaded(delay_us: u32) -> Self {
         Self {
             delay_us,
@@ -91,8 +92,8 @@ impl Schedule {
         self.number.is_multiple_of(2)
     }
 
-    /// Whether this run uses fast TinyKV writes, as one in four runs does, with or without delays.
-    /// Such runs are several times as expensive, so the first two runs of each test are excluded.
+    /// Whether this run uses a low write latency in TinyKV. One in four runs does. Such runs take
+    /// several times as much CPU time, so the first two runs of each test never do.
     const fn has_fast_writes(self) -> bool {
         matches!(self.number % 8, 3 | 6)
     }
@@ -123,7 +124,7 @@ impl Schedule {
             set("RAFTKIT_DELAY", delay_us);
             set("RAFTKIT_PAUSE", pause_us);
             set("RAFTKIT_LATE", late_us);
-            set("RAFTKIT_SHUFFLE", SHUFFLE_PERCENT);
+            set("RAFTKIT_SHUFFLE", YIELD_PERCENT);
         }
         if program.is_tinykv() && self.has_fast_writes() {
             environment.push(("RAFTKIT_WRITE".to_owned(), FAST_WRITE_US.to_string()));
@@ -156,7 +157,7 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
     Settings {
         time_limit_ns: u64::MAX,
         // A timeout of 0 disables Go's test timeout.
-        ..settings(seed, LIVE_TEST, 0, environment)
+        ..settings(seed, LIVE_TEST_NAME, 0, environment)
     }
 }
 
@@ -190,7 +191,7 @@ fn timeout_flag(timeout_secs: u32) -> String {
 mod tests {
     use super::*;
 
-    fn tinykv_setting(number: u32, wanted: &str) -> Option<u32> {
+    fn tinykv_env_value(number: u32, wanted: &str) -> Option<u32> {
         let program = Program {
             course: "tinykv".to_owned(),
             ..Program::default()
@@ -202,14 +203,14 @@ mod tests {
 
     #[test]
     fn tinykv_round_trip_stays_below_election_timeout() {
-        let delays = (1..=20).filter_map(|number| tinykv_setting(number, "RAFTKIT_DELAY"));
+        let delays = (1..=20).filter_map(|number| tinykv_env_value(number, "RAFTKIT_DELAY"));
         let slowest_us = 12 * delays.max().expect("some runs have delays");
         assert!(2 * slowest_us < 500_000);
     }
 
     #[test]
     fn first_two_tinykv_runs_do_not_use_fast_writes() {
-        let is_fast = |number: &u32| tinykv_setting(*number, "RAFTKIT_WRITE").is_some();
+        let is_fast = |number: &u32| tinykv_env_value(*number, "RAFTKIT_WRITE").is_some();
         assert_eq!((1..=12).filter(is_fast).collect::<Vec<_>>(), [3, 6, 11]);
     }
 
@@ -230,7 +231,7 @@ mod tests {
         let delays: Vec<Option<String>> = (1..=12).map(delay).collect();
         let delays: Vec<&str> = delays.iter().flatten().map(String::as_str).collect();
         assert_eq!(delays, ["5000", "20000", "20000", "100000", "5000", "5000"]);
-        // An untrusted request may use number 0.
+        // Run numbers start at 1, but untrusted input may contain 0, which must not cause a panic.
         assert!(delay(0).is_some());
         assert_eq!(settings(1).arguments[1], "-test.run=^TestReElection3A$");
     }

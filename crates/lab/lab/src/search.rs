@@ -60,7 +60,7 @@ pub struct BugTest {
     pub runs: u32,
     /// Number of those runs in which the test still passed.
     pub passed: u32,
-    /// The [`Schedule::number`] of each of the first runs that exposed the bug.
+    /// The [`Schedule::number`] of each run that exposed the bug, up to `MAX_SCHEDULES`.
     pub schedules: Vec<u32>,
 }
 
@@ -96,7 +96,7 @@ pub struct Progress {
 struct Test {
     /// Tiebreaker among tests with equal run time. The lowest value runs first.
     priority: usize,
-    /// Position in the test's regular sequence of schedules.
+    /// Number of schedules generated for this test so far.
     count: u32,
     /// Number of runs in progress.
     running: u32,
@@ -111,7 +111,7 @@ pub struct Search {
     tests: Vec<Test>,
     /// Runs to execute first, initially those that failed in an earlier build.
     queue: VecDeque<Schedule>,
-    /// Runs that failed in an earlier build. The regular sequence skips them.
+    /// Runs that failed in an earlier build. `next_schedule` skips them so they do not run twice.
     reruns: SortedSet<Schedule>,
     /// The subset of `reruns` that has not finished.
     unfinished_reruns: SortedSet<Schedule>,
@@ -173,7 +173,7 @@ impl Search {
             planned: INITIAL_RUNS,
             pending_reruns: u32::try_from(queue.len()).unwrap_or(u32::MAX),
             tests: vec![TestCount::default(); tests.len()],
-            added: program.added_test(),
+            added: program.kit_test_index(),
             ..Progress::default()
         };
         Self {
@@ -203,9 +203,9 @@ impl Search {
         self.progress.is_shortening &= runs == 0;
     }
 
-    /// Once all planned runs are done, plans extra runs that may expose each bug sooner or with
-    /// fewer faults. They use the test with the shortest schedule so far. Returns whether any runs
-    /// were added.
+    /// Once all planned runs are done, plans extra runs to find a shorter reproduction of each bug.
+    /// For each bug, they use the test that has reproduced it with the shortest run so far. Returns
+    /// whether any runs were added.
     pub fn plan_shorter_runs(&mut self) -> bool {
         if self.progress.runs < self.progress.planned {
             return false;
@@ -244,7 +244,8 @@ impl Search {
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
             let average_ms = test.spent_ms / runs.max(1);
-            // Retry an inconclusive test early: one of its first two runs has no injected delays.
+            // If the first run was inconclusive, prioritize the second run, because one of the two
+            // has no injected delays.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
             let is_later = test.count > 0 && !is_undecided;
             (
@@ -259,7 +260,7 @@ impl Search {
         Some(self.next_schedule(u16::try_from(nth).ok()?))
     }
 
-    /// The next schedule of a test.
+    /// Generates the next unused schedule for `test`.
     fn next_schedule(&mut self, test: u16) -> Schedule {
         let nth = usize::from(test);
         loop {
@@ -308,9 +309,10 @@ impl Search {
     }
 }
 
-/// The number of a test's next schedule after `count` earlier ones. Odd numbers have no delays.
-/// Half of the tests start with an even number, so the first minute covers both kinds even if some
-/// tests are slow.
+/// Returns the [`Schedule::number`] for a test that has already had `count` schedules.
+///
+/// Only even-numbered schedules inject delays. Half of the tests start with one, so that runs with
+/// and without delays both happen early, even if some tests are slow.
 const fn schedule_number(test: usize, count: u32) -> u32 {
     match test.is_multiple_of(2) {
         true => count + 1,
@@ -327,7 +329,7 @@ impl Progress {
         added != Some(test) || others.all(|(_, count)| count.verdict() == Verdict::Passed)
     }
 
-    /// Attributes a failed run to its bug.
+    /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
     fn record_failure(&mut self, result: RunResult) {
         let (Some(cause), schedule) = (result.cause, result.schedule) else {
             return;

@@ -8,7 +8,7 @@ use types::action::Action;
 
 pub use self::disks::{DiskHistory, DiskRow};
 
-/// A store starts or stops.
+/// An event in which a store starts or stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StatusChange {
     /// The time of the event in virtual microseconds.
@@ -55,7 +55,7 @@ pub struct StoreHistory {
 }
 
 impl StoreHistory {
-    /// Applies the next event of a run.
+    /// Records a trace event if it reports a store's status or the progress of a user operation.
     pub fn apply(&mut self, timed: &Timed<'_>) {
         let us = timed.us;
         match timed.line {

@@ -68,9 +68,10 @@ impl<'a> Line<'a> {
         })
     }
 
-    /// Sets the server and group of `claim`, preferring the logger's peer ID to `server`. Returns
-    /// `None` for a short name without a group, because students' debug output uses similar
-    /// wording.
+    /// Sets the server and group of `claim`, preferring the logger's peer ID to `server`.
+    ///
+    /// Returns `None` if the line has only a short server ID and no group. Such a line is probably
+    /// a student's debug output, which often uses the same wording.
     fn attribute_to_server(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
         let server = self.peer.unwrap_or(server);
         let is_core = self.peer.is_some() || !self.group.is_empty() || server.len() >= 8;

@@ -193,8 +193,8 @@ impl Anomaly {
         }
     }
 
-    /// Returns a sort key for severity: 0 for a violation that is harmful by itself, and higher
-    /// values for less severe ones.
+    /// Returns a sort key for severity: 0 for a violation that directly breaks correctness, and
+    /// higher values for less severe ones.
     pub(crate) const fn severity_rank(self) -> u8 {
         match self {
             // These are less severe because the commit index is only temporarily wrong.
@@ -230,7 +230,7 @@ impl Anomaly {
     }
 }
 
-/// A contradiction between two lines, listed in input order.
+/// A violation and the two log lines that prove it. The lines are in input order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Finding {
     pub(crate) anomaly: Anomaly,

@@ -137,19 +137,19 @@ impl LogCheck {
             self.trace = Some(Box::default());
         }
         if let Some(checker) = &mut self.trace {
-            let is_event = checker.read(text).is_some();
+            let is_event = checker.check_line(text).is_some();
             self.counts.traced += u64::from(is_event);
             if !is_event {
                 self.process_test_output(place, text);
             }
         } else if text.contains(&0x1b) {
-            self.process_plain_line(place, &strip_ansi(text));
+            self.process_uncolored_line(place, &strip_ansi(text));
         } else {
-            self.process_plain_line(place, text);
+            self.process_uncolored_line(place, text);
         }
     }
 
-    fn process_plain_line(&mut self, place: Place, text: &[u8]) {
+    fn process_uncolored_line(&mut self, place: Place, text: &[u8]) {
         let is_object = |pair: &[u8]| pair == b"{\"";
         match text.windows(2).position(is_object) {
             Some(at) if self.process_json_objects(place, &text[at..]) => {}

@@ -12,9 +12,9 @@ use crate::report::{Proof, Quote};
 
 /// Maximum number of servers that the replay can display.
 const MAX_SERVERS: usize = 9;
-/// One hour in microseconds. A larger first timestamp is assumed to be wall-clock time, and
-/// timestamps are then made relative to the first line.
-const HOUR_US: u64 = 3_600_000_000;
+/// If the first timestamp exceeds this many microseconds (one hour), it is assumed to be wall-clock
+/// time, and all timestamps are made relative to the first line.
+const WALL_CLOCK_THRESHOLD_US: u64 = 3_600_000_000;
 /// The trace header, which maps each Raft state field to its display name.
 const KIT_HEADER: &str = concat!(
     r#""kit":{"term":"term","vote":"vote","role":"leads","#,
@@ -99,7 +99,11 @@ impl LoggedRun {
         let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
         changes.sort_by_key(|change| axis.time_us(change.at));
         let first = axis.time_us(changes.first()?.at);
-        let zero = if first > HOUR_US { first } else { 0 };
+        let zero = if first > WALL_CLOCK_THRESHOLD_US {
+            first
+        } else {
+            0
+        };
         let us = |change: &StateChange| axis.time_us(change.at) - zero;
         let mut lines = format!("{{\"us\":{},{KIT_HEADER}}}\n", first - zero);
         let mut incarnations = [None; MAX_SERVERS + 1];

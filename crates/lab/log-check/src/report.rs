@@ -92,7 +92,7 @@ pub struct Report {
     pub sections: Vec<Section>,
 }
 
-/// Callback that reads the line at a given position again.
+/// Callback that rereads the log line at a given position.
 type Reread<'a> = &'a mut dyn FnMut(Place) -> Vec<u8>;
 
 impl LogCheck {
@@ -155,7 +155,7 @@ impl LogCheck {
             (_, false) if checker.is_partial || self.is_partial() => {
                 (Verdict::Inconclusive, message!("report-partial"))
             }
-            (_, false) => (Verdict::Clean, clean_headline(&values)),
+            (_, false) => (Verdict::Clean, no_violation_headline(&values)),
             (None, true) => (Verdict::Inconclusive, message!("report-test-failed")),
             (Some(stall), true) => (
                 Verdict::Inconclusive,
@@ -163,7 +163,7 @@ impl LogCheck {
             ),
         };
         let lines = message!("report-lines", count = Arg::Count(self.counts.all));
-        trace::report(&outcome, self.file_names(), vec![lines], fallback)
+        trace::build_report(&outcome, self.file_names(), vec![lines], fallback)
     }
 
     /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
@@ -183,8 +183,9 @@ impl LogCheck {
     }
 }
 
-/// Builds the headline for a clean log, with counts such as "3 servers, 12 terms". Omits zeros.
-fn clean_headline(values: &[(&'static str, u64)]) -> Message {
+/// Builds the headline for a log without violations, with counts such as "3 servers, 12 terms".
+/// Counts of zero are omitted.
+fn no_violation_headline(values: &[(&'static str, u64)]) -> Message {
     let values = values.iter().filter(|(_, count)| *count > 0);
     let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
     message!(
@@ -232,7 +233,7 @@ fn ambiguous_finding<'a>(run: &Run, group: &'a Group) -> Option<GroupFinding<'a>
     Some(GroupFinding { group, finding })
 }
 
-/// Whether any group in the run has an `ambiguous_finding`.
+/// Whether the run has a contradiction between servers that may belong to different groups.
 fn has_ambiguous_finding(run: &Run) -> bool {
     run.groups()
         .any(|group| ambiguous_finding(run, group).is_some())
@@ -347,7 +348,7 @@ impl Writer<'_> {
                     ("report-state-lines", sum(|group| group.counts.states)),
                     ("report-core-lines", sum(|group| group.counts.events)),
                 ];
-                (Verdict::Clean, clean_headline(&values))
+                (Verdict::Clean, no_violation_headline(&values))
             }
         }
     }
@@ -430,7 +431,8 @@ impl Writer<'_> {
                 lost = none
             ));
         }
-        // Leaders log frequently, so ignore short gaps.
+        // Report a missing leader only if none was seen for over a second, because shorter gaps
+        // between a leader's lines are normal.
         if let Some(us) = led
             .and_then(|led| end.since(led))
             .filter(|us| *us > 1_000_000)

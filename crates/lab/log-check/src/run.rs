@@ -9,12 +9,12 @@ use crate::claim::Claim;
 use crate::place::Place;
 use crate::tester::TestLine;
 
-/// Maximum number of finished runs kept.
+/// Maximum number of finished test runs that are kept. Later runs are counted as skipped.
 const MAX_RUNS: usize = 500;
-/// Maximum number of groups checked per run.
+/// Maximum number of Raft groups checked per test run.
 const MAX_GROUPS: usize = 20_000;
 
-/// The lines of one test, or of a file without tests.
+/// The part of a log that one test produced, or the whole file if it has no test markers.
 #[derive(Debug, Default)]
 pub(crate) struct Run {
     /// The test name, or empty if none was printed.
@@ -34,7 +34,7 @@ impl Run {
         !self.groups.is_empty()
     }
 
-    /// Whether the run is still empty.
+    /// Whether the run has no test name, result or server output yet.
     fn is_empty(&self) -> bool {
         let is_silent = self.has_passed.is_none() && self.reason.is_none();
         is_silent && self.name.is_empty() && !self.has_servers()
@@ -51,7 +51,7 @@ impl Run {
 
     /// Returns the reason why a group cannot be checked, if any.
     pub(crate) fn ambiguity(&self, group: &Group) -> Option<Ambiguity> {
-        let has_several = group.name.is_empty() && has_several_groups(&self.name);
+        let has_several = group.name.is_empty() && is_multi_group_test(&self.name);
         let ambiguity = match (self.is_mixed, has_several) {
             (true, _) => Some(Ambiguity::SeveralTests),
             (_, true) => Some(Ambiguity::SeveralGroups),
@@ -62,12 +62,12 @@ impl Run {
 
     /// Whether all servers in the test belong to one Raft group, as in most lab tests.
     pub(crate) fn has_one_group(&self) -> bool {
-        self.name.starts_with("Test (") && !has_several_groups(&self.name)
+        self.name.starts_with("Test (") && !is_multi_group_test(&self.name)
     }
 }
 
-/// Whether a course test runs several groups that share server names.
-fn has_several_groups(name: &str) -> bool {
+/// Whether the course test with this `name` runs several Raft groups that share server names.
+fn is_multi_group_test(name: &str) -> bool {
     let is_old = name.starts_with("Test: ") && !name.contains('(');
     is_old || name.contains("(5") || name.to_ascii_lowercase().contains("shard")
 }
@@ -77,8 +77,8 @@ fn has_several_groups(name: &str) -> bool {
 pub(crate) struct Runs {
     done: Vec<Run>,
     current: Run,
-    /// Number of unfinished tests, counted separately from `go test` output and from the course
-    /// tester's output.
+    /// Number of unfinished tests. Element 0 is counted from the output of `go test`, and element 1
+    /// from the output of the course tester.
     open: [u32; 2],
     /// Whether the package failed, possibly without naming a test.
     has_package_failed: bool,
@@ -91,7 +91,7 @@ pub(crate) struct Runs {
 }
 
 impl Runs {
-    /// Routes a claim to its group in the current run.
+    /// Passes the server state in `claim` to the checker for its Raft group in the current run.
     pub(crate) fn process_claim(&mut self, claim: &Claim<'_>, place: Place) {
         if self.is_from_earlier_run(claim) {
             self.late += 1;

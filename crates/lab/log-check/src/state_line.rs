@@ -4,7 +4,7 @@ use trace::json::{Object, Raw};
 
 use crate::claim::{Claim, Source};
 
-/// A classified JSON object.
+/// A JSON log line, classified by its contents.
 #[derive(Debug)]
 pub(crate) enum Json<'a> {
     /// The state of a server.
@@ -17,8 +17,10 @@ pub(crate) enum Json<'a> {
     Other,
 }
 
-/// Reads the object at the start of `text`, and returns it with the text that follows. Passes the
-/// names of a state line's unknown fields to `unknown`. Returns `None` if the object is invalid.
+/// Parses the JSON object at the start of `text`, and returns it with the remaining text. Returns
+/// `None` if the JSON is invalid.
+///
+/// If the object is a state line, calls `unknown` with the names of up to four unrecognized fields.
 pub(crate) fn parse_json_line<'a>(
     text: &'a str,
     unknown: impl FnMut(&'a [u8]),

@@ -7,14 +7,14 @@ pub(crate) enum TestLine<'a> {
     Started(&'a str),
     /// `go test` paused the test to run it in parallel with others.
     Paused,
-    /// The tester prints the name of the running test.
+    /// The course tester printed the name of the running test.
     Named(&'a str),
-    /// A test ends. Only `go test` includes the name.
+    /// A test finished. Only the output of `go test` includes the test name.
     Finished {
         has_passed: bool,
         name: Option<&'a str>,
     },
-    /// A test is skipped.
+    /// `go test` skipped a test.
     Skipped,
     /// The package's tests have finished.
     PackageFinished { has_passed: bool },

@@ -43,8 +43,8 @@ type DB struct {
 	rows  *row
 	// version is the number of commits so far.
 	version uint64
-	// commits holds the version at which each key was last written, for as long as an open
-	// transaction may conflict with it.
+	// commits maps each key to the version of its last write, for conflict detection. It is cleared
+	// when no read-write transaction is open.
 	commits  map[string]uint64
 	updaters int
 }

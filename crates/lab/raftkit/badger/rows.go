@@ -27,7 +27,8 @@ type content struct {
 
 func newRow(key, value, userMeta []byte, version uint64) *row {
 	priority := priorityOf(key)
-	// CRCs are linear, so those of similar rows could cancel each other in a sum.
+	// Mix the CRC, because CRCs are linear and changes to similar rows could otherwise cancel out
+	// in a digest.
 	checksum := mixHash(crc32.Update(priority, crc32.IEEETable, value))
 	return &row{content: &content{key, value, userMeta, version, priority, checksum}}
 }

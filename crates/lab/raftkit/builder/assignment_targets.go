@@ -122,7 +122,8 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 	return read
 }
 
-// addTarget adds the server field that an assignment's left-hand side refers to, if any, to found.
+// addTarget resolves target, the left-hand side of an assignment. If it refers to a server field,
+// the field is added to found.
 func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	name, isElement := "", false
 	for at := target; at != nil; {
@@ -227,7 +228,8 @@ func (h *assignmentHooks) isConversion(call *ast.CallExpr) bool {
 	return len(call.Args) == 1 && h.types.Types[call.Fun].IsType()
 }
 
-// replacedStructName names a nested struct that is replaced as a whole: "Log." for "*l = Log{}".
+// replacedStructName returns the name of a nested struct that an assignment replaces as a whole,
+// for example "Log." for "*l = Log{}".
 func (h *assignmentHooks) replacedStructName(star *ast.StarExpr) string {
 	named, ok := h.types.TypeOf(star).(*types.Named)
 	if !ok {
@@ -257,11 +259,11 @@ func (h *assignmentHooks) isInLocalCopy(name *ast.Ident, target ast.Expr) bool {
 		return false
 	}
 	_, ok = used.Type().Underlying().(*types.Struct)
-	return ok && !h.followsPointer(target)
+	return ok && !h.hasIndirection(target)
 }
 
-// followsPointer reports whether an expression involves a dereference, an index or a slice.
-func (h *assignmentHooks) followsPointer(target ast.Expr) bool {
+// hasIndirection reports whether an expression involves a dereference, an index or a slice.
+func (h *assignmentHooks) hasIndirection(target ast.Expr) bool {
 	for {
 		switch at := target.(type) {
 		case *ast.ParenExpr:

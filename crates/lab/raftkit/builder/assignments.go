@@ -37,9 +37,9 @@ func (a assignments) generateSource() string {
 	return text + "\t}\n}\n"
 }
 
-// hookAssignments inserts a call after each statement that can change a server. The call does not
-// pass the target; the kit compares the state instead. This avoids evaluating an expression twice
-// or taking its address.
+// hookAssignments inserts a hook call after each statement that can change a server's state. The
+// call does not pass the assigned expression, which avoids evaluating it twice or taking its
+// address. Instead, the kit compares the state before and after the statement.
 func hookAssignments(files []*sourceFile, server string) assignments {
 	var syntax []*ast.File
 	for _, f := range files {
@@ -134,9 +134,9 @@ func (h *assignmentHooks) hookFile(f *sourceFile) {
 			}
 			h.hookTimerSignal(f, node.Comm, node.Colon+1, " %s; ")
 		case *ast.IfStmt:
-			h.hookHeader(f, node, node.Cond, node.Body, node.Init)
+			h.hookIfOrForHeader(f, node, node.Cond, node.Body, node.Init)
 		case *ast.ForStmt:
-			h.hookHeader(f, node, node.Cond, node.Body, node.Init, node.Post)
+			h.hookIfOrForHeader(f, node, node.Cond, node.Body, node.Init, node.Post)
 		}
 		h.hookStatements(f, statementsOf(node))
 		return true
@@ -161,9 +161,9 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 	}
 }
 
-// hookHeader instruments the header of an if or for statement, including a condition that decodes
-// into a field.
-func (h *assignmentHooks) hookHeader(f *sourceFile, at ast.Node, condition ast.Expr,
+// hookIfOrForHeader instruments the assignments in the header of an if or for statement. This
+// includes a condition that writes to a field, such as "d.Decode(&rf.log) != nil".
+func (h *assignmentHooks) hookIfOrForHeader(f *sourceFile, at ast.Node, condition ast.Expr,
 	body *ast.BlockStmt, parts ...ast.Stmt) {
 	found := &assignment{to: "nil"}
 	for _, part := range parts {

@@ -81,7 +81,7 @@ func (l *lab) compileWithHooks(output string) error {
 			return nil
 		}
 		switch {
-		case strings.Contains(stderr, powerTestFile) && !disabled.power:
+		case strings.Contains(stderr, powerFailureTestFile) && !disabled.power:
 			disabled.power = true
 		case strings.Contains(stderr, interactiveTestFile) && !disabled.interactive:
 			disabled.interactive = true

@@ -24,7 +24,8 @@ func openTestLab(t *testing.T, dir string) *lab {
 	return lab
 }
 
-// embeddedFileNames returns the names of the files that the page can display.
+// embeddedFileNames returns the names of the source files that are embedded in the program for
+// display in the browser.
 func embeddedFileNames(t *testing.T, dir string) string {
 	t.Helper()
 	lab := openTestLab(t, dir)
@@ -78,8 +79,9 @@ func TestEditsPreserveLineNumbers(t *testing.T) {
 	}
 }
 
-// A third-party package may require the standard mutex types. The kit must then not call GetState,
-// because the server may be locked.
+// Lock hooks must be optional, because a third-party package may require the standard mutex types.
+// Without them, the kit must not call GetState, because it cannot tell whether the server is
+// locked.
 func TestLockHooksCanBeDisabled(t *testing.T) {
 	dir := solutionDir(t, "mutex")
 	for _, disabled := range []bool{false, true} {
@@ -94,8 +96,8 @@ func TestLockHooksCanBeDisabled(t *testing.T) {
 	}
 }
 
-// functionLineRanges returns the first and last line of each function. Generated functions follow
-// the student's.
+// functionLineRanges returns the first and last line of each function in source order, so generated
+// functions come after the student's functions.
 func functionLineRanges(t *testing.T, text string) [][2]int {
 	t.Helper()
 	set := token.NewFileSet()

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// A sourceFile is a file of the lab, together with the edits for its copy.
+// A sourceFile is a Go file of the lab, together with the edits that produce its instrumented copy.
 //
 // Edits never add lines, so panics and test failures report the student's own line numbers. New
 // functions are appended after the last line.

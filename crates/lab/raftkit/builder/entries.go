@@ -9,13 +9,14 @@ import (
 
 var endsWithTerm = regexp.MustCompile(`(?i)term$`)
 
-// findEntryElements names the elements of an entry that is an array, slice or map of interfaces.
-// The names come from a literal that constructs one, such as "[2]any{command, rf.currentTerm}".
+// findEntryElements returns the element names of a log entry that is an array, slice or map of
+// interfaces instead of a struct. The names come from a literal that constructs an entry, such as
+// "[2]any{command, rf.currentTerm}".
 func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string) {
 	for _, file := range syntax {
 		ast.Inspect(file, func(node ast.Node) bool {
 			literal, ok := node.(*ast.CompositeLit)
-			if !ok || found != nil || !h.isTupleInServer(h.types.TypeOf(literal)) {
+			if !ok || found != nil || !h.isTupleEntryType(h.types.TypeOf(literal)) {
 				return found == nil
 			}
 			var names []string
@@ -36,9 +37,9 @@ func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string)
 	return found
 }
 
-// isTupleInServer reports whether typ could be a tuple-like log entry: typ is an array, slice or
+// isTupleEntryType reports whether typ could be a tuple-like log entry: typ is an array, slice or
 // map of interfaces, and a server field holds a collection of typ.
-func (h *assignmentHooks) isTupleInServer(typ types.Type) bool {
+func (h *assignmentHooks) isTupleEntryType(typ types.Type) bool {
 	if typ == nil || elementTypeOf(typ) == nil || !types.IsInterface(elementTypeOf(typ)) {
 		return false
 	}

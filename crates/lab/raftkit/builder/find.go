@@ -81,8 +81,9 @@ func parseDir(dir string) []*ast.File {
 	return files
 }
 
-// raftTypeName returns the name of the student's server type: the one with a Start method, in a
-// package with a Make function. If there are several, it prefers the one in the same file as Make.
+// raftTypeName returns the name of the student's server type, which is the type with a Start method
+// in a package with a Make function. If several types qualify, it prefers the one in the same file
+// as Make.
 func raftTypeName(files []*ast.File) string {
 	found, hasMake := "", false
 	for _, file := range files {

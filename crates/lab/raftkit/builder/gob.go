@@ -7,8 +7,8 @@ import (
 )
 
 // The lab encodes each message separately, so gob would recompile the decoder for every message,
-// which takes a quarter of the run time. Here all servers share one process, in which type IDs are
-// stable, so decoders can share their compiled engines.
+// which takes a quarter of the run time. All servers run in one process, in which type IDs are
+// stable, so the patch caches the compiled decoders (decEngine) and shares them.
 
 // The patch for encoding/gob/decode.go.
 const (
@@ -45,8 +45,9 @@ func (dec *Decoder) raftkitCompile(id typeId, ut *userTypeInfo) (*decEngine, err
 // up the type of each several times, which takes half the run time of some tests. The tests'
 // commands are integers and short strings, so the patch adds a fast path for them.
 
-// The patch for encoding/gob/encode.go: a function header, and the fast path called at its start.
-// The encoding is the type name, the type ID, the length of the rest, and a field number.
+// The patch for encoding/gob/encode.go consists of the header of the function to patch, and a fast
+// path to call at its start. The fast path writes what gob would: the type name, the type ID, the
+// number of remaining bytes, a field number and the value.
 const (
 	encodeInterfaceHeader = "func (enc *Encoder) encodeInterface(b *encBuffer, iv reflect.Value) {\n"
 	commandFastPathSource = `

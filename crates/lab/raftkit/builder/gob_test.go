@@ -39,8 +39,8 @@ func main() {
 }
 `
 
-// This test also detects a patch that no longer applies, which would otherwise only slow programs
-// down.
+// This test also fails if the patch no longer applies to the current Go version. That would
+// otherwise go unnoticed, because it only slows programs down.
 func TestPatchedGobEncodesIdentically(t *testing.T) {
 	tools, err := findToolchain(".")
 	if err != nil {

@@ -32,14 +32,14 @@ func (h *hooks) writeInstrumentedFiles() error {
 	if err := h.writeSchedulerPatches(); err != nil {
 		return err
 	}
-	if err := h.writeStackHash(); err != nil {
+	if err := h.writeStackHashFile(); err != nil {
 		return err
 	}
 	if err := h.writeGobPatches(); err != nil {
 		return err
 	}
 	if h.tinykv != "" {
-		return h.writeTinyKV()
+		return h.writeTinyKVCopies()
 	}
 	hasNetwork := false
 	own := h.studentPackages()

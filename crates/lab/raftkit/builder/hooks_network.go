@@ -8,7 +8,7 @@ import (
 )
 
 // hookNetwork instruments a file of package labrpc to trace requests, their delivery and the state
-// of links. Each request is assigned an ID.
+// of network links. Each request is assigned an ID.
 func hookNetwork(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == "reqMsg" {

@@ -117,10 +117,10 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 
 var loggingFuncName = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
-// copyGetState adds two copies of GetState with logging removed, so that the kit can ask any
-// solution whether it is the leader. The first copy reveals which mutex guards the state. The
-// second has its lock calls removed, because the kit calls it while the server holds the mutex, and
-// the student's lock helpers may track the mutex's owner.
+// copyGetState adds two copies of GetState with logging removed, so that the kit can query the role
+// of a server in any solution. The kit calls the first copy to find out which mutex guards the
+// state. The second copy has its lock calls removed, because the kit calls it while the server
+// holds the mutex, and the student's lock helpers may track the mutex's owner.
 func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	from := f.offset(function.Recv.Pos())
 	replaced := func(node ast.Node, text string) edit {
@@ -148,7 +148,8 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 			quiet = append(quiet, replaced(call.Fun, "raftkit.Discard"))
 			locked = append(locked, replaced(call.Fun, "raftkit.Discard"))
 		} else if locks.has(methodName(call)) {
-			// Keep the call in a closure, so that the variables in it are still used.
+			// Move the lock call into a closure that never runs. Deleting the call could leave
+			// unused variables, which do not compile.
 			locked = append(locked, replaced(node, "_ = func() { "+f.source(call)+" }"))
 			return false
 		}

@@ -34,7 +34,8 @@ func hookTester(f *sourceFile) {
 	}
 }
 
-// hookRunDaemon captures the tester's network and gives the tester a fixed working directory.
+// hookRunDaemon instruments the tester's runDaemon to save its network in a global variable and to
+// use a fixed working directory.
 func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
 	f.insert(function.Body.Lbrace+1, " raftkitNet = "+paramName(function, 0)+"; ")
 	f.footer += "\nvar raftkitNet *labrpc.Network\n\n" +

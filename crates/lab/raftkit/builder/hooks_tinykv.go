@@ -22,8 +22,8 @@ var storageReplacements = map[string]string{
 	"github.com/shirou/gopsutil/v3/disk":   "raftkit/gopsutil/disk",
 }
 
-// writeTinyKV creates the instrumented copies of TinyKV's files.
-func (h *hooks) writeTinyKV() error {
+// writeTinyKVCopies creates the instrumented copies of TinyKV's files.
+func (h *hooks) writeTinyKVCopies() error {
 	if h.disabledHooks.peers {
 		h.notes = append(h.notes, "peer states are not shown because a hook failed to compile.")
 	}
@@ -54,7 +54,7 @@ func (h *hooks) writeTinyKV() error {
 		}
 		if pkg.Dir == h.dir && len(files) > 0 {
 			files[0].footer += "\nfunc init() { raftkit.InitStores() }\n"
-			if err := h.addPowerTest(); err != nil {
+			if err := h.addPowerFailureTest(); err != nil {
 				return err
 			}
 			if err := h.addInteractiveStoreTest(); err != nil {
@@ -69,22 +69,22 @@ func (h *hooks) writeTinyKV() error {
 }
 
 const (
-	// powerTestName is the name of the power failure test that the kit adds to the store tests.
-	powerTestName = "TestPowerFails"
-	// powerTestFile is the name of the overlay file that contains the power failure test.
-	powerTestFile = "raftkit_power_test.go"
+	// powerFailureTestName is the name of the test that the kit adds to the store tests.
+	powerFailureTestName = "TestPowerFails"
+	// powerFailureTestFile is the name of the overlay file that contains the power failure test.
+	powerFailureTestFile = "raftkit_power_test.go"
 )
 
-// addPowerTest adds a test in which clients write while stores lose power.
-func (h *hooks) addPowerTest() error {
+// addPowerFailureTest adds a test in which clients write while stores lose power.
+func (h *hooks) addPowerFailureTest() error {
 	h.added = nil
 	if !h.hasStoreTests() || h.disabledHooks.power {
 		return nil
 	}
-	h.added = []string{powerTestName}
+	h.added = []string{powerFailureTestName}
 	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlay(filepath.Join(h.dir, powerTestFile), text)
+	return h.writeOverlay(filepath.Join(h.dir, powerFailureTestFile), text)
 }
 
 func (f *sourceFile) replaceStorageImports() {
@@ -182,9 +182,9 @@ func hasEntriesField(files []*sourceFile) bool {
 	return false
 }
 
-// inMemoryTermSource is code that looks up a term in RaftLog.entries. It runs before the student's
-// Term method. Some solutions query storage first, which holds overwritten entries until the next
-// Ready is persisted.
+// inMemoryTermSource is code that looks up a term in RaftLog.entries, before falling back to the
+// student's Term method. In some solutions, Term queries storage first, which still holds
+// overwritten entries until the next Ready is persisted.
 const inMemoryTermSource = `if all := r.RaftLog.entries; len(all) > 0 {
 				at := index - all[0].Index
 				if at < uint64(len(all)) && all[at].Index == index && all[at].Term > 0 {
@@ -243,7 +243,8 @@ func (f *sourceFile) disableLogging() {
 	}
 }
 
-// hookNewPeer reports each peer's region and store, which its Raft instance does not know.
+// hookNewPeer instruments NewPeer to register each peer's region and store with the kit, because
+// the Raft struct contains neither.
 func (f *sourceFile) hookNewPeer() {
 	for _, function := range f.functions() {
 		if function.Recv != nil || function.Name.Name != "NewPeer" {
@@ -273,8 +274,8 @@ func (f *sourceFile) hookNewPeer() {
 	}
 }
 
-// hookStores adds latency to requests, store starts and messages, and traces what the tests do to
-// the stores and the network.
+// hookStores instruments the test cluster. It adds latency to requests, messages and store startup,
+// and traces store restarts and network faults.
 func (f *sourceFile) hookStores() {
 	for _, function := range f.functions() {
 		begin := function.Body.Lbrace + 1
@@ -283,7 +284,7 @@ func (f *sourceFile) hookStores() {
 			f.insert(begin, fmt.Sprintf(" raftkit.BeforeStoreRequest(); "+
 				"if raftkit.IsDown(%s) { return nil, nil }; ",
 				paramName(function, 0)))
-			f.hookReplies(function)
+			f.hookStoreResponses(function)
 		case "Cluster.StartServer":
 			f.insert(begin, fmt.Sprintf(" defer raftkit.StoreStarting(%s)(); ",
 				paramName(function, 0)))
@@ -305,8 +306,8 @@ func (f *sourceFile) hookStores() {
 	}
 }
 
-// clientCalls holds the wrapper bodies for the tests' client methods, keyed by signature.
-var clientCalls = map[string]string{
+// clientWrappers holds the wrapper bodies for the tests' client methods, keyed by signature.
+var clientWrappers = map[string]string{
 	"string, []byte, []byte": `q := raftkit.StoreRequestStarted("Put", p0, p1, p2)
 	CALL
 	raftkit.StoreRequestFinished(q)`,
@@ -328,13 +329,13 @@ var clientCalls = map[string]string{
 func (f *sourceFile) hookClient(function *ast.FuncDecl) {
 	s := f.signature(function)
 	key := strings.TrimSpace(strings.Join(s.types, ", ") + " " + s.results)
-	if body := clientCalls[key]; body != "" {
+	if body := clientWrappers[key]; body != "" {
 		f.wrapMethod(function, body)
 	}
 }
 
-// hookReplies tracks store responses in order to report regions that are unavailable.
-func (f *sourceFile) hookReplies(function *ast.FuncDecl) {
+// hookStoreResponses tracks store responses in order to report regions that are unavailable.
+func (f *sourceFile) hookStoreResponses(function *ast.FuncDecl) {
 	s := f.signature(function)
 	if len(s.types) < 2 || s.types[1] != "*raft_cmdpb.RaftCmdRequest" ||
 		s.results != "(*raft_cmdpb.RaftCmdResponse, *badger.Txn)" {
@@ -362,8 +363,8 @@ func (f *sourceFile) skipMessageFormatting(function *ast.FuncDecl) {
 	})
 }
 
-// hookSend traces each message. A delayed message is copied first, just as real stores serialize
-// it.
+// hookSend instruments the transport to trace each message. If delivery may be delayed, the message
+// is copied first, as it would be by serialization on a real network.
 func (f *sourceFile) hookSend(function *ast.FuncDecl) {
 	f.skipMessageFormatting(function)
 	typ := f.signature(function).types[0]

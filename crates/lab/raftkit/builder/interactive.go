@@ -51,7 +51,7 @@ func (h *hooks) interactiveTestSource(f *sourceFile, function *ast.FuncDecl) str
 	text := strings.NewReplacer("PACKAGE", f.syntax.Name.Name, `"IMPORTS"`, imports,
 		"PERSISTER", persister, "NEW", name[:at]+"Make"+name[at:]+"()",
 		"CHANNEL", channel).Replace(kitFiles["interactive/servers.go"])
-	// The lab's go.mod may declare an old Go version.
+	// Require a recent Go in the build constraint, because the lab's go.mod may declare an old one.
 	return strings.Replace(text, "//go:build ignore",
 		"//go:build go1."+strconv.Itoa(minGoMinorVersion), 1)
 }
@@ -73,8 +73,9 @@ func (h *hooks) requiredImports(f *sourceFile, types string) string {
 	return strings.Join(imports, "\n\t")
 }
 
-// hookTesterSleeps makes the tester block after a sleep once the user has taken over. The course's
-// files are recognized by their import of testing, which students' files lack.
+// hookTesterSleeps inserts a call after each time.Sleep in the tester, which blocks the tester once
+// the user has taken control of the cluster. Tester files are recognized by their import of package
+// testing, which students' files lack.
 func hookTesterSleeps(f *sourceFile) {
 	isTesterFile := false
 	for _, spec := range f.syntax.Imports {

@@ -10,7 +10,7 @@ import (
 // interactiveTestPattern is the pattern that selects the interactive test.
 const interactiveTestPattern = "^TestByHand$"
 
-// linesBefore returns the lines before the given virtual time.
+// linesBefore returns the trace lines before the given virtual time.
 func (tr trace) linesBefore(t *testing.T, ms int) []map[string]interface{} {
 	for i, line := range tr.lines {
 		if intField(t, line, "us") >= ms*1000 {

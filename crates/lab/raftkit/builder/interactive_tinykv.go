@@ -28,8 +28,8 @@ func (h *hooks) tinykvModule() string {
 	return ""
 }
 
-// hookTakeOver makes the TinyKV tester block once the user has taken over: after each wait, and
-// before each change to the cluster.
+// hookTakeOver makes the TinyKV tester block once the user has taken control of the cluster. The
+// tester checks for this after each wait, and before and after each change to the cluster.
 func (f *sourceFile) hookTakeOver() {
 	hookTesterSleeps(f)
 	for _, function := range f.functions() {

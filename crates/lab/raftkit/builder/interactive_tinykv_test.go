@@ -101,7 +101,7 @@ func checkInteractiveRegions(t *testing.T, file string) {
 	}
 	var saved []string
 	for _, line := range tr.linesWith("members") {
-		// Replica numbers are the store ID modulo 16, so a region's second peer on store 3 is 19.
+		// A replica number modulo 16 is the store ID, so a region's second peer on store 3 is 19.
 		if intField(t, line, "region")%16 == 3 {
 			saved = append(saved, fmt.Sprintf("%v: %s..%s %v", line["region"], fromHex(line["from"]),
 				fromHex(line["to"]), line["members"]))

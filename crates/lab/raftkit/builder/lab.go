@@ -41,12 +41,13 @@ type goPackage struct {
 	Module                             *goModule
 }
 
-// openLab determines whether the lab builds as a module or, as before 2021, in GOPATH mode.
+// openLab loads the lab in dir. It determines whether the lab builds as a module or, like the labs
+// before 2021, in GOPATH mode.
 func openLab(dir, temp string, tools toolchain) (*lab, error) {
 	l := &lab{dir: dir, tinykv: findTinyKVRoot(dir), temp: temp, toolchain: tools,
 		isUpgraded: map[string]bool{}}
 	l.isRelative = hasRelativeImports(dir)
-	// Some labs have a go.mod but were built without it.
+	// Some labs have a go.mod but only build in GOPATH mode, so try both modes.
 	module, root := findModuleRoot(dir), l.toolchain
 	if module != "" && !l.isRelative {
 		// TinyKV may lack packages that the kit replaces anyway.
@@ -75,7 +76,7 @@ func (l *lab) loadPackages(module string) error {
 	}
 	// A higher GOGC speeds up the compiler and the linker.
 	l.environment = append(append(os.Environ(), l.mode...), "GOGC=400",
-		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+usableFlags(l.flags))
+		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+supportedGoFlags(l.flags))
 	l.environment = append(l.environment, l.symlinkCachedGOROOT(l.temp)...)
 	return l.listPackages()
 }

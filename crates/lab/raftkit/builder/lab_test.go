@@ -17,7 +17,8 @@ var solutions = []string{"mutex", "modules", "condition"}
 // testLabDir is the directory of the project's test lab.
 var testLabDir = filepath.Join("..", "..", "..", "..", "tests", "lab")
 
-// courseFiles lists the files that all solutions share. They are checked in only under mutex.
+// courseFiles lists the files that all solutions share. They are checked in only in the directory
+// of the "mutex" solution.
 var courseFiles = []string{"config.go", "persister.go", "test_test.go"}
 
 // solutionDir returns the directory of a solution, copying it if the shared files must be added.
@@ -108,7 +109,7 @@ func runWasm(t *testing.T, file, pattern string, seed int, settings ...string) t
 	return result
 }
 
-// linesWith returns the lines that have the named field.
+// linesWith returns the trace lines that have the named field.
 func (tr trace) linesWith(name string) []map[string]interface{} {
 	var all []map[string]interface{}
 	for _, line := range tr.lines {

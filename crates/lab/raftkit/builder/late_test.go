@@ -14,7 +14,7 @@ const asyncSnapshotSource = `rf.persist(args.Data)
 		rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: index}
 	}()`
 
-func TestEntriesOvertakeOnlyAsyncSnapshots(t *testing.T) {
+func TestEntriesOvertakeSnapshotOnlyIfSentAsynchronously(t *testing.T) {
 	const test, late = "TestSnapshotInstall3D", "RAFTKIT_LATE=2000000"
 	dest := t.TempDir()
 	copyLab(t, "mutex", dest, func(_, text string) string {

@@ -75,8 +75,8 @@ func (l lockFunctions) generateSource() string {
 	return fmt.Sprintf("package raftkit\n\nfunc init() { LockFunctions = %q }\n", text)
 }
 
-// hookLocks records the location of each locking statement. Lock helpers are skipped, because their
-// call sites are more informative.
+// hookLocks inserts a call that records the source location after each statement that locks a
+// mutex. The bodies of lock helpers are skipped, because their call sites are more informative.
 func (h *hooks) hookLocks(f *sourceFile) {
 	for _, function := range f.functions() {
 		if f.isTest() || h.lockFunctions.has(function.Name.Name) {

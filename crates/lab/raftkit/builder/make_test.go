@@ -124,8 +124,8 @@ func (rf *Raft) unlock(ticket int)     {}
 	}
 }
 
-// The kit calls a copy of GetState under the server's lock. Calling the helpers would wrongly
-// record the lock as released.
+// The kit calls a copy of GetState while the server holds its lock. The copy must not call the
+// student's lock helpers, which would wrongly record the lock as released.
 func TestDetectsLockHelpersByBody(t *testing.T) {
 	file := parseText(t, `package raft
 
@@ -150,7 +150,7 @@ func (rf *Raft) forgets()              { rf.mu.Lock() }
 }
 
 // Many solutions record times for other purposes, such as measuring how long a lock is held.
-func TestUnawaitedTimestampsAreNotHookedAsTimers(t *testing.T) {
+func TestUnrelatedTimestampsAreNotHookedAsTimers(t *testing.T) {
 	file := parseText(t, `package raft
 
 import "time"

@@ -35,7 +35,7 @@ func TestParsesGoVersionAndFiltersFlags(t *testing.T) {
 			t.Errorf("%s: %d", version, got)
 		}
 	}
-	if got := usableFlags("-race -mod=mod --tags=a -count=1"); got != "-mod=mod --tags=a" {
+	if got := supportedGoFlags("-race -mod=mod --tags=a -count=1"); got != "-mod=mod --tags=a" {
 		t.Error(got)
 	}
 }

@@ -11,8 +11,8 @@ import (
 // Portable path handling. Platform differences are passed as parameters, so that the behavior for
 // every platform can be tested on any machine.
 
-// lineDirective returns a directive that sets the position of the next line. Windows paths contain
-// a colon too, but only the last one is significant.
+// lineDirective returns a //line directive that sets the position of the next line. The colon in a
+// Windows path needs no escaping, because the compiler parses the directive from the right.
 func lineDirective(path string, line int) string { return fmt.Sprintf("//line %s:%d", path, line) }
 
 // replaceDirective returns a replace directive for go.mod. The path is quoted to allow spaces, so

@@ -25,7 +25,7 @@ const schedulerVariables = `
 //go:linkname raftkitWake
 var raftkitWake uint32
 
-// raftkitKept is 1 while no other goroutine may run.
+// raftkitKept is 1 while the kit has disabled preemption of the current goroutine.
 //
 //go:linkname raftkitKept
 var raftkitKept uint32

@@ -11,13 +11,13 @@ import (
 	"unicode/utf8"
 )
 
-// sectionName is the name of the custom section that the page reads.
+// sectionName is the name of the WebAssembly custom section from which the web app reads metadata.
 const sectionName = "raftkit"
 
 // kitVersion must be incremented when the format of the section or the trace changes.
 const kitVersion = 1
 
-// metadata describes a program and its tests. The page reads it before running the program.
+// metadata describes a program and its tests. The web app reads it before running the program.
 type metadata struct {
 	Kit         int               `json:"kit"`
 	Go          string            `json:"go"`

@@ -66,8 +66,8 @@ func (l *lab) primaryDirs() []string {
 		filepath.Join(l.tinykv, filepath.FromSlash("kv/raftstore"))}
 }
 
-// sourcePaths lists the files that the page can display. The student's code can span several
-// packages.
+// sourcePaths lists the source files to embed for display in the web app. The student's code can
+// span several packages.
 func (l *lab) sourcePaths() ([]string, error) {
 	files, err := filepath.Glob(filepath.Join(l.dir, "*.go"))
 	isOwn := l.isStudentPackage
@@ -89,8 +89,9 @@ func (l *lab) sourcePaths() ([]string, error) {
 	return files, err
 }
 
-// displayName returns the name of a file in the trace, in panics and on the page. These names omit
-// the directory, so a duplicate is prefixed with the name of its directory.
+// displayName returns the name under which a file appears in the trace, in panics and in the web
+// app. This is the base name of the file. If a file in one of the primaryDirs already has that
+// name, the directory name is added as a prefix.
 func (l *lab) displayName(path string) string {
 	dir, name := filepath.Split(path)
 	for _, first := range l.primaryDirs() {

@@ -25,12 +25,13 @@ var (
 // timerSignals holds the server fields that reset the election timer.
 type timerSignals struct {
 	channels map[types.Object]bool
-	// expired maps each flag to the value that the ticker assigns to it.
+	// expired maps each flag to the value that means that the election timer has expired.
 	expired  map[types.Object]string
 	counters map[types.Object]bool
 	// senders is the set of functions that send on a channel passed as a parameter.
 	senders map[types.Object]bool
-	// goroutines lists the go statements, whose code can run while another request is handled.
+	// goroutines holds the source ranges of go statements. Resets inside them are not hooked,
+	// because they can run while the server handles an unrelated request.
 	goroutines []span
 }
 
@@ -83,15 +84,16 @@ func (s *timerSignals) addFlag(flag types.Object, value string) {
 	s.expired[flag] = value
 }
 
-// classifyChannels inspects the cases of a select statement. It adds the channels that reset the
-// election timer to channels, and those that leave the timer running to others.
+// classifyChannels sorts the channels that a select statement receives from into two sets. The set
+// "channels" gets those that reset the election timer, and the set "others" gets those that leave
+// the timer running.
 func (h *assignmentHooks) classifyChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
 	isNew, isElection, hasTimer := false, electionPattern.MatchString(in.Name.Name), false
 	for _, clause := range wait.Body.List {
 		if from := awaitedChannel(clause); from != nil &&
 			sleepPattern.MatchString("<-"+f.source(from)) {
-			hasTimer, isNew = true, isNew || h.isNewTimer(from, in, wait)
+			hasTimer, isNew = true, isNew || h.isFreshTimer(from, in, wait)
 			isElection = isElection || electionPattern.MatchString(f.source(clause))
 		}
 	}
@@ -101,7 +103,7 @@ func (h *assignmentHooks) classifyChannels(f *sourceFile, in *ast.FuncDecl, wait
 			continue
 		}
 		_, isSignal := clause.(*ast.CommClause).Comm.(*ast.ExprStmt)
-		switch restarts := isSignal && (isNew || resetsTimer(f, clause.(*ast.CommClause))); {
+		switch restarts := isSignal && (isNew || hasTimerReset(f, clause.(*ast.CommClause))); {
 		case !restarts:
 			others[h.serverField(channel.Sel)] = true
 		case isElection:
@@ -122,9 +124,9 @@ func awaitedChannel(clause ast.Stmt) ast.Expr {
 	return from
 }
 
-// isNewTimer reports whether a select uses a fresh timer each time: time.After, or the channel of a
-// timer declared in the same loop.
-func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.SelectStmt) bool {
+// isFreshTimer reports whether a select uses a fresh timer each time: time.After, or the channel of
+// a timer declared in the same loop.
+func (h *assignmentHooks) isFreshTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.SelectStmt) bool {
 	channel, ok := from.(*ast.SelectorExpr)
 	if !ok {
 		return true
@@ -145,8 +147,8 @@ func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.
 
 var resetCallPattern = regexp.MustCompile(`(?i)^[\w.]*reset\w*\(`)
 
-// resetsTimer reports whether a select case resets a timer unconditionally.
-func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
+// hasTimerReset reports whether a select case resets a timer unconditionally.
+func hasTimerReset(f *sourceFile, clause *ast.CommClause) bool {
 	for _, statement := range clause.Body {
 		if resetCallPattern.MatchString(f.source(statement)) {
 			return true

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// In signalsText, exactly the lines marked "// restarts" reset the election timer.
-const signalsText = `package raft
+// In timerSignalsSource, exactly the lines marked "// restarts" reset the election timer.
+const timerSignalsSource = `package raft
 
 type Raft struct {
 	heard, granted, again, requests, commits chan bool
@@ -89,7 +89,7 @@ func (rf *Raft) RequestVote() {
 `
 
 func TestDetectsElectionTimerSignals(t *testing.T) {
-	file := parseText(t, signalsText)
+	file := parseText(t, timerSignalsSource)
 	hookAssignments([]*sourceFile{file}, "Raft")
 	edited := parseText(t, file.editedText())
 	_, handler, _ := strings.Cut(edited.text, "RequestVote")

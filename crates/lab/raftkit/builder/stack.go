@@ -43,8 +43,9 @@ var raftkitStackHash = func() (hash uint64) {
 }
 `
 
-// writeStackHash lets the kit recognize a stack without unwinding it. This is only an optimization.
-func (h *hooks) writeStackHash() error {
+// writeStackHashFile adds a function to Go's runtime that hashes the current call stack, so that
+// the kit can recognize a stack without a full traceback. This is only an optimization.
+func (h *hooks) writeStackHashFile() error {
 	if h.disabledHooks.stackHash {
 		return nil
 	}

@@ -35,7 +35,7 @@ func TestTinyKVBuildsAndPassesBothPrograms(t *testing.T) {
 	if !stores.passed {
 		t.Fatal(stores.output)
 	}
-	checkPeers(t, stores)
+	checkPeerStates(t, stores)
 	checkDigests(t, stores)
 	t.Run("interactive", func(t *testing.T) {
 		checkInteractiveStores(t,
@@ -77,9 +77,9 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 	}
 }
 
-// checkPeers verifies that the states are complete and show three stores that take turns as leader
-// and restart.
-func checkPeers(t *testing.T, tr trace) {
+// checkPeerStates verifies that the traced peer states have all fields, and that they show three
+// stores, leader changes and restarts.
+func checkPeerStates(t *testing.T, tr trace) {
 	t.Helper()
 	terms := map[int]int{}
 	incarnations := map[int]int{}
@@ -125,7 +125,8 @@ func checkPeers(t *testing.T, tr trace) {
 	checkPeerMessages(t, tr)
 }
 
-// checkDigests verifies that digests are equal at the same index and vary across indexes.
+// checkDigests verifies that all stores have the same data digest at the same applied index, and
+// that the digest changes as entries are applied.
 func checkDigests(t *testing.T, tr trace) {
 	t.Helper()
 	sums, different := map[int]int{}, map[int]bool{}
@@ -142,7 +143,7 @@ func checkDigests(t *testing.T, tr trace) {
 }
 
 // Some solutions query storage first, and get the term of an overwritten entry.
-func TestTermsAreReadFromEntries(t *testing.T) {
+func TestTermsAreReadFromMemoryBeforeStorage(t *testing.T) {
 	module := tinykvDir(t)
 	files := instrumentedFiles(t, filepath.Join(module, "kv", "test_raftstore"), disabledHooks{})
 	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], inMemoryTermSource) {

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// minGoMinorVersion is the oldest minor version of Go whose programs the page can run step by step.
+// minGoMinorVersion is the oldest supported minor version of Go. The web app cannot run programs
+// from older versions step by step.
 const minGoMinorVersion = 24
 
 // A toolchain is the Go installation that builds the lab. The lab's go.mod can select it.
@@ -79,9 +80,9 @@ func minorVersion(version string) int {
 	return minor
 }
 
-// usableFlags keeps the GOFLAGS that affect package resolution. Others, such as -race, are not
+// supportedGoFlags keeps the GOFLAGS that affect package resolution. Others, such as -race, are not
 // supported for WebAssembly.
-func usableFlags(flags string) string {
+func supportedGoFlags(flags string) string {
 	var kept []string
 	for _, flag := range strings.Fields(flags) {
 		name := strings.TrimLeft(flag, "-")

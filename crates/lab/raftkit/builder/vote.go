@@ -15,9 +15,9 @@ var (
 		`(?i)candidate|^(me|my|from|who|id|sender|server|node|peer)(id)?$`)
 )
 
-// findVoteField returns the field that stores the vote, for solutions where its name is not
-// recognized. It is the field that is assigned both a candidate's ID, in a vote handler, and the
-// server's own ID.
+// findVoteField returns the field that stores the vote, for solutions that give it an
+// unconventional name. A field qualifies if a vote handler assigns the candidate's ID to it, and
+// the server also assigns its own ID to it.
 func (h *assignmentHooks) findVoteField(syntax []*ast.File) string {
 	var candidateFields []types.Object
 	selfFields := map[types.Object]bool{}

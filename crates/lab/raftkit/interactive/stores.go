@@ -123,7 +123,7 @@ func (c raftkitCluster) Send(r raftkit.StoreRequest) raftkit.StoreReply {
 	case len(response.Responses) != 1 || response.Responses[0] == nil:
 		return raftkit.StoreReply{Outcome: raftkit.Malformed}
 	}
-	return raftkitRead(r, response.Responses[0], callback.Txn)
+	return raftkitReadReply(r, response.Responses[0], callback.Txn)
 }
 
 func raftkitRequest(r raftkit.StoreRequest) *raft_cmdpb.RaftCmdRequest {
@@ -156,8 +156,9 @@ func raftkitRequest(r raftkit.StoreRequest) *raft_cmdpb.RaftCmdRequest {
 	return request
 }
 
-// raftkitRead extracts the rows from a response. As in the course, an empty value means not found.
-func raftkitRead(r raftkit.StoreRequest, response *raft_cmdpb.Response,
+// raftkitReadReply converts the response to a get or scan into a StoreReply with the rows read. As
+// in TinyKV's tests, an empty value means that the key was not found.
+func raftkitReadReply(r raftkit.StoreRequest, response *raft_cmdpb.Response,
 	txn *badger.Txn) raftkit.StoreReply {
 	reply := raftkit.StoreReply{Outcome: raftkit.Done}
 	switch {

@@ -15,7 +15,8 @@ pub enum Call {
     Append,
     /// Removes a key.
     Delete,
-    /// A range scan whose results omit the requested key. Complete scans are not traced.
+    /// A range scan whose result is missing a key that was written. Scans with complete results are
+    /// not traced.
     Scan,
 }
 
@@ -39,8 +40,8 @@ pub struct Invocation<'a> {
     pub key: &'a [u8],
     /// The value to write, if any.
     pub text: Text<'a>,
-    /// The expected version of the key, where 0 means that it must not exist. Only in the labs
-    /// since 2025.
+    /// The expected version of the key, where 0 means that the key must not exist. Only the 2025
+    /// and later editions of the labs use versions.
     pub version: Option<u64>,
     /// The line of the test that made the request.
     pub causes: Causes<'a>,
@@ -53,7 +54,7 @@ pub struct Completion<'a> {
     pub id: u64,
     /// The value that was read, if any.
     pub text: Text<'a>,
-    /// The version of the key. Only in the labs since 2025.
+    /// The version of the key. Only the 2025 and later editions of the labs use versions.
     pub version: Option<u64>,
     /// The lab's error code: `OK`, `ErrVersion`, `ErrNoKey` or `ErrMaybe`. Empty in older editions.
     pub error: &'a str,

@@ -30,7 +30,7 @@ impl Code {
         })
     }
 
-    /// Returns the location of a whole function, or `None` if the name is empty.
+    /// Creates a location that has only a function name, or returns `None` if `name` is empty.
     #[must_use]
     pub fn from_function(name: &str) -> Option<Self> {
         (!name.is_empty()).then(|| Self {

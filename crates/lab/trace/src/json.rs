@@ -1,7 +1,8 @@
 //! A borrowed JSON object whose values are decoded on demand, on top of `serde_json`.
 //!
-//! Derived structs do not fit traces: the type of `is`, `by`, `in` and `to` depends on the event,
-//! messages have the student's field names, and one bad value must not discard the whole line.
+//! Deriving `Deserialize` does not work for trace events: the type of `is`, `by`, `in` and `to`
+//! depends on the event, messages have the student's field names, and one bad value must not
+//! discard the whole line.
 
 use std::{fmt, str::FromStr};
 
@@ -33,7 +34,8 @@ impl<'a> Object<'a> {
         self.0.iter().copied()
     }
 
-    /// The first value with this key.
+    /// Returns the undecoded value of `key`. If the key occurs more than once, the first value is
+    /// used.
     #[must_use]
     pub fn raw(&self, key: &str) -> Option<Raw<'a>> {
         Some(self.iter().find(|(name, _)| *name == key)?.1)
@@ -114,7 +116,8 @@ impl<'de> Visitor<'de> for Object<'de> {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
-        // A key with an escape sequence cannot be borrowed as `&str`.
+        // Read keys as raw values, because a key with an escape sequence cannot be borrowed as
+        // `&str`.
         while let Some((key, value)) = map.next_entry::<&RawValue, &RawValue>()? {
             let key = Raw(key.get()).text().unwrap_or_default();
             self.0.push((key, Raw(value.get())));

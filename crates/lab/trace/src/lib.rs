@@ -24,7 +24,8 @@ pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};
 pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, VoteEncoding};
 
-/// Maximum number of TinyKV stores that a trace can distinguish. No lab has that many servers.
+/// Maximum number of TinyKV stores that a trace can distinguish. This exceeds the number of servers
+/// in any lab.
 pub const MAX_STORES: u32 = 16;
 
 /// Returns the store that hosts a peer. A peer number is the store ID plus a multiple of
@@ -75,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn splitting_keeps_empty_and_unterminated_lines() {
+    fn line_splitting_keeps_empty_and_unterminated_lines() {
         assert!(lines(b"a\n\nb").eq([&b"a"[..], b"", b"b"]));
         assert!(lines_inclusive(b"a\n").eq([b"a\n"]));
         assert_eq!(lines(b"").count(), 0);

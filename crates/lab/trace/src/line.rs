@@ -92,7 +92,7 @@ pub enum Line<'a> {
     WaitingWorker(WaitingWorker<'a>),
     /// The stalled worker of this store has resumed.
     WorkerResumed(u32),
-    /// No request to a region has succeeded for a while.
+    /// A region is unavailable: all requests to it have failed for several seconds.
     Unserved(Unserved<'a>),
     /// Requests to the region succeed again.
     Served,
@@ -129,7 +129,8 @@ pub enum Line<'a> {
         /// The line in the request handler that reset the timer.
         causes: Causes<'a>,
     },
-    /// The kit had inferred the wrong log index offset. Indexes in later events are correct.
+    /// The kit corrects the log index offset that it inferred earlier. Indexes in later events are
+    /// correct.
     Shift {
         /// The offset to add to the earlier indexes.
         by: i64,
@@ -145,7 +146,7 @@ pub enum Line<'a> {
         /// The line of the test that changed the setting.
         causes: Causes<'a>,
     },
-    /// The names of the student's fields in which the kit found the state.
+    /// The kit reports which of the student's struct fields hold the Raft state.
     Kit(FieldNames),
     /// A client starts a request.
     Invocation(Invocation<'a>),
@@ -156,11 +157,11 @@ pub enum Line<'a> {
         /// The type of the message.
         call: &'a str,
     },
-    /// A goroutine has held a mutex of a server during two consecutive polls of the kit.
+    /// A goroutine has held a server's mutex for a long time, which suggests a deadlock.
     LockHeld {
         /// The goroutine's ID, as shown in Go's stack dumps.
         goroutine: u64,
-        /// The line that locked the mutex.
+        /// The source line that locked the mutex.
         causes: Causes<'a>,
     },
     /// A TinyKV store has started or stopped.
@@ -256,18 +257,18 @@ pub enum ResponseFlaw {
     NoHeader,
     /// The response does not contain exactly one result of the command's type.
     OtherResults,
-    /// The response to a scan has no transaction to read from.
+    /// The response to a scan lacks the database transaction from which the client reads the rows.
     NoTxn,
 }
 
-/// The request failure that accounts for most of an outage in a TinyKV region.
+/// An outage of a TinyKV region, described by the failure that cost clients the most time.
 #[derive(Debug, Clone)]
 pub struct Unserved<'a> {
     /// The store that the failed requests were sent to.
     pub store: u32,
     /// The time since requests started failing, in microseconds.
     pub since: u64,
-    /// The number of requests that failed this way.
+    /// The number of requests to `store` that failed with `error`.
     pub times: u64,
     /// The store's error, or empty if it did not respond.
     pub error: &'a str,
@@ -296,7 +297,7 @@ pub enum Saved<'a> {
         keys: (&'a str, &'a str),
         /// The IDs of the region's peers.
         members: Vec<u64>,
-        /// The store of each peer, or `None` in traces of older kits.
+        /// The store ID of each peer, or `None` if an older version of the kit wrote the trace.
         stores: Option<Vec<u64>>,
         /// Whether this peer has been removed from the region.
         is_removed: bool,
@@ -314,8 +315,8 @@ pub enum Saved<'a> {
         digest: Option<(u64, u64)>,
         /// Whether the write also sets keys of another region on this store.
         has_strays: bool,
-        /// The persisted last log index if it is lower than the index of a snapshot that was just
-        /// persisted, or `None` otherwise.
+        /// The persisted last log index. It is only present if it is lower than the index of a
+        /// snapshot that was just persisted.
         last: Option<u64>,
     },
 }

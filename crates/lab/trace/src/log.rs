@@ -28,7 +28,7 @@ pub struct TermSpan {
 }
 
 impl Log {
-    /// Whether the log is known, meaning that the trace event included a valid log.
+    /// Whether the trace event included a valid log.
     #[must_use]
     pub fn is_known(&self) -> bool {
         !self.terms.is_empty()
@@ -50,7 +50,7 @@ impl Log {
         self.terms.first().map_or(0, |(index, _)| *index)
     }
 
-    /// The spans of comparable entries up to and including index `to`.
+    /// Iterates over the term spans up to and including index `to`, skipping placeholder entries.
     pub fn spans(&self, to: u64) -> impl DoubleEndedIterator<Item = TermSpan> + '_ {
         let (first, to) = (self.first(), to.min(self.last));
         let span = move |(nth, (from, term)): (usize, &(u64, u64))| {

@@ -141,7 +141,8 @@ impl<'a> Fields<'a> {
         term?.try_into().ok()
     }
 
-    /// The index that precedes the request's entries, or `None` unless exactly one field matches.
+    /// The index of the entry just before the request's entries (`prevLogIndex`), or `None` unless
+    /// exactly one field matches.
     #[must_use]
     pub fn prev_log_index(&self) -> Option<i64> {
         self.find_unique_index("prev")
@@ -171,9 +172,10 @@ impl<'a> Fields<'a> {
         entries.unwrap_or_default()
     }
 
-    /// Whether the message has any boolean field. In a vote request, it may mark a pre-vote.
+    /// Whether the message has any boolean field. In a vote request, such a field may indicate a
+    /// pre-vote.
     #[must_use]
-    pub fn has_flag(&self) -> bool {
+    pub fn has_boolean_field(&self) -> bool {
         self.iter()
             .any(|(_, value)| matches!(value, Value::Flag(_)))
     }
@@ -197,8 +199,8 @@ impl<'a> Fields<'a> {
         for (name, value) in self.iter() {
             let is_named = words.iter().any(|word| contains_ignore_case(name, word));
             match *value {
-                // A flag such as `Reject` is true on failure, so it makes the other flags
-                // ambiguous.
+                // A flag such as `Reject` is true on failure. If there is one, the outcome cannot
+                // be inferred reliably.
                 Value::Flag(_)
                     if NEGATIVE_WORDS
                         .iter()

@@ -30,8 +30,8 @@ impl<'a> Timed<'a> {
     }
 }
 
-/// Parses an event by its identifying `key`, which no other kind of event uses. `tag` is the value
-/// of that key.
+/// Parses an event from its `fields`. `key` is the JSON key that identifies the kind of event, and
+/// `tag` is the value of that key.
 fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
         "us" | "group" => return None,
@@ -123,13 +123,13 @@ fn parse_tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
             client: fields.get("client")?,
             call: fields.decode("call")?,
             key: fields.text("key").as_bytes(),
-            text: parse_value(fields)?,
+            text: parse_client_value(fields)?,
             version: fields.get("version"),
             causes: parse_causes(fields),
         }),
         "answer" => Line::Completion(Completion {
             id: tag.scalar()?,
-            text: parse_value(fields)?,
+            text: parse_client_value(fields)?,
             version: fields.get("version"),
             error: fields.text("error"),
         }),
@@ -141,7 +141,7 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
     Some(match key {
         "region" | "wrote" => Line::Store(StoreLine {
             server: tag.scalar()?,
-            saved: parse_saved(key, fields)?,
+            saved: parse_saved_data(key, fields)?,
             causes: parse_causes(fields),
         }),
         "responds" => Line::Response(Response {
@@ -254,7 +254,7 @@ fn parse_rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(Line::Progress { rpc, step })
 }
 
-/// Interprets an `ApplyMsg` of any edition of the lab.
+/// Parses an `ApplyMsg`, whose field names differ between editions of the lab.
 fn parse_apply_msg(message: &Object<'_>) -> Applied {
     if message.get("SnapshotValid") == Some(true) {
         let index = message.get("SnapshotIndex");
@@ -285,7 +285,7 @@ fn parse_field_names(kit: &Object<'_>) -> FieldNames {
     FieldNames(keys.into_iter().filter_map(name).collect())
 }
 
-fn parse_value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
+fn parse_client_value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
     Some(match fields.raw("value") {
         None => Text::Absent,
         Some(value) if value.source() == "null" => Text::Unknown,
@@ -296,7 +296,7 @@ fn parse_value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
     })
 }
 
-fn parse_saved<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
+fn parse_saved_data<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
     Some(match key {
         "wrote" => Saved::Applied {
             index: fields.get("index"),

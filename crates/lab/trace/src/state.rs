@@ -7,8 +7,8 @@ use crate::{Causes, Log};
 /// The state that a server reported. A value that is `None` is unknown, usually because the kit did
 /// not find its field in the student's code.
 ///
-/// Checkers replace the whole state with each line, so a missing value is unknown. Playback calls
-/// [`Self::update`] instead, which keeps the last known value.
+/// The checkers replace the whole state with each state event, so an omitted value becomes unknown.
+/// Playback calls [`Self::update`] instead, which keeps the last known value.
 #[derive(Debug, Clone, Default)]
 pub struct ServerState {
     /// The current term.
@@ -67,8 +67,8 @@ impl ServerState {
         }
     }
 
-    /// Discards the state that Raft does not persist.
-    pub const fn restart(&mut self) {
+    /// Discards the state that is lost in a restart: the role and the commit and applied indexes.
+    pub const fn clear_volatile_state(&mut self) {
         (self.leads, self.commit, self.applied) = (None, None, None);
     }
 
@@ -139,8 +139,7 @@ pub struct Members {
 }
 
 impl Members {
-    /// Creates the set from member numbers. A 0 represents a member that has not been assigned a
-    /// number.
+    /// Creates the membership from peer numbers. A 0 represents a peer that has no number yet.
     #[must_use]
     pub fn from_ids(numbers: &[u64]) -> Self {
         let known = numbers.iter().filter(|number| (1..64).contains(*number));
@@ -157,7 +156,7 @@ impl Members {
     }
 }
 
-/// A part of the state that an assignment can change.
+/// A part of a server's state that an assignment in the student's code can change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {
     /// The current term.
@@ -175,7 +174,7 @@ pub enum Field {
     Truncate,
     /// A vote that was cleared within its term before the next vote was cast.
     Clear,
-    /// A decrease of the applied index before it increased again.
+    /// A temporary decrease of the applied index between two state events.
     Rewind,
 }
 
@@ -239,9 +238,9 @@ mod tests {
     }
 
     #[test]
-    fn restart_keeps_only_persistent_state() {
+    fn clear_volatile_state_keeps_term_vote_and_log() {
         let mut known = parse_state(LEADER_FIELDS);
-        known.restart();
+        known.clear_volatile_state();
         assert_eq!((known.term, known.vote, known.last), (2, Some(0), Some(4)));
         assert_eq!((known.leads, known.commit), (None, None));
     }

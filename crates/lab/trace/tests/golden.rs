@@ -71,7 +71,7 @@ fn parses_network_and_client_events() {
             && it.fields.prev_log_index() == Some(0),
         Line::Progress { rpc: 1, step: Step::Held(true) },
         Line::Progress { rpc: 1, step: Step::Delayed(50) },
-        Line::Progress { rpc: 1, step: Step::Returned(reply) } if reply.has_flag(),
+        Line::Progress { rpc: 1, step: Step::Returned(reply) } if reply.has_boolean_field(),
         Line::Progress { rpc: 2, step: Step::Lost },
         Line::Invocation(Invocation {
             client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), ..
@@ -111,7 +111,7 @@ fn invalid_optional_fields_are_ignored() {
 }
 
 #[test]
-fn invalid_lines_are_unknown_events_or_output() {
+fn invalid_lines_are_not_parsed_as_known_events() {
     for text in [
         r#"{"us":1,"id":0,"life":1,"term":-1}"#,
         r#"{"us":1,"new":2}"#,

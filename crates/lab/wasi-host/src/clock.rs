@@ -12,11 +12,11 @@ const MIN_SLEEP_NS: u64 = 1_000;
 /// Exclusive upper bound of the random jitter added to each sleep. As on a real machine, two timers
 /// of the same duration do not always fire in the same order.
 const MAX_JITTER_NS: u64 = 50_000;
-/// Maximum time that an idle `sched_yield` takes. Go waits for signals in a loop that yields but
-/// never sleeps.
+/// Maximum virtual time that `sched_yield` takes if the program is idle. Yielding must advance the
+/// clock, because Go waits for signals in a loop that yields but never sleeps.
 const MAX_YIELD_NS: u64 = 100_000;
-/// Base cost of 256 iterations of a busy-wait loop. Such a loop is waiting for a timer, so the cost
-/// grows by up to a factor of [`MAX_SPIN_FACTOR`] until the next sleep.
+/// Base cost of 256 iterations of a busy-wait loop. To reach the next timer quickly, the cost grows
+/// with each spin, up to a factor of [`MAX_SPIN_FACTOR`]. Sleeping resets the factor.
 const SPIN_COST_NS: u64 = 20_000;
 const MAX_SPIN_FACTOR: u64 = 100;
 /// Cost of persisting one byte. If disk writes were free, a test that submits as many commands as

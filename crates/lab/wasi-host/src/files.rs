@@ -34,7 +34,7 @@ const ROOT_FD: u32 = 3;
 const INITIAL_DIRS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
 /// Capacity of the file system in bytes, including directory entries.
 const CAPACITY_BYTES: usize = 64 << 20;
-/// Bytes charged per directory entry, in addition to its path.
+/// Bytes that each directory entry counts toward the capacity, in addition to its path length.
 const DIR_ENTRY_SIZE: usize = 128;
 /// Maximum path length in bytes.
 const PATH_MAX: usize = 4_096;
@@ -256,8 +256,8 @@ impl Files {
         Ok(())
     }
 
-    /// Sets the file offset and returns it. `offset` is relative to the start (`from` is 0), the
-    /// current offset (1) or the end (2).
+    /// Sets the file offset and returns it. `offset` is relative to the start of the file if `from`
+    /// is 0, to the current offset if it is 1, and to the end if it is 2.
     pub(crate) fn seek(&mut self, file: u32, offset: i64, from: u32) -> Result<u64> {
         let size = self.stat_fd(file)?.size;
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;

@@ -79,7 +79,7 @@ pub enum ImportError {
         /// The function name.
         name: String,
     },
-    /// The module was not built by the kit.
+    /// The module imports none of the kit's functions, so it was not built by the kit.
     #[error("the program was not built by raftkit.go")]
     NoKit,
 }
@@ -108,7 +108,7 @@ pub fn check_imports(imports: &[Import]) -> Result<(), ImportError> {
 mod tests {
     use super::*;
 
-    fn check(imports: &[(&str, &str)]) -> Result<(), ImportError> {
+    fn check_import_names(imports: &[(&str, &str)]) -> Result<(), ImportError> {
         let import = |(module, name): &(&str, &str)| Import {
             module: (*module).to_owned(),
             name: (*name).to_owned(),
@@ -119,21 +119,24 @@ mod tests {
     #[test]
     fn only_documented_imports_are_allowed() {
         let good = [(WASI, "clock_time_get"), (KIT, "trace")];
-        assert_eq!(check(&good), Ok(()));
+        assert_eq!(check_import_names(&good), Ok(()));
         for bad in [
             ("gojs", "syscall/js.valueGet"),
             ("env", "fetch"),
             (WASI, "sock_open"),
             (KIT, "eval"),
         ] {
-            let error = check(&[good[0], good[1], bad]).expect_err(bad.1);
+            let error = check_import_names(&[good[0], good[1], bad]).expect_err(bad.1);
             assert!(error.to_string().contains(bad.1), "{error}");
         }
     }
 
     #[test]
     fn program_without_kit_is_rejected() {
-        assert_eq!(check(&[(WASI, "clock_time_get")]), Err(ImportError::NoKit));
-        assert_eq!(check(&[]), Err(ImportError::NoKit));
+        assert_eq!(
+            check_import_names(&[(WASI, "clock_time_get")]),
+            Err(ImportError::NoKit)
+        );
+        assert_eq!(check_import_names(&[]), Err(ImportError::NoKit));
     }
 }

@@ -1,4 +1,4 @@
-//! Runs a module in a JavaScript engine.
+//! Runs a WebAssembly module using the JavaScript `WebAssembly` API.
 
 use std::cell::{RefCell, RefMut};
 use std::rc::Rc;
@@ -164,8 +164,8 @@ impl Program {
     }
 }
 
-/// Converts an exception to a trap. The host throws only after it has recorded why the run ended,
-/// so its own exceptions are never reported.
+/// Converts a JavaScript exception to [`End::Trap`]. The result is ignored for exceptions that the
+/// host throws, because the host has already recorded why the run ended.
 fn trap_from_error(error: &JsValue) -> End {
     let Some(js_error) = error.dyn_ref::<js_sys::Error>() else {
         return End::Trap(format!("{error:?}"));
@@ -225,7 +225,8 @@ impl GuestMemory {
         }
     }
 
-    /// Returns the view if `length` bytes starting at `at` are in bounds.
+    /// Returns a `DataView` of the memory, or `None` if the `length` bytes at address `at` are out
+    /// of bounds.
     fn view(&self, at: u32, length: u32) -> Option<&DataView> {
         let is_inside = at.checked_add(length).is_some_and(|end| end <= self.size);
         self.view.as_ref().filter(|_| is_inside)

@@ -21,7 +21,7 @@ pub(crate) const ERRNO_NOSYS: u32 = 52;
 /// The base wall-clock time of a run: 2024-01-01, in nanoseconds since the Unix epoch.
 const BASE_TIME_NS: u64 = 1_704_067_200_000_000_000;
 /// Maximum number of buffers or subscriptions in one call.
-const MAX_LIST_LEN: u32 = 1_024;
+const MAX_ARRAY_LEN: u32 = 1_024;
 /// Maximum size of buffered output, in bytes.
 const MAX_OUTPUT_BYTES: usize = 64 << 20;
 
@@ -82,10 +82,10 @@ impl System {
     #[must_use]
     pub fn new(settings: &Settings) -> Self {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(settings.seed);
-        // Many programs seed their RNG with the current time, so vary it with the seed.
+        // Many programs seed their RNG with the current time, so make the start time depend on the
+        // seed.
         let start_ns = BASE_TIME_NS + random.next_u64() % 1_000_000_000;
-        let variable =
-            |(name, value): &(String, String)| nul_terminated(&format!("{name}={value}"));
+        let variable = |(name, value): &(String, String)| to_c_string(&format!("{name}={value}"));
         Self {
             clock: Clock::new(random.next_u64()),
             random,
@@ -93,7 +93,7 @@ impl System {
             arguments: settings
                 .arguments
                 .iter()
-                .map(|text| nul_terminated(text))
+                .map(|text| to_c_string(text))
                 .collect(),
             environment: settings.environment.iter().map(variable).collect(),
             time_limit_ns: settings.time_limit_ns,
@@ -162,7 +162,8 @@ impl System {
         }
     }
 
-    /// `raftkit.trace`: appends a JSON object to the trace, adding the timestamp.
+    /// Implements `raftkit.trace`, which adds a timestamp to a JSON object and appends it to the
+    /// trace.
     pub fn trace(&mut self, memory: &impl Memory, at: u32, length: u32) {
         let us = self.clock.now_ns() / 1_000;
         self.output.extend(format!("{{\"us\":{us},").bytes());
@@ -196,8 +197,8 @@ impl System {
         size: u32,
     ) -> u32 {
         let list = self.list_strings(which);
-        memory.write_u32(count, length_u32(list.len()));
-        memory.write_u32(size, length_u32(list.iter().map(Vec::len).sum()));
+        memory.write_u32(count, saturating_u32(list.len()));
+        memory.write_u32(size, saturating_u32(list.iter().map(Vec::len).sum()));
         ERRNO_SUCCESS
     }
 
@@ -213,7 +214,7 @@ impl System {
         for (nth, text) in (0..).zip(self.list_strings(which)) {
             memory.write_u32(pointers.wrapping_add(4 * nth), at);
             memory.write(at, text);
-            at = at.wrapping_add(length_u32(text.len()));
+            at = at.wrapping_add(saturating_u32(text.len()));
         }
         ERRNO_SUCCESS
     }
@@ -264,7 +265,7 @@ impl System {
         result_ptr: u32,
     ) -> u32 {
         let [subscriptions, events, count] = request;
-        if count > MAX_LIST_LEN {
+        if count > MAX_ARRAY_LEN {
             return ERRNO_INVAL;
         }
         let mut wait: Option<u64> = None;
@@ -307,12 +308,12 @@ pub enum List {
 }
 
 /// Encodes a NUL-terminated string, dropping any interior NUL bytes.
-fn nul_terminated(text: &str) -> Vec<u8> {
+fn to_c_string(text: &str) -> Vec<u8> {
     let bytes = text.bytes().filter(|byte| *byte != 0);
     bytes.chain([0]).collect()
 }
 
-fn length_u32(bytes: usize) -> u32 {
+fn saturating_u32(bytes: usize) -> u32 {
     u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 
@@ -354,9 +355,9 @@ mod tests {
         let mut print = |system: &mut System, text: &[u8]| {
             memory.write(100, text);
             memory.write_u32(0, 100);
-            memory.write_u32(4, length_u32(text.len()));
+            memory.write_u32(4, saturating_u32(text.len()));
             assert_eq!(system.fd_write(&mut memory, 1, [0, 1], 8), Ok(()));
-            assert_eq!(memory.read_u32(8), length_u32(text.len()));
+            assert_eq!(memory.read_u32(8), saturating_u32(text.len()));
         };
         print(&mut system, b"one\ntw");
         let mut line = vec![0; 64];

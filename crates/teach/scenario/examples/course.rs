@@ -11,7 +11,7 @@ use std::path::Path;
 
 use mutants::RULE_REGISTRIES;
 use protocol::course::CourseTest;
-use scenario::course::{TestRun, parse_tests, run_test, run_test_with};
+use scenario::course::{TestRun, parse_tests, run_test, run_test_with_bug_and_seed};
 
 fn load_tests() -> Vec<CourseTest> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/course");
@@ -59,9 +59,10 @@ fn main() {
         }
         for bug in &bugs {
             let found = (1..=seeds).find_map(|seed| {
-                let result = run_test_with(test, Some(bug), seed, RULE_REGISTRIES)
+                let result = run_test_with_bug_and_seed(test, Some(bug), seed, RULE_REGISTRIES)
                     .expect("failed to run the test");
-                // Skip panics, which would abort the run in a browser.
+                // Ignore failures caused by a panic, because a panic would abort the run in a
+                // browser.
                 let failure = result
                     .run
                     .failure

@@ -1,6 +1,6 @@
 //! Demonstrates an injected bug by running the steps listed in the symptom finder.
 //!
-//! A demo's seed determines its schedule. With the first seed, each step is followed by a
+//! A demo's seed determines its schedule. With the default seed, each step is followed by a
 //! two-second pause. Other seeds vary the pauses and the message and disk latencies.
 
 use cluster::{
@@ -33,7 +33,7 @@ const STEP_PAUSE_MS: u64 = 2_000;
 pub const SETTLE_MS: u64 = 20_000;
 /// Time before the first step, in virtual milliseconds.
 const WARMUP_MS: u64 = 2_000;
-/// Time after the last step, in virtual milliseconds. An invariant violation cuts it short.
+/// How long a demo keeps running after its last step, in virtual milliseconds.
 const COOLDOWN_MS: u64 = 4_000;
 /// Number of seeds tried when searching for another schedule.
 const MAX_SEED_ATTEMPTS: u64 = 30;
@@ -46,7 +46,7 @@ const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 /// # Errors
 ///
 /// Returns [`RunError::Recording`] if the recording cannot be decoded or replayed.
-pub fn run_until_visible(
+pub fn run_until_bug_is_visible(
     demo: &Demo,
     has_bug: bool,
     rule_registries: RuleRegistries,
@@ -128,10 +128,10 @@ fn run_demo(
     (run, violation)
 }
 
-/// Searches the following seeds for a schedule that violates the same invariant, and drops the
+/// Searches the seeds after `demo.seed` for a schedule that violates `invariant`, and drops the
 /// steps that are not needed to reproduce it. Returns `None` if no such seed is found.
 #[must_use]
-pub fn find_other_schedule(
+pub fn find_alternative_schedule(
     demo: &Demo,
     invariant: Invariant,
     rule_registries: RuleRegistries,
@@ -183,8 +183,8 @@ pub struct BugRun {
     written: u64,
     /// Seed for random pauses between steps, or `None` to pause for `STEP_PAUSE_MS`.
     pause_seed: Option<u64>,
-    /// Conditions under which the bug's effect is visible. Empty until the last step needed to
-    /// trigger the bug.
+    /// Conditions under which the bug's effect is visible. The list stays empty until the last step
+    /// that is needed to trigger the bug.
     sees: Vec<Condition>,
     progress: Progress,
 }
@@ -285,7 +285,8 @@ impl BugRun {
     }
 
     fn apply_action(&mut self, action: Action) {
-        // A step that no longer applies is disabled in the UI, so ignore it here too.
+        // Ignore the error if the action is no longer possible. The UI disables the step in that
+        // case.
         drop(self.sim.act(action));
     }
 
@@ -357,8 +358,9 @@ impl BugRun {
         self.pause_between_steps();
     }
 
-    /// Starts an election on the target store. The leader receives the store's messages, but its
-    /// responses are held, and the store is disconnected from all other stores.
+    /// Returns the actions that make the target store start an election. The leader still receives
+    /// the store's messages, but its responses are held. The store is disconnected from all other
+    /// stores.
     fn hold_vote_actions(&self, frame: &Frame, leader: Option<StoreId>) -> Vec<Action> {
         let store = self.store;
         let Some(leader) = leader.filter(|leader| *leader != store) else {

@@ -1,7 +1,7 @@
 //! Conditions on the cluster state, such as `disks(2@1) = S1 S2`.
 //!
-//! A condition depends only on a [`Frame`], including its virtual time, so native tests and the
-//! page evaluate it identically.
+//! A condition depends only on a [`Frame`], including its virtual time, so native tests and the web
+//! UI evaluate it identically.
 
 use serde::{Deserialize, Deserializer};
 use types::{
@@ -56,7 +56,8 @@ enum Predicate {
     Number(Field, StoreId, Bound),
     /// The client-visible outcome of the latest write of this value.
     Write(String, OperationOutcome),
-    /// The client-visible outcome (`Ok`) or returned value (`Err`) of the latest read of this key.
+    /// The latest read of this key has the expected result. `Ok` holds an expected outcome, and
+    /// `Err` holds an expected value.
     Read(String, Result<OperationOutcome, Option<String>>),
     /// The network is partitioned into these groups.
     Partition(Vec<Vec<StoreId>>),
@@ -66,8 +67,8 @@ enum Predicate {
     Down(Vec<StoreId>),
     /// These stores are running.
     Up(Vec<StoreId>),
-    /// These stores have stopped on their own, for example after a panic, rather than by an
-    /// injected crash.
+    /// These stores have stopped because of an error such as a panic, rather than an injected
+    /// crash.
     Stopped(Vec<StoreId>),
     /// All running stores have identical logs.
     SameLogs,
@@ -113,7 +114,7 @@ enum OperationOutcome {
     Unknown,
     /// The proposal was overwritten by another entry.
     Stale,
-    /// The operation was not executed for any other reason.
+    /// The operation was never sent, or failed with an error other than a stale command.
     Refused,
 }
 
@@ -449,7 +450,7 @@ impl Predicate {
                     .stores
                     .iter()
                     .filter(|store| has_persisted(store, *index, *term));
-                compare_sets(holding.map(|store| store.id), *comparison, on)
+                satisfies_set_comparison(holding.map(|store| store.id), *comparison, on)
             }
             Self::Match(leader, follower, expected) => find_store(leader).is_some_and(|leader| {
                 let mut progress = leader.progress.iter();
@@ -490,7 +491,7 @@ impl Predicate {
                 let region = regions.find(|item| item.id == *region);
                 region.is_some_and(|region| {
                     let on = region.peers.iter().map(|peer| peer.store);
-                    compare_sets(on, Comparison::Equal, stores)
+                    satisfies_set_comparison(on, Comparison::Equal, stores)
                 })
             }
             Self::Joint(region) => {
@@ -499,7 +500,7 @@ impl Predicate {
             }
             Self::Peers(comparison, stores) => {
                 let with_peer = frame.stores.iter().filter(|store| store.peer.is_some());
-                compare_sets(with_peer.map(|store| store.id), *comparison, stores)
+                satisfies_set_comparison(with_peer.map(|store| store.id), *comparison, stores)
             }
             Self::Regions(expected) => expected.is_satisfied_by(count(frame.regions.len())),
             Self::Version(region, expected) => {
@@ -558,8 +559,9 @@ fn has_persisted(store: &StoreFrame, index: u64, term: u64) -> bool {
         && entries.any(|entry| entry.index.get() == index && entry.term.get() == term)
 }
 
-/// Compares `found` with `expected` as sets. `expected` must be sorted.
-fn compare_sets(
+/// Returns whether the set `found` is equal to, a superset of or a subset of `expected`, depending
+/// on `comparison`. `expected` must be sorted.
+fn satisfies_set_comparison(
     found: impl Iterator<Item = StoreId>,
     comparison: Comparison,
     expected: &[StoreId],
@@ -649,7 +651,8 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Processes the next frame and returns, for each condition, whether it has held long enough.
+    /// Processes the next frame and returns, for each condition, whether it has held for its `for`
+    /// duration.
     pub fn observe(&mut self, conditions: &[Condition], frame: &Frame) -> Vec<bool> {
         self.since.resize(conditions.len(), None);
         let each = conditions.iter().zip(&mut self.since);
@@ -672,7 +675,8 @@ impl Progress {
         due.filter(|due| *due > now).min()
     }
 
-    /// Processes the next frame and returns whether all conditions have held long enough.
+    /// Processes the next frame and returns whether every condition has held for its `for`
+    /// duration.
     pub fn all_satisfied(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
         self.observe(conditions, frame).iter().all(|holds| *holds)
     }

@@ -47,7 +47,7 @@ pub fn run_test(
     let seed = test.bug.as_ref().map_or(1, |bug| bug.seed);
     let bug = test.bug.as_ref().filter(|_| has_bug);
     let bug = bug.map(|bug| bug.name.as_str());
-    run_test_with(test, bug, seed, rule_registries)
+    run_test_with_bug_and_seed(test, bug, seed, rule_registries)
 }
 
 /// Runs a test with the given injected bug and seed.
@@ -55,7 +55,7 @@ pub fn run_test(
 /// # Errors
 ///
 /// See [`run_test`].
-pub fn run_test_with(
+pub fn run_test_with_bug_and_seed(
     test: &CourseTest,
     bug: Option<&str>,
     seed: u64,

@@ -62,7 +62,7 @@ pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) 
     let mut remaining = &actions[..];
     while let Some((at, action)) = remaining.first() {
         advance_to(&mut text, &mut run, *at);
-        let count = match matching_line(remaining, &run.frame()) {
+        let count = match line_reproducing_actions(remaining, &run.frame()) {
             Some((line, count)) => {
                 push_line(&mut text, &line);
                 count
@@ -138,7 +138,10 @@ fn toml_string(line: &str) -> String {
 }
 
 /// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
-fn matching_line(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, usize)> {
+fn line_reproducing_actions(
+    actions: &[(VirtualTime, &Action)],
+    frame: &Frame,
+) -> Option<(String, usize)> {
     let (at, first) = *actions.first()?;
     let line = format_action(first, frame)?;
     let Ok(Line::Do(instruction)) = Line::try_from(line) else {
@@ -152,8 +155,8 @@ fn matching_line(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(S
     is_same.then_some((text, resolved.len()))
 }
 
-/// Formats an action as a scenario line, falling back to its kind and store if there is no syntax
-/// for it.
+/// Formats an action as a scenario line. If the scenario language cannot express the action,
+/// returns only its name and target store.
 #[must_use]
 pub fn action_to_line(action: &Action, frame: &Frame) -> String {
     format_action(action, frame).unwrap_or_else(|| {

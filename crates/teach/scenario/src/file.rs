@@ -34,7 +34,8 @@ pub struct Scenario {
     /// The script that runs before the cluster is displayed.
     #[serde(default)]
     pub before: Vec<Line>,
-    /// The script that runs after `before`. The UI plays it back while the reader watches.
+    /// The script that runs once the `before` script has finished. The UI plays it back while the
+    /// reader watches.
     #[serde(default)]
     pub after: Vec<Line>,
     /// Lesson metadata, or `None` for a scene.
@@ -62,7 +63,8 @@ fn line_number_at(text: &str, at: usize) -> u32 {
     before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
 
-/// Setting overrides by name. Values use the URL parameter syntax, which allows named choices.
+/// Setting overrides, keyed by setting name. As in URL parameters, a value is either a number or
+/// the name of a choice.
 pub type Changes = BTreeMap<String, SettingText>;
 
 /// A lesson step: an explanation, a task or a question.
@@ -71,8 +73,8 @@ pub type Changes = BTreeMap<String, SettingText>;
 pub struct LessonStep {
     /// The text shown to the reader.
     pub text: Text,
-    /// If set, the cluster is recreated with these additional overrides before the step, and
-    /// `before` runs again.
+    /// If set, the cluster is recreated with these additional setting overrides at the start of the
+    /// step, and the scenario's `before` script runs again.
     #[serde(default, deserialize_with = "deserialize_restart")]
     pub restart: Option<Changes>,
     /// The script that runs automatically before the step is shown.
@@ -92,7 +94,7 @@ pub struct LessonStep {
     /// instructions, which do not affect later steps.
     #[serde(default)]
     pub expect: Vec<Line>,
-    /// The choices for a question. Exactly one is correct.
+    /// The possible answers if this step is a multiple-choice question. Exactly one is correct.
     #[serde(default)]
     pub answers: Vec<Answer>,
 }
@@ -242,7 +244,8 @@ enum Location {
     Step(usize),
     /// The `restart` table of a step.
     Restart(usize),
-    /// A script line in the given step, or at the top level if `None`.
+    /// A script line, given by its step index and its text. The index is `None` for a line in a
+    /// top-level script.
     Line(Option<usize>, String),
 }
 
@@ -269,7 +272,8 @@ impl Location {
     }
 }
 
-/// Returns the line number of `line` within the given step, falling back to the start of the step.
+/// Returns the line number in the file `text` at which the script line `line` of step `step`
+/// appears. If the line is not found, returns the line number at which the step starts.
 pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
     line_number_at(text, Location::Line(Some(step), line.to_owned()).find(text))
 }
@@ -309,25 +313,25 @@ impl Scenario {
             Err(error) => Err((part, error.to_string())),
         };
         let mut count = stores(&Changes::new(), Location::Key("settings"))?;
-        self.check_exercise(count)?;
-        check_stores(None, self.before.iter().chain(&self.after), count)?;
+        self.check_goal_and_permissions(count)?;
+        check_stores_exist(None, self.before.iter().chain(&self.after), count)?;
         for (index, step) in self.steps.iter().enumerate() {
             if let Some(problem) = step.validation_error() {
                 return Err((Location::Step(index), problem.to_owned()));
             }
             if let Some(changes) = &step.restart {
                 count = stores(changes, Location::Restart(index))?;
-                check_stores(None, &self.before, count)?;
+                check_stores_exist(None, &self.before, count)?;
             }
             let until = step.until.iter().cloned();
             let until: Vec<Line> = until.map(|condition| Line::Wait(vec![condition])).collect();
             let lines = step.setup.iter().chain(&step.todo).chain(&until);
-            check_stores(Some(index), lines.chain(&step.expect), count)?;
+            check_stores_exist(Some(index), lines.chain(&step.expect), count)?;
         }
         Ok(())
     }
 
-    fn check_exercise(&self, stores: u64) -> Result<(), (Location, String)> {
+    fn check_goal_and_permissions(&self, stores: u64) -> Result<(), (Location, String)> {
         let invalid = |key, problem| Err((Location::Key(key), problem));
         let allowed = self.allow.as_deref().map(Permission::parse_list);
         if allowed == Some(None) {
@@ -389,7 +393,7 @@ impl LessonStep {
 }
 
 /// Checks that no line refers to a store ID above `count`. Scripts cannot add stores.
-fn check_stores<'a>(
+fn check_stores_exist<'a>(
     step: Option<usize>,
     lines: impl IntoIterator<Item = &'a Line>,
     count: u64,

@@ -72,7 +72,8 @@ impl Goal {
         all.flat_map(Condition::stores).collect()
     }
 
-    /// Processes the next frame. Returns `None` while the goal is neither reached nor failed.
+    /// Updates the progress toward the goal with `frame`. Returns `None` while the goal is neither
+    /// reached nor failed.
     pub fn evaluate(&mut self, frame: &Frame) -> Option<GoalResult> {
         for item in &mut self.always {
             let holds = item.condition.holds(frame);
@@ -86,7 +87,8 @@ impl Goal {
         (is_reached && is_kept).then_some(GoalResult::Reached)
     }
 
-    /// Returns the earliest time after `now` at which a `for` duration elapses.
+    /// Returns the earliest time after `now` at which a timed condition, such as
+    /// `for 2 s: leads(S1)`, will have held for its required duration.
     #[must_use]
     pub fn next_deadline(&self, now: VirtualTime) -> Option<VirtualTime> {
         self.progress.next_deadline(&self.reached, now)

@@ -41,7 +41,7 @@ pub struct Instruction {
     verb: Verb,
 }
 
-/// A keyword and the constructor of its action.
+/// An instruction keyword, paired with a function that builds its action for a given store.
 type StoreVerb = (&'static str, fn(StoreId) -> Action);
 
 /// Keywords that apply the same action to each listed store, as in `crash S4 S5`.
@@ -106,7 +106,8 @@ enum Verb {
     ChangeJointly(RegionId, Vec<StoreId>, Option<StoreId>),
     /// Drop, hold or release the in-flight messages on a link.
     Messages(MessageAction, StoreId, StoreId),
-    /// Override the settings of these links. An empty list restores the cluster's settings.
+    /// Override the settings of these network links. An empty list of overrides restores the
+    /// cluster-wide settings.
     Link(Vec<(StoreId, StoreId)>, Vec<(String, u64)>),
     /// Clog (`true`) or unclog (`false`) a link. A clogged link buffers its messages.
     Clog(bool, StoreId, StoreId),
@@ -475,9 +476,9 @@ fn link_actions(
     ways.iter().map(action).collect()
 }
 
-/// Picks the store to send a request to: the only one listed, or the leader among several. Returns
-/// `Some(None)` for an empty list, which leaves routing to the client, and `None` if none of
-/// several stores is a leader.
+/// Picks the store in `via` to send a request to. If `via` is empty, returns `Some(None)`, which
+/// lets the client choose. If it has one store, returns that store. If it has several, returns the
+/// leader among them, or `None` if there is none.
 fn pick_target_store(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> {
     match via {
         [] => Some(None),

@@ -25,7 +25,8 @@ struct Playlist {
     chapters: Spanned<Vec<Spanned<String>>>,
 }
 
-/// Parses a scenario or a playlist for the page. `text` is `None` if the file failed to load.
+/// Parses a file as either a scenario or a playlist, and returns the result as a message for the
+/// UI. `text` is `None` if the file failed to load.
 ///
 /// # Errors
 ///

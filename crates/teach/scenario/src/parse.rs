@@ -21,8 +21,8 @@ pub struct SyntaxError {
     pub problem: String,
 }
 
-/// Deserializes a line so that an error points to the line itself. With `#[serde(try_from)]`, it
-/// would point to the enclosing array.
+/// Deserializes a script line so that an error points to the line itself. With
+/// `#[serde(try_from)]`, the error would point to the enclosing array.
 pub(crate) fn deserialize_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
     T: TryFrom<String, Error = SyntaxError>,
@@ -164,7 +164,7 @@ pub(crate) fn parse_duration_ms(text: &str) -> Result<u64, String> {
         .ok_or_else(|| format!("{text:?} is not a whole number of milliseconds"))
 }
 
-/// Maximum duration in a line (one hour), in microseconds.
+/// Maximum duration that a script line may specify (one hour), in microseconds.
 const MAX_DURATION_US: u64 = 3_600_000 * US_PER_MS;
 
 /// Parses `2 s`, `300 ms` or `300.25 ms` into microseconds.

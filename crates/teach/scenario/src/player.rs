@@ -21,20 +21,21 @@ use crate::{
     condition::max_timeout_us, file::line_number_in_step,
 };
 
-/// Default playback speed, slow enough to follow messages. In permille of real time.
+/// Default playback speed, in permille of real time. It is slow enough for the reader to follow
+/// individual messages.
 const DEFAULT_SPEED: u32 = 50;
 /// Playback speed while the step is only waiting for time to pass, in permille of real time.
 const FAST_FORWARD_SPEED: u32 = 1_000;
-/// Time after a reader's action at which an unfinished step speeds up, because individual messages
-/// are no longer of interest. In virtual microseconds.
+/// Delay between the reader's action and fast-forwarding an unfinished step, in virtual
+/// microseconds. By then, individual messages are no longer of interest.
 const FAST_FORWARD_AFTER_US: u64 = 400 * US_PER_MS;
 /// Timeout multiplier for lines that run while the reader watches, to allow for late frames.
 const TIMEOUT_FACTOR: u64 = 3;
 /// Number of steps after a question during which the reader's answer remains visible.
-const PREDICTION_STEPS: usize = 2;
+const ANSWER_VISIBLE_STEPS: usize = 2;
 
-/// Start of the player's request ID range. The page uses lower IDs, and the page's scripts use IDs
-/// from twice this value.
+/// The lesson player uses the request IDs in `FIRST_REQUEST_ID..2 * FIRST_REQUEST_ID`. Lower IDs
+/// belong to the page's controls, and higher IDs belong to the page's scripts.
 const FIRST_REQUEST_ID: RequestId = 0x4000_0000;
 
 /// An output of a [`LessonPlayer`].
@@ -53,28 +54,28 @@ pub enum Reaction {
 pub struct LessonPlayer {
     /// The file's name and contents, for error messages.
     file: (String, String),
-    /// Whether the running script started on a fresh cluster, so a failure is not due to the
-    /// reader.
+    /// Whether the running script started on a fresh cluster. If so, the reader's actions cannot
+    /// have caused it to fail.
     is_script_from_start: bool,
     scenario: Scenario,
     lesson: Lesson,
     /// The 0-based index of the current step.
     step: usize,
     mode: Mode,
-    /// The remaining lines to run on the reader's behalf.
+    /// The remaining script lines to run on the reader's behalf.
     todo: VecDeque<Line>,
     /// Tracks how long the conditions of the current line or step have held.
     progress: Progress,
     /// The virtual time at which the player started waiting for the current line or step.
     since: Option<VirtualTime>,
-    /// Whether the step has exceeded the timeout of its conditions.
+    /// Whether the current step has timed out, or its script has failed.
     is_late: bool,
     /// Whether the step is complete but stays on screen, because the next step would replace the
     /// cluster before the reader sees the result.
     is_finished: bool,
     /// The reader's answer to a question, as the step index and the answer index.
     prediction: Option<(usize, usize)>,
-    /// The step last performed on the reader's behalf, and its actions.
+    /// The index of the step last performed on the reader's behalf, and the actions sent for it.
     done: (usize, Vec<Action>),
     /// Number of pending `Reset` requests. While it is nonzero, messages come from an old cluster.
     pending_resets: u32,
@@ -92,7 +93,8 @@ enum Mode {
     Preparing(Then),
     /// The player is performing the task while the reader watches.
     Doing,
-    /// Waiting for the reader. Once the reader has acted, the script can only run on a new cluster.
+    /// The player is waiting for the reader. If `has_acted` is set, the cluster has changed since
+    /// the step began, so it must be recreated before the step's script can run.
     Reading { has_acted: bool },
 }
 
@@ -108,7 +110,8 @@ enum Then {
 }
 
 impl LessonPlayer {
-    /// Parses a lesson and returns the player with the reactions that start it at `step` (0-based).
+    /// Parses a lesson and starts it at `step` (0-based). Returns the player and the initial
+    /// reactions for the caller to apply.
     ///
     /// # Errors
     ///
@@ -325,7 +328,8 @@ impl LessonPlayer {
         self.emit_view(out);
     }
 
-    /// Handles an action from the page's own controls by running the cluster until the step ends.
+    /// Handles an action that the reader performed in the UI. If the step is waiting for the
+    /// reader, resumes the cluster so that the step can complete.
     fn on_reader_action(&mut self, out: &mut Vec<Reaction>) {
         let is_open = !self.is_finished && !self.current_step().until.is_empty();
         match &mut self.mode {
@@ -408,7 +412,8 @@ impl LessonPlayer {
         self.emit_view(out);
     }
 
-    /// Checks whether the step has completed or timed out.
+    /// Completes the current step if its end conditions hold in `frame`. Otherwise, fast-forwards
+    /// it or marks it as timed out when that is due.
     fn check_step(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
         let until = &self.scenario.steps[self.step].until;
         if until.is_empty() || self.is_finished {
@@ -445,8 +450,8 @@ impl LessonPlayer {
         self.current_step().speed.unwrap_or(DEFAULT_SPEED)
     }
 
-    /// Runs the cluster at `speed`, or pauses it on `None`. Sends nothing if `speed` is unchanged,
-    /// which preserves any speed that the reader has chosen in the meantime.
+    /// Runs the cluster at `speed`, or pauses it if `speed` is `None`. Sends nothing if `speed` is
+    /// unchanged, which preserves any speed that the reader has chosen in the meantime.
     fn set_speed(&mut self, speed: Option<u32>, out: &mut Vec<Reaction>) {
         if self.speed == speed {
             return;
@@ -491,10 +496,11 @@ impl LessonPlayer {
         actions.cloned().collect()
     }
 
-    /// Returns the reader's prediction if it was made within the last `PREDICTION_STEPS` steps.
+    /// Returns the reader's answer to the last question, if that question is at most
+    /// `ANSWER_VISIBLE_STEPS` steps before the current step.
     fn prediction(&self) -> Option<Text> {
         let (step, answer) = self.prediction?;
-        let is_shown = (step..=step + PREDICTION_STEPS).contains(&self.step);
+        let is_shown = (step..=step + ANSWER_VISIBLE_STEPS).contains(&self.step);
         is_shown.then(|| self.scenario.steps[step].answers[answer].text.clone())
     }
 }

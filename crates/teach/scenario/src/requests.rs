@@ -13,7 +13,7 @@ use types::{frame::Frame, id::StoreId, time::VirtualTime};
 use crate::{Goal, Line, Progress, condition::max_timeout_us};
 
 /// Maximum number of pending lines.
-const MAX_PENDING: usize = 20;
+const MAX_PENDING_LINES: usize = 20;
 
 /// Pending requests from the host page.
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ pub struct Requests {
     early: Vec<(RequestId, String)>,
     waiting: Vec<PendingLine>,
     goal: Option<Goal>,
-    /// Whether the goal's stores have been checked against a frame.
+    /// Whether the stores that the goal refers to have been checked for existence.
     is_goal_checked: bool,
 }
 
@@ -39,7 +39,7 @@ struct PendingLine {
 impl Requests {
     /// Handles a script line from the host page.
     pub fn submit_line(&mut self, id: RequestId, line: String) -> Vec<FromLesson> {
-        if self.frame.is_none() && self.early.len() < MAX_PENDING {
+        if self.frame.is_none() && self.early.len() < MAX_PENDING_LINES {
             self.early.push((id, line));
             return Vec::new();
         }
@@ -52,7 +52,7 @@ impl Requests {
                 }
                 actions => Ok(actions),
             },
-            (Ok(_), _) if self.waiting.len() == MAX_PENDING => {
+            (Ok(_), _) if self.waiting.len() == MAX_PENDING_LINES => {
                 Err("too many lines are queued".to_owned())
             }
             (Ok(line), Some(frame)) => {
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn pending_conditions_are_limited_and_resolve_when_true() {
+    fn pending_conditions_are_capped_and_complete_once_satisfied() {
         let (mut run, mut requests) = setup();
         for id in 0..20 {
             assert_eq!(requests.submit_line(id, "leads(S1)".to_owned()), []);

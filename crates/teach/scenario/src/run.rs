@@ -34,7 +34,7 @@ pub enum RunError {
         /// The reason the action was rejected.
         why: Misuse,
     },
-    /// An instruction has no target.
+    /// An instruction's target, such as a peer or an in-flight message, does not exist.
     #[error("{line:?}: the instruction has no target")]
     NoTarget {
         /// The source text of the line.
@@ -122,7 +122,7 @@ impl Run {
         config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
         sim.conductor_mut().enable_invariant_checks();
-        sim.conductor_mut().record_ui_client();
+        sim.conductor_mut().enable_ui_client_history();
         Self {
             sim,
             checker: HistoryChecker::new(true),

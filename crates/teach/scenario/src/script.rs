@@ -1,5 +1,5 @@
-//! Runs a script on a cluster at full speed. The caller polls the script after each round, so that
-//! an action on an in-flight message runs before the message is delivered.
+//! Runs a script on a cluster at full speed. The caller polls the script after each round of
+//! events, so that an action on an in-flight message runs before the message is delivered.
 
 use std::collections::VecDeque;
 
@@ -18,7 +18,8 @@ const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 #[derive(Debug, Clone)]
 pub struct Script {
     lines: VecDeque<Line>,
-    /// The 1-based line numbers in the file, aligned with the end of `lines`.
+    /// The 1-based line numbers in the source file. Finished lines are removed only from `lines`,
+    /// so the two lists correspond when counted from the end.
     line_numbers: Vec<u32>,
     /// Number of lines after the one that [`Script::next`] last processed.
     following: usize,
@@ -32,7 +33,7 @@ pub struct Script {
 pub enum ScriptStep {
     /// Execute these actions, then poll again.
     Act(Vec<Action>),
-    /// Run one round, no further than this time, then poll again.
+    /// Run one round of events without advancing the clock past this time, then poll again.
     Advance(VirtualTime),
     /// The script has finished.
     End,
@@ -56,8 +57,8 @@ impl Script {
         })
     }
 
-    /// Parses a script that continues from a recorded position. It starts one microsecond later,
-    /// because a position includes all actions at that time.
+    /// Parses a script that continues from a recorded position. The script first waits one
+    /// microsecond, because its actions would otherwise be replayed when seeking to that position.
     ///
     /// # Errors
     ///
@@ -131,7 +132,7 @@ impl Script {
 
     /// Returns whether the next line is an instruction.
     #[must_use]
-    pub fn is_at_action(&self) -> bool {
+    pub fn is_at_instruction(&self) -> bool {
         matches!(self.lines.front(), Some(Line::Do(_)))
     }
 
@@ -141,8 +142,9 @@ impl Script {
         matches!(self.lines.front(), Some(Line::Run(_) | Line::Wait(_)))
     }
 
-    /// Skips completed waits up to the next instruction, for a run that is driven externally. Waits
-    /// never time out. Returns the time at which the current wait's duration elapses, if any.
+    /// Removes the leading wait lines that are already satisfied in `frame`. Unlike
+    /// [`Script::next`], this never executes an instruction or times out. If the script is still
+    /// waiting for a duration to elapse, returns the time at which it will.
     pub fn skip_finished_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
         loop {
             let since = *self.since.get_or_insert(frame.now);

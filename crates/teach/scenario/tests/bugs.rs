@@ -19,8 +19,8 @@ use cluster::{
 use scenario::{
     Condition,
     bug::{
-        BugRun, SETTLE_MS, current_leader, find_other_schedule, first_difference, record_demo,
-        run_until_visible,
+        BugRun, SETTLE_MS, current_leader, find_alternative_schedule, first_difference,
+        record_demo, run_until_bug_is_visible,
     },
 };
 use symptoms::{Demo, Library};
@@ -111,7 +111,7 @@ fn every_demo_reproduces_its_bug() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn every_demo_reproduces_its_bug_with_more_seeds() {
+fn every_demo_reproduces_its_bug_on_many_seeds() {
     assert_demos_reproduce_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
 }
 
@@ -119,7 +119,7 @@ fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let only = std::env::var("DEMO").ok();
     let is_selected = |bug: &&str| only.as_ref().is_none_or(|only| only == bug);
-    let bugs: Vec<&str> = library.demos().filter(is_selected).collect();
+    let bugs: Vec<&str> = library.bugs_with_demo().filter(is_selected).collect();
     let results = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         assert!(
@@ -150,10 +150,10 @@ fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
 #[test]
 fn demo_recording_includes_violation() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let bugs: Vec<&str> = library.demos().collect();
+    let bugs: Vec<&str> = library.bugs_with_demo().collect();
     let fired = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
-        let (recording, violation) = run_until_visible(demo, true, RULE_REGISTRIES)
+        let (recording, violation) = run_until_bug_is_visible(demo, true, RULE_REGISTRIES)
             .unwrap_or_else(|error| panic!("{error}"));
         let end = recording.segments.last().expect("empty recording").end;
         if let Some(violation) = &violation {
@@ -172,7 +172,7 @@ fn demo_recording_includes_violation() {
 
 /// Returns the last frame of the demo's recording and its violation, if any.
 fn last_frame(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
-    let shown = run_until_visible(demo, has_bug, RULE_REGISTRIES);
+    let shown = run_until_bug_is_visible(demo, has_bug, RULE_REGISTRIES);
     let (recording, violation) = shown.unwrap_or_else(|error| panic!("{error}"));
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     let end = playback.span().1;
@@ -181,7 +181,7 @@ fn last_frame(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
     (playback.frame(None).expect("invalid position"), violation)
 }
 
-/// Returns the effects that the page describes but that are not visible in the last frame.
+/// Returns the demo's expected effects that are not visible in its last frame.
 fn missing_effects(demo: &Demo) -> Vec<String> {
     let (frame, violation) = last_frame(demo, true);
     if let Some(violation) = violation {
@@ -222,7 +222,7 @@ fn last_demo_frame_shows_described_effect() {
         let is_fatal = library.demo(bug).is_some_and(|demo| demo.is_fatal);
         !is_fatal && !INSPECTOR_ONLY_BUGS.contains(bug)
     };
-    let bugs: Vec<&str> = library.demos().filter(is_shown).collect();
+    let bugs: Vec<&str> = library.bugs_with_demo().filter(is_shown).collect();
     let lines = map_on_two_threads(bugs, |bug| {
         let missing = missing_effects(library.demo(bug).expect("listed demo should exist"));
         (!missing.is_empty()).then(|| format!("{bug}: {missing:?}"))
@@ -253,7 +253,7 @@ fn sample_frames(demo: &Demo, has_bug: bool) -> Vec<Frame> {
 #[test]
 fn buggy_run_diverges_only_after_injection() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let bugs: Vec<&str> = library.demos().collect();
+    let bugs: Vec<&str> = library.bugs_with_demo().collect();
     let found = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         let with_bug = std::panic::catch_unwind(|| sample_frames(demo, true));
@@ -273,27 +273,28 @@ fn buggy_run_diverges_only_after_injection() {
 #[test]
 fn alternative_schedule_violates_same_invariant() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let bugs: Vec<&str> = library.demos().collect();
+    let bugs: Vec<&str> = library.bugs_with_demo().collect();
     let results = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
         let run = |demo| {
-            run_until_visible(demo, true, RULE_REGISTRIES).expect("failed to record the demo")
+            run_until_bug_is_visible(demo, true, RULE_REGISTRIES)
+                .expect("failed to record the demo")
         };
         let (first, Some(violation)) = run(demo) else {
             return (bug, None);
         };
         let invariant = violation.invariant;
-        let Some(other) = find_other_schedule(demo, invariant, RULE_REGISTRIES) else {
+        let Some(other) = find_alternative_schedule(demo, invariant, RULE_REGISTRIES) else {
             return (bug, Some(false));
         };
         let (second, found) = run(&other);
         assert_eq!(found.map(|item| item.invariant), Some(invariant), "{bug}");
         assert_ne!(first.segments[0].end, second.segments[0].end, "{bug}");
         // The search is deterministic.
-        let next = find_other_schedule(&other, invariant, RULE_REGISTRIES);
+        let next = find_alternative_schedule(&other, invariant, RULE_REGISTRIES);
         assert_eq!(
             next,
-            find_other_schedule(&other, invariant, RULE_REGISTRIES)
+            find_alternative_schedule(&other, invariant, RULE_REGISTRIES)
         );
         println!(
             "{bug}: seed {}, {:?} of {:?}",

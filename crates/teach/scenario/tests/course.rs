@@ -2,7 +2,8 @@
 //! has a test of the same name here.
 //!
 //! Each test must pass with the seed that the page uses, or with `COURSE_SEEDS` seeds if that is
-//! set. With the injected bug from its definition, it must fail at the specified step.
+//! set. If its definition names a bug, the test must fail at the specified step when that bug is
+//! injected.
 
 // Unlike the library, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -22,7 +23,7 @@ use protocol::course::CourseTest;
 use raftstore::audit;
 use scenario::{
     Run,
-    course::{TestRun, parse_tests, run_test_with},
+    course::{TestRun, parse_tests, run_test_with_bug_and_seed},
 };
 use types::{
     action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
@@ -113,14 +114,14 @@ fn assert_fails_only_with_bug(name: &str) {
         text.parse().expect("COURSE_SEEDS must be a number")
     });
     for seed in (0..seeds).map(|nth| bug.seed + nth) {
-        let result =
-            run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
+            .unwrap_or_else(|e| panic!("{e}"));
         if seed == bug.seed {
             replay(&result.recording).unwrap_or_else(|error| panic!("replay failed: {error}"));
         }
         check_run(result).unwrap_or_else(|reason| panic!("seed {seed}: {reason}"));
     }
-    let result = run_test_with(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
+    let result = run_test_with_bug_and_seed(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
     let run = result.unwrap_or_else(|error| panic!("{error}")).run;
     let failure = run
         .failure
@@ -139,11 +140,11 @@ fn assert_fails_only_with_bug(name: &str) {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn every_course_test_passes_with_another_seed() {
+fn every_course_test_passes_with_non_default_seed() {
     support::map_on_two_threads(load_tests(), |test| {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
-        let result =
-            run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
+            .unwrap_or_else(|e| panic!("{e}"));
         check_run(result).unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
     });
 }
@@ -238,7 +239,7 @@ fn every_course_test_is_run_and_documented() {
 }
 
 #[test]
-fn course_tests_have_aliases_from_other_years() {
+fn course_tests_list_their_names_in_each_course_edition() {
     let tests = load_tests();
     let names = |name: &str| {
         let test = tests.iter().find(|test| test.name == name);

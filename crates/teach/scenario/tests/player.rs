@@ -17,7 +17,7 @@ use types::{
 
 /// Real time between two frames, in microseconds.
 const FRAME_US: u64 = 16_667;
-/// Frame limit for a single step (two minutes).
+/// Maximum number of frames to wait for a single step (two minutes of real time).
 const MAX_FRAMES: usize = 7_200;
 
 /// A headless stand-in for the page: a cluster and a lesson player.
@@ -124,8 +124,8 @@ impl Page {
         }
     }
 
-    /// Performs an action and notifies the player. The player treats a small `id` as an action by
-    /// the reader.
+    /// Performs an action and notifies the player. The player attributes the action to the reader
+    /// if `id` is outside its own range of request IDs.
     fn act(&mut self, id: RequestId, action: Action) {
         let result = self.run.sim_mut().act(action);
         self.on_message(&FromConductor::Acted { id, result });
@@ -336,7 +336,7 @@ fn skipping_step_cancels_pending_actions() {
 }
 
 #[test]
-fn skipped_step_is_applied_despite_reader_action() {
+fn skip_runs_step_even_after_reader_action() {
     let mut page = Page::open("partition", 0);
     page.wait_for_step(0);
     page.press(Press::Next);
@@ -382,7 +382,7 @@ fn failing_script_is_reported_and_can_be_retried() {
 }
 
 #[test]
-fn prediction_is_shown_for_two_more_steps() {
+fn answer_stays_visible_for_two_steps_after_question() {
     let mut page = Page::open("three-of-five", 2);
     page.wait_for_step(2);
     page.press(Press::Answer(1));

@@ -74,8 +74,8 @@ fn visible_numbers(frame: &Frame) -> BTreeSet<u64> {
     frame.stores.iter().flat_map(store_numbers).collect()
 }
 
-/// Returns the terms and indexes that a step's text mentions but that are visible at neither the
-/// start nor the end of the step.
+/// Finds the Raft terms and log indexes that a step's text mentions but that the reader cannot see
+/// at either the start or the end of that step.
 fn find_invisible_numbers(
     scenario: &Scenario,
     snapshots: &[(Section, BTreeSet<u64>)],

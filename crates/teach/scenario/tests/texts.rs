@@ -11,7 +11,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
 
-/// Banned words: praise, and judgments of difficulty.
+/// Words that lesson texts must not use, because they praise the reader or judge how difficult
+/// something is.
 const BANNED_WORDS: [&str; 9] = [
     "simply",
     "just",
@@ -43,7 +44,8 @@ fn load_lessons() -> Vec<(String, Scenario)> {
     names.map(read).collect()
 }
 
-/// Returns the first style problem in `text`, given limits on English words and Chinese characters.
+/// Returns the first style problem in `text`. `words` is the maximum number of English words, and
+/// `characters` is the maximum number of Chinese characters.
 fn find_style_problem(text: &Text, words: usize, characters: usize) -> Option<String> {
     let (en, zh) = (&text.en, &text.zh);
     let lower = format!("{en} {zh}").to_lowercase();
@@ -105,7 +107,8 @@ fn course_test_texts_follow_style_rules() {
         let tests = scenario::course::parse_tests(file, &read_scenario_file(file));
         for test in tests.unwrap_or_else(|error| panic!("{error}")) {
             let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
-            // `checks` has a higher limit because each fault adds a sentence to it.
+            // The `checks` text has a higher length limit, because it contains one sentence per
+            // injected fault.
             let texts = steps.chain([(&test.checks, (70, 150))]);
             let found = texts.filter_map(|(text, (words, characters))| {
                 let problem = find_style_problem(text, words, characters)?;

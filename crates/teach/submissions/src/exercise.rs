@@ -26,7 +26,7 @@ const DISPLAY_ATTRIBUTES: [&str; 21] = [
     "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
 ];
 /// Name prefixes of attributes that affect neither the run nor its result.
-const DISPLAY_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
+const DISPLAY_ATTRIBUTE_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
 /// An error that prevents submissions from being checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
@@ -58,7 +58,8 @@ pub enum ExerciseError {
 pub struct Exercise {
     /// The source text of the goal.
     pub goal_text: String,
-    /// The value of `allow`, or `None` if everything is allowed.
+    /// The source text of the `allow` list of permitted actions, or `None` if everything is
+    /// allowed.
     pub allow_text: Option<String>,
     pub(crate) goal: Goal,
     pub(crate) allowed: Option<Vec<Permission>>,
@@ -66,7 +67,7 @@ pub struct Exercise {
     pub(crate) host: Host,
     /// The cluster before the exercise's setup.
     pub(crate) saved: SavedCluster,
-    /// The actions and single steps recorded during the exercise's setup.
+    /// The actions and single-step commands recorded during the exercise's setup.
     pub(crate) prepared: Vec<RecordedInput>,
     /// The script that keeps running until the student acts.
     pub(crate) sequel: Option<Script>,
@@ -134,7 +135,8 @@ impl Exercise {
     }
 }
 
-/// Returns whether the input came from a user or a script rather than from the host.
+/// Returns whether the input is an action or a single-step command. These come from a user or a
+/// script, whereas all other inputs come from the host that runs the stores.
 pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
     matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
 }
@@ -171,7 +173,7 @@ impl Embed {
                 "disks" if value == "real" => return Err(ExerciseError::RealDisks),
                 "disks" => {}
                 name if DISPLAY_ATTRIBUTES.contains(&name) => {}
-                name if DISPLAY_PREFIXES
+                name if DISPLAY_ATTRIBUTE_PREFIXES
                     .iter()
                     .any(|prefix| name.starts_with(prefix))
                     && SettingSpec::by_name(name).is_err() => {}

@@ -19,10 +19,10 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    /// Starts the stores of a conductor that has not run yet.
+    /// Creates a host for a newly created `conductor` and starts its stores.
     pub(crate) fn start(mut conductor: Conductor) -> Self {
         conductor.enable_invariant_checks();
-        conductor.record_ui_client();
+        conductor.enable_ui_client_history();
         Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
     }
 
@@ -75,13 +75,14 @@ impl Host {
         self.stores.open_disk(store).cycle()
     }
 
-    /// Delivers all responses of the open round to the conductor.
+    /// Ends the current round of events by delivering all pending store responses to the conductor.
     pub(crate) fn close_round(&mut self) {
         self.stores.close_round(&mut self.conductor);
     }
 
-    /// Delivers one store's response to the conductor, if the open round is waiting for it.
+    /// Delivers one store's response to the conductor, if the current round of events is waiting
+    /// for it.
     pub(crate) fn deliver_response(&mut self, store: StoreId) {
-        self.stores.deliver_from(&mut self.conductor, store);
+        self.stores.deliver_report_from(&mut self.conductor, store);
     }
 }

@@ -1,9 +1,10 @@
 //! Checks the links that students submit (`docs/guide/submissions.md`).
 //!
-//! Links are untrusted. The check uses only their actions, single steps and timing. It replays
-//! them on the instructor's own [`Exercise`], and checks the goal and `allow` there.
+//! Links are untrusted, so the checker reads only their actions, single-step commands and timing.
+//! It replays these on the instructor's own [`Exercise`] and verifies that they are allowed and
+//! reach the goal.
 //!
-//! * [`read_list`] finds names and links in a pasted table.
+//! * [`parse_submission_list`] finds names and links in a pasted table.
 //! * [`Exercise::check`] gives the [`Outcome`] of one link.
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
@@ -19,7 +20,7 @@ mod play;
 pub mod report;
 
 pub use exercise::{Exercise, ExerciseError};
-pub use list::{Submission, read_list};
+pub use list::{Submission, parse_submission_list};
 pub use outcome::{Ending, Outcome, Played, Refusal, Unchecked};
 
 /// Timeout for checking one link, in real seconds.

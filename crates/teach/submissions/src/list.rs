@@ -6,14 +6,14 @@ use serde::{Deserialize, Serialize};
 /// Maximum length of a student's name, in characters. Longer names are truncated.
 const MAX_NAME_CHARS: usize = 80;
 const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
-/// A first line without a link is a header row if it contains one of these words.
+/// The first line is treated as a header row if it contains one of these words and no link.
 const HEADER_KEYWORDS: [&str; 4] = ["link", "links", "url", "链接"];
 
 /// A student's submission, parsed from one line of the pasted list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Submission {
-    /// The student's name: the cells before the link or, if the link comes first, the cells after
-    /// it. The name may be empty.
+    /// The student's name, which may be empty. It is taken from the cells before the link, or from
+    /// the cells after it if the link comes first.
     pub name: String,
     /// The distinct recorded runs in the line, each as a URL fragment (`#run=…`). The rest of each
     /// URL is discarded, because it is untrusted and could point to any site.
@@ -23,7 +23,7 @@ pub struct Submission {
 /// Reads one submission per line. Blank lines are kept, except at the end, so that the rows line up
 /// with the spreadsheet that the list came from.
 #[must_use]
-pub fn read_list(text: &str) -> Vec<Submission> {
+pub fn parse_submission_list(text: &str) -> Vec<Submission> {
     let text = text.trim_start_matches('\u{feff}').trim_end();
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = text.as_str();
@@ -66,7 +66,8 @@ fn is_cell_delimiter(ch: char) -> bool {
     ch == '\n' || CELL_SEPARATORS.contains(&ch)
 }
 
-/// Returns the first cell and the rest, or `None` unless the whole cell is quoted.
+/// Splits `text` into the contents of its first cell and the remaining text. Returns `None` if that
+/// cell is not entirely enclosed in quotes.
 fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
     let mut rest = text.strip_prefix('"')?;
     let mut cell = String::new();

@@ -2,7 +2,7 @@
 
 use types::{id::StoreId, permission::Permission, raft::Term, time::VirtualTime};
 
-/// The result for one link.
+/// The result of checking one submitted link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
     /// The link contains a valid run of the exercise.
@@ -13,7 +13,8 @@ pub enum Outcome {
     Unchecked(Unchecked),
 }
 
-/// A run of the exercise, up to the point where its result is decided.
+/// A summary of a student's valid run, up to the point where the goal was reached or violated, or
+/// else to the end of the run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Played {
     pub ending: Ending,
@@ -68,12 +69,13 @@ pub enum Refusal {
 pub enum Unchecked {
     NoLink,
     SeveralLinks,
-    /// The run cannot be decoded. Contains its length in characters.
+    /// The recording in the link cannot be decoded. The value is its encoded length in characters.
     Damaged(usize),
-    /// The run was recorded with a different engine version, which this variant contains.
+    /// The run was recorded with a different version of the simulation engine. The value is that
+    /// version.
     OtherEngine(u32),
     /// The run has too many events or actions, or the check timed out.
     TooLong,
-    /// The engine panicked or ran out of memory.
+    /// The simulation engine panicked or ran out of memory.
     Failed,
 }

@@ -28,7 +28,7 @@ use crate::{
 /// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
 /// hour to produce this many events.
 const MAX_EVENTS: u64 = 2_000_000;
-/// Maximum number of actions and single steps in a run.
+/// Maximum number of recorded inputs, such as actions and single-step commands, in a run.
 const MAX_INPUTS: usize = 20_000;
 /// Maximum decompressed size of a link's recording. A larger recording is treated as corrupt.
 const MAX_UNPACKED_BYTES: usize = 1 << 20;
@@ -155,24 +155,27 @@ fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
     }
 }
 
-/// The state of a link being replayed.
+/// The state of a submitted run while it is being replayed.
 struct Player<'a> {
     allowed: Option<&'a [Permission]>,
     host: Host,
     goal: Goal,
     /// The rest of the exercise's script, or `None` once the student has acted.
     sequel: Option<Script>,
-    /// The student's actions until the goal is reached or violated, each with its scenario line.
+    /// The actions that the student performed before the goal was reached or violated, each with
+    /// its scenario line.
     actions: Vec<(RecordedInput, String)>,
     decided: Option<Played>,
-    /// The next time at which a duration in the goal or the remaining script elapses.
+    /// The next time at which the goal and the remaining script must be evaluated even if no event
+    /// occurs, because a duration that one of them waits for elapses.
     next_wakeup: Option<VirtualTime>,
     is_overdue: &'a dyn Fn() -> bool,
     iterations: u32,
 }
 
 impl Player<'_> {
-    /// Replays `first`, the first of `inputs`. Returns the number of inputs consumed.
+    /// Replays the next recorded input, `first`, which must be `inputs[0]`. Returns the number of
+    /// inputs consumed, which can exceed one if a scripted instruction has several actions.
     fn replay_input(
         &mut self,
         first: &RecordedInput,
@@ -201,9 +204,9 @@ impl Player<'_> {
                     return Err(REPLAY_MISMATCH);
                 }
             }
-            // Older embeds could crash a store in the middle of a round, so preserve the recorded
-            // order of this response and the crash.
-            ExternalInput::OutputReceived(store) if !self.is_past(first.at) => {
+            // Older versions of the embed could crash a store in the middle of a round, so preserve
+            // the recorded order of this response and the crash.
+            ExternalInput::OutputReceived(store) if !self.has_advanced_past(first.at) => {
                 self.run_to(first.at)?;
                 self.host.deliver_response(*store);
             }
@@ -214,13 +217,13 @@ impl Player<'_> {
     }
 
     /// Delivers the store's pending response before its disk is filled, if the recording requires
-    /// that order. Older embeds could fill a disk in the middle of a round without recording
-    /// whether the store's write in that round was already persisted. Both orders are valid, and
-    /// they differ only in what the store loads at its next start, so the order is inferred from
-    /// the recorded load.
+    /// that order. Older versions of the embed could fill a disk in the middle of a round without
+    /// recording whether the store's write in that round was already persisted. Both orders are
+    /// valid, and they differ only in what the store loads at its next start, so the order is
+    /// inferred from the recorded load.
     fn deliver_response_before_disk_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
-        // Delivering the only pending response would have closed the round before the disk was
-        // filled.
+        // If this is the only pending response, it cannot have preceded the disk fill, because
+        // delivering it would have ended the round.
         if self.host.conductor.pending_outputs().len() < 2 {
             return;
         }
@@ -239,7 +242,7 @@ impl Player<'_> {
     /// actions and the number of inputs consumed. The actions may have been recorded late, because
     /// the script pauses while the student single-steps.
     fn match_scripted_actions(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
-        let mut sequel = self.sequel.take().filter(Script::is_at_action)?;
+        let mut sequel = self.sequel.take().filter(Script::is_at_instruction)?;
         let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
             return None;
         };
@@ -282,7 +285,7 @@ impl Player<'_> {
         self.host.act(action).map_err(|_| REPLAY_MISMATCH)
     }
 
-    fn is_past(&self, at: Position) -> bool {
+    fn has_advanced_past(&self, at: Position) -> bool {
         let conductor = &self.host.conductor;
         (conductor.event().seq, !conductor.is_round_open()) > (at.seq, at.closed)
     }
@@ -296,7 +299,7 @@ impl Player<'_> {
             }
             let conductor = &self.host.conductor;
             let (now, is_open) = (conductor.now(), conductor.is_round_open());
-            if self.is_past(at) || now > at.now {
+            if self.has_advanced_past(at) || now > at.now {
                 return Err(REPLAY_MISMATCH);
             }
             if (conductor.event().seq, !is_open, now) == (at.seq, at.closed, at.now) {
@@ -314,8 +317,8 @@ impl Player<'_> {
         }
     }
 
-    /// Evaluates the goal and the remaining script against the current frame, unless a round is
-    /// open.
+    /// Evaluates the goal and the remaining script against the current frame, unless a round of
+    /// events is still in progress.
     fn evaluate(&mut self) {
         if self.host.conductor.is_round_open() {
             return;

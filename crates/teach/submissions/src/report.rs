@@ -1,5 +1,5 @@
-//! Translates outcomes into rows, and rows into a report. The texts are in
-//! `www/locales/submissions.*.ftl`.
+//! Formats the outcomes of checked submissions as localized table rows, and builds a report from
+//! them. The texts are in `www/locales/submissions.*.ftl`.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub fn load_locale(lang: Lang) -> Locale {
     Locale::parse(lang, texts)
 }
 
-/// The row of a submission that has not been checked yet.
+/// Builds the report row for a submission that has not been checked yet.
 #[must_use]
 pub fn pending_row(submission: &Submission, locale: &Locale) -> Row {
     Row {
@@ -232,7 +232,8 @@ fn join_sentences(head: String, tail: String, locale: &Locale) -> String {
     locale.tr("submissions-join-sentences", args)
 }
 
-/// Marks all rows that share a fingerprint, because the list does not show who copied from whom.
+/// Marks rows with the same fingerprint as duplicates. Every such row is marked, including the
+/// first, because the checker cannot determine which one is the original.
 fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
     let mut groups: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     for (index, row) in rows.iter().enumerate() {

@@ -8,12 +8,13 @@ use cluster::{
 use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    link::fragment,
+    link::encode_fragment,
     submissions::{File, Report, Status, Task},
 };
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, read_list, report,
+    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, parse_submission_list,
+    report,
 };
 use types::{action::Action, id::StoreId, io::Stop, permission::Permission, time::VirtualTime};
 
@@ -65,7 +66,7 @@ fn student_run(file: &str, lines: &[&str]) -> Run {
     run
 }
 
-fn record(file: &str, lines: &[&str]) -> Recording {
+fn record_student_run(file: &str, lines: &[&str]) -> Recording {
     student_run(file, lines)
         .recording()
         .expect("failed to record")
@@ -74,7 +75,7 @@ fn record(file: &str, lines: &[&str]) -> Recording {
 fn submission(name: &str, recording: &Recording) -> Submission {
     Submission {
         name: name.to_owned(),
-        runs: vec![fragment(&recording.encode_link())],
+        runs: vec![encode_fragment(&recording.encode_link())],
     }
 }
 
@@ -83,7 +84,7 @@ fn check(task: &Task, recording: &Recording) -> Outcome {
     exercise.check(&submission("Ada", recording), &|| false)
 }
 
-fn check_exercise(recording: &Recording) -> Outcome {
+fn check_against_default_exercise(recording: &Recording) -> Outcome {
     check(&file_task(EXERCISE, ""), recording)
 }
 
@@ -109,19 +110,26 @@ fn expect_forbidden(outcome: Outcome) -> (String, Permission) {
 fn solution_is_accepted_when_goal_is_first_reached() {
     let mut run = student_run(EXERCISE, &SOLUTION);
     let at = run.frame().now;
-    let first = expect_played(check_exercise(&run.recording().expect("failed to record")));
+    let first = expect_played(check_against_default_exercise(
+        &run.recording().expect("failed to record"),
+    ));
     assert_eq!((&first.ending, first.at), (&Ending::Reached, at));
     assert_eq!(first.actions, ["partition S1 | S2 S3"]);
     execute_lines(&mut run, &["run 1 s", "heal", "run 1 s"]);
     assert_eq!(
-        expect_played(check_exercise(&run.recording().expect("failed to record"))),
+        expect_played(check_against_default_exercise(
+            &run.recording().expect("failed to record")
+        )),
         first
     );
 }
 
 #[test]
 fn failed_run_reports_unmet_or_violated_conditions() {
-    let idle = expect_played(check_exercise(&record(EXERCISE, &["put a = 1", "run 2 s"])));
+    let idle = expect_played(check_against_default_exercise(&record_student_run(
+        EXERCISE,
+        &["put a = 1", "run 2 s"],
+    )));
     let missing = vec!["leads(S2) or leads(S3)".to_owned()];
     assert_eq!(idle.ending, Ending::Unmet(missing));
     assert_eq!(idle.leaders[0].0, StoreId::new(1));
@@ -129,7 +137,7 @@ fn failed_run_reports_unmet_or_violated_conditions() {
     lenient.allow = "crash restart".to_owned();
     // No virtual time passes while S1 is down.
     let lines = ["crash S1", "restart S1", "leads(S2|S3)"];
-    let broke = expect_played(check(&lenient, &record(EXERCISE, &lines)));
+    let broke = expect_played(check(&lenient, &record_student_run(EXERCISE, &lines)));
     assert_eq!(broke.ending, Ending::Violated(vec!["up(S1)".to_owned()]));
     assert_eq!(broke.actions, ["crash S1"]);
 }
@@ -161,18 +169,19 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
         playback
             .seek(replay::Goal::Time(at))
             .expect("invalid position");
-        let result = expect_played(check_exercise(
+        let result = expect_played(check_against_default_exercise(
             &playback.excerpt().expect("invalid position"),
         ));
         assert_eq!(result.ending == Ending::Reached, at >= reached, "{at}");
     }
     let early = replay::Goal::Time(VirtualTime::new(50_000));
     playback.seek(early).expect("invalid position");
-    let early = check_exercise(&playback.excerpt().expect("invalid position"));
+    let early = check_against_default_exercise(&playback.excerpt().expect("invalid position"));
     assert_eq!(early, Outcome::Refused(Refusal::EndsEarly));
 }
 
-/// Older embeds could record an action between two store responses of the same round.
+/// Older versions of the embed could record an action between two store responses of the same
+/// round.
 #[test]
 fn mid_round_crash_is_accepted_before_or_after_response() {
     const FILE: &str = "settings = { stores = 3 }";
@@ -184,7 +193,7 @@ fn mid_round_crash_is_accepted_before_or_after_response() {
     ]
     .map(|inputs| {
         // The recording ends in the round in which all stores start.
-        let mut recording = record(FILE, &["up(S1 S2 S3)"]);
+        let mut recording = record_student_run(FILE, &["up(S1 S2 S3)"]);
         let segment = &mut recording.segments[0];
         let (seq, now, closed) = (segment.end.seq, segment.end.now, false);
         let at = Position { seq, closed, now };
@@ -201,9 +210,10 @@ fn mid_round_crash_is_accepted_before_or_after_response() {
     assert_ne!(hashes[0], hashes[1]);
 }
 
-/// Records a run that fills S1's disk after `answers` store responses of the first round, in which
-/// every store writes. S1 then restarts from that disk.
-fn record_fill_mid_round(file: &str, answers: usize) -> Recording {
+/// Records a run in which S1's disk fills up during the first round of events, when every store has
+/// a write pending. `answers` is the number of store responses delivered before the disk fills. S1
+/// then crashes and restarts from that disk.
+fn record_mid_round_disk_fill(file: &str, answers: usize) -> Recording {
     let scenario = Scenario::read("file", file).expect("invalid scenario");
     let settings = scenario
         .settings(&Changes::new())
@@ -239,7 +249,7 @@ fn record_fill_mid_round(file: &str, answers: usize) -> Recording {
 fn mid_round_disk_fill_is_accepted_before_or_after_write() {
     const FILE: &str = "settings = { stores = 3 }";
     let hashes = [0, 1].map(|answers| {
-        let link = record_fill_mid_round(FILE, answers);
+        let link = record_mid_round_disk_fill(FILE, answers);
         expect_played(check(&file_task(FILE, "regions = 99"), &link));
         link.segments[0].end.run_hash
     });
@@ -249,8 +259,9 @@ fn mid_round_disk_fill_is_accepted_before_or_after_write() {
 #[test]
 fn forged_write_to_full_disk_is_rejected() {
     const FILE: &str = "settings = { stores = 3 }";
-    // The write survives in this run. Claim that the disk was already full before the round.
-    let mut forged = record_fill_mid_round(FILE, 1);
+    // S1's write is persisted in this run. Forge the recording to claim that the disk was already
+    // full before that write.
+    let mut forged = record_mid_round_disk_fill(FILE, 1);
     let inputs = &mut forged.segments[0].inputs;
     let is_action = |it: &RecordedInput| matches!(it.input, ExternalInput::Act(_));
     let fill = inputs
@@ -267,7 +278,7 @@ fn forged_write_to_full_disk_is_rejected() {
 #[test]
 fn scripted_actions_are_not_attributed_to_student() {
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
-    let result = expect_played(check_exercise(&record(
+    let result = expect_played(check_against_default_exercise(&record_student_run(
         EXERCISE,
         &[&after[..], &SOLUTION].concat(),
     )));
@@ -275,40 +286,51 @@ fn scripted_actions_are_not_attributed_to_student() {
     let pause = ("pause S3".to_owned(), Permission::Pause);
     let early = ["run 300 ms", "pause S3"];
     assert_eq!(
-        expect_forbidden(check_exercise(&record(EXERCISE, &early))),
+        expect_forbidden(check_against_default_exercise(&record_student_run(
+            EXERCISE, &early
+        ))),
         pause
     );
     let after_own_action = ["put a = 1", "run 300.001 ms", "pause S3"];
     assert_eq!(
-        expect_forbidden(check_exercise(&record(EXERCISE, &after_own_action))),
+        expect_forbidden(check_against_default_exercise(&record_student_run(
+            EXERCISE,
+            &after_own_action
+        ))),
         pause
     );
     let short = ["run 300.001 ms", "pause S3", "run 29 ms", "resume S3"];
     assert_eq!(
-        expect_forbidden(check_exercise(&record(EXERCISE, &short))).0,
+        expect_forbidden(check_against_default_exercise(&record_student_run(
+            EXERCISE, &short
+        )))
+        .0,
         "resume S3"
     );
     let other = ["run 300.001 ms", "pause S2"];
     assert_eq!(
-        expect_forbidden(check_exercise(&record(EXERCISE, &other))).0,
+        expect_forbidden(check_against_default_exercise(&record_student_run(
+            EXERCISE, &other
+        )))
+        .0,
         "pause S2"
     );
 }
 
 #[test]
-fn exercise_can_start_from_time_settings_or_link() {
+fn exercise_can_start_from_timestamp_or_settings_or_link() {
     let mut later = file_task(&EXERCISE.replace("for 20 ms: leads(S1)", "run 20 ms"), "");
     later.embed = "at=0.6".to_owned();
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
     let lines = [&after[..], &["run 300 ms"], &SOLUTION].concat();
     assert_eq!(
-        expect_played(check(&later, &record(EXERCISE, &lines)))
+        expect_played(check(&later, &record_student_run(EXERCISE, &lines)))
             .actions
             .len(),
         1
     );
     assert_eq!(
-        check(&later, &record(EXERCISE, &SOLUTION)),
+        check(&later, &record_student_run(EXERCISE, &SOLUTION)),
         REFUSED_OTHER_START
     );
 
@@ -317,18 +339,18 @@ fn exercise_can_start_from_time_settings_or_link() {
         <raft-playground id=a stores="3" election-ticks='12' paused goal="leaders &gt;= 1" />"#,
     );
     let file = r#"settings = { stores = 3, election_ticks = 12, scheduler = "on" }"#;
-    let result = expect_played(check(&plain, &record(file, &["leaders = 1"])));
+    let result = expect_played(check(&plain, &record_student_run(file, &["leaders = 1"])));
     assert_eq!(result.ending, Ending::Reached);
 
-    let start = &submission("", &record(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
+    let start = &submission("", &record_student_run(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
     let linked = embed_task(&format!(
         "link='https://a.b/{start}' goal=up(S2) allow=restart"
     ));
     let lines = ["crash S2", "run 1 s", "restart S2", "up(S2)"];
-    let result = expect_played(check(&linked, &record(EXERCISE, &lines)));
+    let result = expect_played(check(&linked, &record_student_run(EXERCISE, &lines)));
     assert_eq!((result.ending, result.actions.len()), (Ending::Reached, 1));
     assert_eq!(
-        check(&linked, &record(EXERCISE, &["run 2 s"])),
+        check(&linked, &record_student_run(EXERCISE, &["run 2 s"])),
         REFUSED_OTHER_START
     );
 }
@@ -341,14 +363,16 @@ fn forbidden_action_is_rejected_even_after_goal() {
         ("inject longer_log_wins into S2", Permission::Bugs),
     ] {
         let lines = [&SOLUTION[..], &[line]].concat();
-        let found = expect_forbidden(check_exercise(&record(EXERCISE, &lines)));
+        let found = expect_forbidden(check_against_default_exercise(&record_student_run(
+            EXERCISE, &lines,
+        )));
         assert_eq!(found, (line.to_owned(), permission));
     }
 }
 
 #[test]
 fn different_initial_state_is_rejected() {
-    let seed = check_exercise(&record(
+    let seed = check_against_default_exercise(&record_student_run(
         &EXERCISE.replace("seed = 7", "seed = 8"),
         &SOLUTION,
     ));
@@ -368,21 +392,30 @@ fn different_initial_state_is_rejected() {
     ] {
         let file = EXERCISE.replace(honest, forged);
         assert_eq!(
-            check_exercise(&record(&file, &["run 1 s"])),
+            check_against_default_exercise(&record_student_run(&file, &["run 1 s"])),
             REFUSED_OTHER_START,
             "{forged}"
         );
     }
-    let mut with_bug = record(EXERCISE, &SOLUTION);
+    let mut with_bug = record_student_run(EXERCISE, &SOLUTION);
     with_bug.segments[0].saved.stores[1].rules = Some("longer_log_wins".to_owned());
-    assert_eq!(check_exercise(&with_bug), REFUSED_OTHER_START);
+    assert_eq!(
+        check_against_default_exercise(&with_bug),
+        REFUSED_OTHER_START
+    );
     let mut run = student_run(EXERCISE, &[]);
     run.sim_mut().reload();
     execute_lines(&mut run, &["leaders = 1"]);
     let mut reloaded = run.recording().expect("failed to record");
-    assert_eq!(check_exercise(&reloaded), REFUSED_OTHER_START);
+    assert_eq!(
+        check_against_default_exercise(&reloaded),
+        REFUSED_OTHER_START
+    );
     reloaded.segments.remove(0);
-    assert_eq!(check_exercise(&reloaded), REFUSED_OTHER_START);
+    assert_eq!(
+        check_against_default_exercise(&reloaded),
+        REFUSED_OTHER_START
+    );
 }
 
 /// Each forged recording replays without an error and appears to reach the goal.
@@ -394,9 +427,9 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
     execute_lines(&mut run, &["leads(S2|S3)"]);
     let late = run.recording().expect("failed to record");
     replays(&late);
-    assert_eq!(check_exercise(&late), REFUSED_OTHER_RUN);
+    assert_eq!(check_against_default_exercise(&late), REFUSED_OTHER_RUN);
 
-    let mut jumps = record(EXERCISE, &SOLUTION[..2]);
+    let mut jumps = record_student_run(EXERCISE, &SOLUTION[..2]);
     jumps.segments[0].end.now = VirtualTime::new(9_000_000);
     replays(&jumps);
     assert_eq!(
@@ -404,7 +437,7 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
         REFUSED_OTHER_RUN
     );
 
-    let mut died = record(EXERCISE, &SOLUTION[..2]);
+    let mut died = record_student_run(EXERCISE, &SOLUTION[..2]);
     let at = died.segments[0]
         .inputs
         .last()
@@ -421,9 +454,9 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
 #[test]
 fn forged_end_and_oversized_run_are_rejected() {
     let forged = |forge: fn(&mut cluster::Segment)| {
-        let mut recording = record(EXERCISE, &SOLUTION);
+        let mut recording = record_student_run(EXERCISE, &SOLUTION);
         forge(&mut recording.segments[0]);
-        check_exercise(&recording)
+        check_against_default_exercise(&recording)
     };
     assert_eq!(forged(|it| it.end.run_hash ^= 1), REFUSED_OTHER_RUN);
     assert_eq!(forged(|it| it.end.seq += 50), REFUSED_OTHER_RUN);
@@ -442,18 +475,20 @@ fn forged_end_and_oversized_run_are_rejected() {
     let newer = Outcome::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
     assert_eq!(forged(|it| it.engine_version += 1), newer);
     let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
-    let long = submission("", &record(EXERCISE, &["run 10 s"]));
+    let long = submission("", &record_student_run(EXERCISE, &["run 10 s"]));
     assert_eq!(exercise.check(&long, &|| true), too_long);
 }
 
 #[test]
-fn engine_version_is_reported_for_unknown_format() {
-    let mut recording = record(EXERCISE, &[]);
+fn engine_version_mismatch_is_reported_despite_unknown_format() {
+    let mut recording = record_student_run(EXERCISE, &[]);
     recording.segments[0].engine_version = 300;
     let mut bytes = recording.encode();
     bytes[4] += 1;
     let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
-    let outcome = exercise.check(&read_list(&fragment(&bytes))[0], &|| false);
+    let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| {
+        false
+    });
     assert_eq!(outcome, Outcome::Unchecked(Unchecked::OtherEngine(300)));
 }
 
@@ -486,7 +521,7 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
         \"Doe, \"\"Jo\"\"\";https://a.b/#run=BB;late\n\n\
         Li\t李\tjavascript:alert(1)#run=CC\nhttps://a.b/#run=DD Bob\n\
         Eve,\"#run=EE\nAda,#run=FF\"\n\"Max: https://a.b/\n\n";
-    let list = read_list(list);
+    let list = parse_submission_list(list);
     let found: Vec<(&str, String)> = list
         .iter()
         .map(|it| (&*it.name, it.runs.concat()))
@@ -505,10 +540,14 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
 
 #[test]
 fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
-    let solved = submission("", &record(EXERCISE, &SOLUTION)).runs.remove(0);
+    let solved = submission("", &record_student_run(EXERCISE, &SOLUTION))
+        .runs
+        .remove(0);
     let longer = [&SOLUTION[..], &["run 1 s", "heal"]].concat();
-    let copied = submission("", &record(EXERCISE, &longer)).runs.remove(0);
-    let idle = submission("", &record(EXERCISE, &["run 1 s"]))
+    let copied = submission("", &record_student_run(EXERCISE, &longer))
+        .runs
+        .remove(0);
+    let idle = submission("", &record_student_run(EXERCISE, &["run 1 s"]))
         .runs
         .remove(0);
     let cut = &solved[..55];
@@ -517,7 +556,7 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
     let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
     let locale = report::load_locale(Lang::En);
     let row = |one: &Submission| report::result_row(one, &exercise.check(one, &|| false), &locale);
-    let rows = read_list(&list).iter().map(row).collect();
+    let rows = parse_submission_list(&list).iter().map(row).collect();
     let Report {
         summary,
         rows,

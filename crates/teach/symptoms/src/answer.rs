@@ -1,11 +1,11 @@
-//! The messages between the page and the finder's worker.
+//! The messages between the page and the symptom finder's web worker.
 
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
 
 use crate::demo::Demo;
 
-/// A course or library with its own catalog.
+/// A course or Raft library that has its own catalog of symptoms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Course {
     /// PingCAP's TinyKV.
@@ -50,16 +50,18 @@ pub struct Question {
     pub lang: Lang,
     /// Pasted output, words to look up, or the name of an injected bug.
     pub text: String,
-    /// The selected course, or `None` to use the course that `text` identifies.
+    /// The selected course, or `None` to infer the course from `text`.
     pub course: Option<Course>,
-    /// The selected test, or `None` to use the test that `text` names. Empty selects all tests.
+    /// The selected test, or `None` to infer the test from `text`. An empty string selects all
+    /// tests.
     pub test: Option<String>,
 }
 
 /// The worker's response.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Answer {
-    /// The number of the question. Zero means that the worker is ready for the first one.
+    /// The [`Question::number`] that this answer responds to. The worker sends an answer with
+    /// number zero at startup to signal that it is ready.
     pub number: u32,
     /// The course that `found` and `tests` belong to, or `None` if the user has to select one.
     pub course: Option<Course>,
@@ -69,13 +71,14 @@ pub struct Answer {
     pub outcome: Outcome,
     /// Matched symptoms or catalog entries.
     pub found: Vec<Found>,
-    /// The tests that the catalog can be filtered by. Empty unless `found` is the catalog.
+    /// The tests that the catalog can be filtered by. Empty unless `found` lists the catalog
+    /// instead of search results.
     pub tests: Vec<TestGroup>,
     /// The test that the catalog is filtered by, or empty for all tests.
     pub test: String,
 }
 
-/// The result of a lookup, from worst to best.
+/// How well a query matched a catalog. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
 pub enum Outcome {
     /// The text is empty. The answer lists the catalog.
@@ -98,18 +101,19 @@ pub struct TestGroup {
     pub tests: Vec<String>,
 }
 
-/// A symptom and its checklist.
+/// A symptom in an [`Answer`], with the checklist of its possible causes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
     /// The stable name of the symptom.
     pub id: String,
-    /// The matched line or a sample of it. Empty for symptoms without an error line.
+    /// The error line from the user's text, or a sample line from the catalog. Empty for symptoms
+    /// without an error line.
     pub line: Vec<Piece>,
     /// Whether `line` comes from the user's text.
     pub is_pasted: bool,
     /// The file that prints the line, or empty if unknown.
     pub seen_in: String,
-    /// What the line means.
+    /// An explanation of the symptom.
     pub meaning: String,
     /// A diagnostic question that distinguishes the causes. Each [`Cause::sign`] is a possible
     /// answer. May be empty.
@@ -121,7 +125,8 @@ pub struct Found {
 /// A segment of an error line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Piece {
-    /// Whether this is a variable part, such as an index or a key.
+    /// Whether this segment is highlighted because it is a variable part of the line, such as a log
+    /// index or a key.
     pub is_marked: bool,
     pub text: String,
 }
@@ -154,8 +159,9 @@ pub struct Cause {
 /// A line of code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CodeLine {
-    /// `+` for a line to add, `-` for one to remove, a space for the others.
+    /// The diff marker: `+` for an added line, `-` for a removed line, or a space for a context
+    /// line.
     pub mark: char,
-    /// The text of the line, without the mark.
+    /// The text of the line, without the diff marker.
     pub text: String,
 }

@@ -28,7 +28,8 @@ const CAUSES: [&str; 6] = [
     include_str!("../data/causes-normal.txt"),
 ];
 
-/// Markers of a line that ends a test. Other lines may be harmless log output.
+/// Substrings that identify an output line as a fatal error or test failure. Other lines may be
+/// harmless log output.
 const FATAL_MARKERS: [&str; 3] = ["panic", "fatal", "_test.go:"];
 
 #[derive(Debug)]
@@ -36,14 +37,15 @@ pub(crate) struct Catalog {
     pub(crate) course: Course,
     pub(crate) symptoms: Vec<Symptom>,
     groups: Vec<Entry>,
-    /// Every test, by its name in each edition of the course.
+    /// All tests, keyed by name. A test appears once for each name that it has had in an edition of
+    /// the course.
     tests: BTreeMap<String, Test>,
 }
 
 #[derive(Debug)]
 pub(crate) struct Test {
     group: &'static str,
-    /// The name in the oldest edition of the course.
+    /// The test's name in the oldest edition of the course.
     pub(crate) name: String,
 }
 
@@ -115,14 +117,15 @@ impl Catalog {
         })
     }
 
-    /// The symptoms whose error line is in the text, at most one per line. They are ordered by
-    /// rank, then fatal lines first, then by position.
+    /// Finds the symptoms whose error line appears in `input`, at most one per line. They are
+    /// sorted by rank. Within a rank, fatal lines come first, and ties keep their order in the
+    /// input.
     pub(crate) fn find_matches(&self, input: &Input) -> Vec<(&Symptom, Match)> {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
             if let Some(matched) = symptom.find(input) {
                 by_line
-                    .entry(input.line(matched.all.start))
+                    .entry(input.line_bounds(matched.all.start))
                     .or_insert((symptom, matched));
             }
         }
@@ -137,13 +140,13 @@ impl Catalog {
         matches.into_iter().map(|(_, found)| found).collect()
     }
 
-    /// The symptoms whose name, samples or description contain every word of the text.
+    /// Finds the symptoms whose name, samples or description contain every word of `input`.
     pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
         let has_words = |symptom: &&Symptom| {
             let entry = &symptom.entry;
             let texts = ["sample", "en", "zh"]
                 .into_iter()
-                .flat_map(|field| entry.all(field));
+                .flat_map(|field| entry.values(field));
             let text = texts.chain([entry.name]).collect::<Vec<_>>().join("\n");
             let text = text.to_ascii_lowercase();
             input
@@ -154,17 +157,19 @@ impl Catalog {
         self.symptoms.iter().filter(has_words).collect()
     }
 
-    pub(crate) fn test(&self, name: &str) -> Option<&Test> {
+    pub(crate) fn test_by_name(&self, name: &str) -> Option<&Test> {
         self.tests.get(name)
     }
 
-    /// The first test that Go reports as failed. After a panic there may be no such report, so this
-    /// falls back to the last test that the text names.
+    /// Finds the first test that the `go test` output in `text` reports as failed. After a panic
+    /// there may be no such report, so this falls back to the last test name in `text`.
     pub(crate) fn find_test_in(&self, text: &str) -> Option<&Test> {
         let is_separator = |char: char| !char.is_ascii_alphanumeric() && char != '_';
         match text.split_once("--- FAIL: ") {
-            Some((_, rest)) => self.test(rest.split(is_separator).next()?),
-            None => text.rsplit(is_separator).find_map(|word| self.test(word)),
+            Some((_, rest)) => self.test_by_name(rest.split(is_separator).next()?),
+            None => text
+                .rsplit(is_separator)
+                .find_map(|word| self.test_by_name(word)),
         }
     }
 
@@ -203,7 +208,7 @@ impl Symptom {
             let [name, en, zh] = [(); 3].map(|()| parts.next().unwrap_or_default());
             let cause = named(causes, "cause", name)?;
             let demo = cause
-                .all("demo")
+                .values("demo")
                 .next()
                 .map(|name| named(demos, "demo", name));
             Ok(Link {
@@ -214,13 +219,16 @@ impl Symptom {
         };
         Ok(Self {
             rank,
-            templates: entry.all("match").map(template).collect::<Result<_, _>>()?,
-            links: entry.all("cause").map(link).collect::<Result<_, _>>()?,
+            templates: entry
+                .values("match")
+                .map(template)
+                .collect::<Result<_, _>>()?,
+            links: entry.values("cause").map(link).collect::<Result<_, _>>()?,
             entry,
         })
     }
 
-    /// The first occurrence of the error line in the text.
+    /// Finds the first occurrence of this symptom's error line in `input`.
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
         let matches = self
             .templates
@@ -229,7 +237,8 @@ impl Symptom {
         matches.min_by_key(|matched| matched.all.start)
     }
 
-    /// Whether the catalog lists this symptom for a test. A symptom without `tests` applies to all.
+    /// Returns whether this symptom can occur in `test`. A symptom without a `tests` field applies
+    /// to all tests.
     pub(crate) fn applies_to(&self, test: &Test) -> bool {
         let path = format!("{}/{}", test.group, test.name);
         self.entry.get("tests").is_empty()
@@ -254,7 +263,7 @@ mod tests {
                 let name = symptom.entry.name;
                 let has_sample = !symptom.entry.get("sample").is_empty();
                 assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
-                for sample in symptom.entry.all("sample") {
+                for sample in symptom.entry.values("sample") {
                     let matches = catalog.find_matches(&Input::new(sample));
                     let names: Vec<_> = matches.iter().map(|(item, _)| item.entry.name).collect();
                     assert_eq!(names, [name], "{sample}");

@@ -28,18 +28,18 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub(crate) fn all(&self, field: &str) -> impl Iterator<Item = &'static str> {
+    pub(crate) fn values(&self, field: &str) -> impl Iterator<Item = &'static str> {
         let named = self.fields.iter().filter(move |(name, _)| *name == field);
         named.map(|(_, value)| *value)
     }
 
     /// The first value of a field, or an empty string.
     pub(crate) fn get(&self, field: &str) -> &'static str {
-        self.all(field).next().unwrap_or_default()
+        self.values(field).next().unwrap_or_default()
     }
 
     pub(crate) fn words(&self, field: &str) -> impl Iterator<Item = &'static str> {
-        self.all(field).flat_map(str::split_whitespace)
+        self.values(field).flat_map(str::split_whitespace)
     }
 
     pub(crate) const fn value_error(&self, field: &'static str, value: &'static str) -> DataError {

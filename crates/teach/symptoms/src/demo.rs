@@ -17,8 +17,8 @@ pub struct Demo {
     pub target: Target,
     /// Whether the bug is injected into every store rather than only the target.
     pub is_everywhere: bool,
-    /// Whether the bug makes a store panic. Only a live cluster survives this, because it runs each
-    /// store in a separate worker.
+    /// Whether the bug makes a store panic. Such a demo requires a live cluster, which contains the
+    /// panic by running each store in a separate worker.
     pub is_fatal: bool,
     /// The steps, in order.
     pub steps: Vec<Step>,
@@ -30,13 +30,14 @@ pub struct Demo {
     /// The ID of the store to inspect at the end, or 0 if the demo ends with an invariant
     /// violation.
     pub store: u64,
-    /// The panel or inspector tab that shows the effect, or empty if the stage shows it.
+    /// The panel or inspector tab that shows the effect, or empty if the effect is visible in the
+    /// cluster diagram.
     pub panel: String,
     /// The seed of the run. Defaults to [`DEFAULT_SEED`]. Other seeds give different schedules.
     pub seed: u64,
 }
 
-/// The default seed of a demo.
+/// The random seed for a demo that does not specify one.
 pub const DEFAULT_SEED: u64 = 1;
 
 /// The store that a demo's steps act on.
@@ -77,8 +78,8 @@ pub enum Step {
     Lead,
     /// Start an election on the store.
     Campaign,
-    /// Start an election on the store that reaches only the current leader, and delay the leader's
-    /// vote.
+    /// Start an election on the store. Its vote requests reach only the current leader, whose
+    /// response is held back.
     HoldVote,
     /// Remove the peer on the store.
     Remove,
@@ -164,8 +165,9 @@ impl Demo {
     }
 }
 
-/// The demo of an injected bug, or `None` if it has none. Unlike [`Library`](crate::Library), this
-/// does not link the symptoms and causes into the calling program.
+/// Returns the demo of an injected bug, or `None` if it has none. Unlike
+/// [`Library`](crate::Library), this function does not use the symptom catalogs, which keeps them
+/// out of the caller's binary.
 #[must_use]
 pub fn demo(bug: &str, lang: Lang) -> Option<Demo> {
     let entries = parse_entries(DEMOS, None).ok()?;

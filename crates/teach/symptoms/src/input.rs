@@ -1,8 +1,9 @@
 //! Normalizes pasted text: strips color codes and control characters, and collapses whitespace.
 
-/// Searchable text. Both forms have the same length, so byte offsets are valid in either.
+/// Pasted text, normalized for searching. `text` and `lower` have the same length, so a byte offset
+/// into one is also valid in the other.
 pub(crate) struct Input {
-    /// The text to show.
+    /// The normalized text in its original case, for display.
     pub(crate) text: String,
     /// The text with ASCII letters in lower case.
     pub(crate) lower: String,
@@ -37,8 +38,8 @@ impl Input {
         Self { text, lower }
     }
 
-    /// The start and the end of the line that contains the byte `at`.
-    pub(crate) fn line(&self, at: usize) -> (usize, usize) {
+    /// Returns the start and end offsets of the line that contains byte offset `at`.
+    pub(crate) fn line_bounds(&self, at: usize) -> (usize, usize) {
         let begin = self.lower[..at].rfind('\n').map_or(0, |before| before + 1);
         let end = self.lower[at..].find('\n');
         (begin, end.map_or(self.lower.len(), |length| at + length))
@@ -64,6 +65,6 @@ mod tests {
         let input = Input::new("\u{1b}[1;31mpanic:\u{1b}[0m \t request\r\n  Timeout\u{7}\u{1b}");
         assert_eq!(input.text, "panic: request\nTimeout");
         assert_eq!(input.lower, "panic: request\ntimeout");
-        assert_eq!(input.line(16), (15, 22));
+        assert_eq!(input.line_bounds(16), (15, 22));
     }
 }

@@ -1,4 +1,5 @@
-//! Answers a question from the catalog of exactly one course.
+//! Looks up a user's query in the symptom catalogs. Each answer lists symptoms from only one
+//! course.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +28,7 @@ struct Lookup<'a> {
     catalog: &'a Catalog,
     outcome: Outcome,
     found: Vec<Found>,
-    /// The test of this course that the text names.
+    /// The name of the test mentioned in the query text, if it belongs to this course.
     test: Option<&'a str>,
 }
 
@@ -49,8 +50,9 @@ impl Library {
         })
     }
 
-    /// Looks up the text in the selected course, or else in the course that the text identifies. If
-    /// the course is ambiguous, the answer only lists the candidate courses.
+    /// Looks up the question's text in the catalog of the selected course. If no course is
+    /// selected, infers it from the text. If the course is ambiguous, the answer only lists the
+    /// candidate courses.
     #[must_use]
     pub fn answer(&self, question: &Question) -> Answer {
         let mut answer = self
@@ -61,18 +63,19 @@ impl Library {
     }
 
     /// The names of all injected bugs that have a demo.
-    pub fn demos(&self) -> impl Iterator<Item = &'static str> {
+    pub fn bugs_with_demo(&self) -> impl Iterator<Item = &'static str> {
         self.demos.keys().copied()
     }
 
-    /// The demo of an injected bug in English, or `None` if it has none.
+    /// Returns the demo of an injected bug, with its text in English, or `None` if the bug has no
+    /// demo.
     #[must_use]
     pub fn demo(&self, bug: &str) -> Option<&Demo> {
         self.demos.get(bug)
     }
 
-    /// Returns the cause that a demo reproduces, if the text is that demo's name (as in
-    /// `?bug=NAME`).
+    /// If the question's text is the name of an injected bug (as in `?bug=NAME`), returns an answer
+    /// with the cause that the bug's demo reproduces.
     fn lookup_bug(&self, question: &Question) -> Option<Answer> {
         let bug = &self.demo(&question.text)?.bug;
         let is_selected = |course| question.course.is_none_or(|selected| selected == course);
@@ -103,10 +106,10 @@ impl Library {
         let (input, lang) = (Input::new(&question.text), question.lang);
         let lookup = |catalog| Lookup::new(catalog, &input, lang);
         let lookups: Vec<Lookup<'_>> = self.catalogs.iter().map(lookup).collect();
-        let best = lookups.iter().map(Lookup::evidence).max();
+        let best = lookups.iter().map(Lookup::match_score).max();
         let candidates = lookups.iter().filter(|lookup| match question.course {
             Some(course) => lookup.catalog.course == course,
-            None => Some(lookup.evidence()) == best,
+            None => Some(lookup.match_score()) == best,
         });
         let candidates: Vec<&Lookup<'_>> = candidates.collect();
         let has_results = |lookup: &&Lookup<'_>| !lookup.found.is_empty();
@@ -138,7 +141,7 @@ impl Library {
         if answer.found.is_empty() {
             let catalog = chosen.catalog;
             let test = question.test.as_deref().or(chosen.test);
-            let test = test.and_then(|name| catalog.test(name));
+            let test = test.and_then(|name| catalog.test_by_name(name));
             let is_listed = |symptom: &&Symptom| test.is_none_or(|test| symptom.applies_to(test));
             let listed = catalog.symptoms.iter().filter(is_listed);
             answer.found = listed
@@ -183,10 +186,11 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// How clearly the text belongs to this course. A test name outweighs error lines, because
-    /// students copy panic messages from etcd. The line count separates a course's own error lines
-    /// from Go panics, which every course shares.
-    fn evidence(&self) -> (bool, Outcome, usize) {
+    /// Returns a sort key for how well the query matches this course. A known test name counts
+    /// most, because students copy panic messages from etcd into their own code. The number of
+    /// matched lines breaks ties, so that a course-specific error wins over a Go panic that matches
+    /// every course.
+    fn match_score(&self) -> (bool, Outcome, usize) {
         let lines = self.found.iter().filter(|found| found.is_pasted).count();
         (self.test.is_some(), self.outcome, lines)
     }

@@ -13,10 +13,10 @@ use crate::{
 /// Maximum number of characters shown of a pasted line.
 const MAX_LINE_CHARS: usize = 240;
 /// Maximum number of characters shown of the text that one placeholder captured.
-const MAX_GAP_CHARS: usize = 48;
+const MAX_CAPTURE_CHARS: usize = 48;
 
 impl Symptom {
-    /// The symptom as a catalog entry, illustrated by its sample line if it has one.
+    /// Converts the symptom for display in the catalog, with its sample error line if it has one.
     pub(crate) fn to_catalog_entry(&self, lang: Lang) -> Found {
         let sample = Input::new(self.entry.get("sample"));
         Found {
@@ -33,7 +33,7 @@ impl Symptom {
             line: matched.map_or_else(Vec::new, |matched| highlight_line(input, matched)),
             is_pasted: true,
             seen_in: self.entry.get("seen").to_owned(),
-            meaning: substitute_gaps(text("en", "zh"), input, matched),
+            meaning: substitute_captures(text("en", "zh"), input, matched),
             ask: text("ask.en", "ask.zh").to_owned(),
             causes: self.links.iter().map(|link| link.to_cause(lang)).collect(),
         }
@@ -66,7 +66,7 @@ impl Link {
             sign: lang.pick(self.sign[0], self.sign[1]).to_owned(),
             check: text("en.check", "zh.check"),
             fix: text("en.fix", "zh.fix"),
-            code: cause.all("code").map(code).collect(),
+            code: cause.values("code").map(code).collect(),
             bug: demo
                 .as_ref()
                 .map_or(cause.get("bug"), |demo| &demo.bug)
@@ -78,48 +78,54 @@ impl Link {
     }
 }
 
-/// Substitutes the captured gaps into `text`, where `{1}` is the first gap. If the match captured
-/// nothing, the placeholder is removed.
-fn substitute_gaps(text: &str, input: &Input, matched: Option<&Match>) -> String {
+/// Replaces `{1}`, `{2}` and so on in `text` with the values that `matched` captured. If it
+/// captured nothing, `{1}` is removed.
+fn substitute_captures(text: &str, input: &Input, matched: Option<&Match>) -> String {
     let mut text = text.to_owned();
-    for (nth, gap) in matched.iter().flat_map(|matched| &matched.gaps).enumerate() {
-        let shown = &input.text[gap.at.clone()];
-        let shown = if gap.is_hex {
+    for (nth, capture) in matched
+        .iter()
+        .flat_map(|matched| &matched.captures)
+        .enumerate()
+    {
+        let shown = &input.text[capture.at.clone()];
+        let shown = if capture.is_hex {
             decode_hex(shown)
         } else {
             shown.to_owned()
         };
-        let shown: String = shown.chars().take(MAX_GAP_CHARS).collect();
+        let shown: String = shown.chars().take(MAX_CAPTURE_CHARS).collect();
         text = text.replace(&format!("{{{}}}", nth + 1), &shown);
     }
     match matched {
-        Some(matched) if matched.gaps.is_empty() => text.replace(" {1}", ""),
+        Some(matched) if matched.captures.is_empty() => text.replace(" {1}", ""),
         _ => text,
     }
 }
 
 /// Decodes a key or value that TinyKV printed in hexadecimal: `6b313030` becomes `k100`.
-fn decode_hex(gap: &str) -> String {
-    let is_hex = gap.len() >= 4 && gap.len().is_multiple_of(2);
+fn decode_hex(capture: &str) -> String {
+    let is_hex = capture.len() >= 4 && capture.len().is_multiple_of(2);
     let digit = |at: usize| {
-        gap.get(at..at + 2)
+        capture
+            .get(at..at + 2)
             .and_then(|two| u8::from_str_radix(two, 16).ok())
     };
-    let bytes: Option<Vec<u8>> = (0..gap.len())
+    let bytes: Option<Vec<u8>> = (0..capture.len())
         .step_by(2)
-        .take(MAX_GAP_CHARS)
+        .take(MAX_CAPTURE_CHARS)
         .map(digit)
         .collect();
     let is_text = |bytes: &Vec<u8>| bytes.iter().all(|byte| (b' '..=b'~').contains(byte));
     match bytes.filter(is_text) {
         Some(bytes) if is_hex => bytes.into_iter().map(char::from).collect(),
-        _ => gap.to_owned(),
+        _ => capture.to_owned(),
     }
 }
 
-/// The matching line with its gaps marked. Long lines are shortened.
+/// Splits the matched line into pieces and marks the captured values for highlighting. Long lines
+/// are truncated.
 fn highlight_line(input: &Input, matched: &Match) -> Vec<Piece> {
-    let (begin, end) = input.line(matched.all.start);
+    let (begin, end) = input.line_bounds(matched.all.start);
     let mut pieces: Vec<Piece> = Vec::new();
     let mut remaining = MAX_LINE_CHARS;
     let mut add = |is_marked, text: &str| {
@@ -136,10 +142,10 @@ fn highlight_line(input: &Input, matched: &Match) -> Vec<Piece> {
         .collect();
     add(false, &before);
     let mut at = matched.all.start;
-    for gap in &matched.gaps {
-        add(false, &input.text[at..gap.at.start]);
-        add(true, &input.text[gap.at.clone()]);
-        at = gap.at.end;
+    for capture in &matched.captures {
+        add(false, &input.text[at..capture.at.start]);
+        add(true, &input.text[capture.at.clone()]);
+        at = capture.at.end;
     }
     add(false, &input.text[at..end.max(at)]);
     pieces

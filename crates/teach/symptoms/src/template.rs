@@ -1,15 +1,15 @@
-//! Templates for error lines with placeholders ("gaps"), such as `find no region for {h}`.
+//! Templates for error lines with placeholders, such as `find no region for {h}`.
 //!
 //! A template matches within one line and ignores the case of ASCII letters. The search takes
-//! linear time for any text. The gaps are `{n}` for an integer, `{h}` for a hexadecimal key or
-//! value, `{w}` for letters, digits and underscores, and `{*}` for anything.
+//! linear time for any text. The placeholders are `{n}` for an integer, `{h}` for a hexadecimal key
+//! or value, `{w}` for letters, digits and underscores, and `{*}` for anything.
 
 use std::ops::Range;
 
 /// A piece of a template.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Part {
-    /// Text in lower case.
+    /// Literal text, in lowercase.
     Text(String),
     /// An integer, which may be negative.
     Number,
@@ -19,22 +19,22 @@ enum Part {
     Word,
 }
 
-/// A sequence of adjacent parts.
+/// A section of a template that contains no `{*}` wildcard, so its parts must match consecutively.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-struct Run {
-    /// Whether an integer comes before the text.
+struct Segment {
+    /// Whether the segment starts with an `{n}` placeholder, which precedes `text`.
     after_number: bool,
-    /// The text that the search looks for.
+    /// The segment's first literal text, which is used to find candidate matches.
     text: String,
     /// The parts that follow `text`.
     rest: Vec<Part>,
 }
 
-/// A pattern for an error line: literal text with placeholders ("gaps").
+/// A pattern for an error line: literal text with placeholders.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Template {
-    /// The parts between `{*}` gaps.
-    runs: Vec<Run>,
+    /// The sections of the template between `{*}` wildcards.
+    segments: Vec<Segment>,
 }
 
 /// A match of a template.
@@ -42,13 +42,13 @@ pub(crate) struct Template {
 pub(crate) struct Match {
     /// The range of the whole match.
     pub(crate) all: Range<usize>,
-    /// The gaps other than `{*}`, in order.
-    pub(crate) gaps: Vec<Gap>,
+    /// The values captured by the placeholders other than `{*}`, in order.
+    pub(crate) captures: Vec<Capture>,
 }
 
 /// The text that a placeholder captured.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Gap {
+pub(crate) struct Capture {
     /// The byte range of the captured text.
     pub(crate) at: Range<usize>,
     /// Whether the captured text is a hexadecimal key or value.
@@ -56,32 +56,32 @@ pub(crate) struct Gap {
 }
 
 impl Template {
-    /// Parses a template. Returns `None` if any run has no literal text to search for.
+    /// Parses a template. Returns `None` if any segment has no literal text to search for.
     pub(crate) fn read(source: &str) -> Option<Self> {
-        let runs = source.split("{*}").map(str::trim).map(parse_run);
-        let runs = runs.collect::<Option<Vec<Run>>>()?;
-        Some(Self { runs })
+        let segments = source.split("{*}").map(str::trim).map(parse_segment);
+        let segments = segments.collect::<Option<Vec<Segment>>>()?;
+        Some(Self { segments })
     }
 
-    /// The first match in `lower`.
+    /// Finds the first match in the lowercase text `lower`.
     pub(crate) fn find(&self, lower: &str) -> Option<Match> {
-        let (first, others) = self.runs.split_first()?;
+        let (first, others) = self.segments.split_first()?;
         let mut from = 0;
         while let Some(mut matched) = first.find(lower, from, lower.len()) {
             let end = lower[matched.all.end..].find('\n');
             let end = end.map_or(lower.len(), |length| matched.all.end + length);
-            let matches = others.iter().all(|run| {
-                let Some(next) = run.find(lower, matched.all.end, end) else {
+            let matches = others.iter().all(|segment| {
+                let Some(next) = segment.find(lower, matched.all.end, end) else {
                     return false;
                 };
                 matched.all.end = next.all.end;
-                matched.gaps.extend(next.gaps);
+                matched.captures.extend(next.captures);
                 true
             });
             if matches {
                 return Some(matched);
             }
-            // Skip the rest of the line: a run that is not found after this position cannot be
+            // Skip the rest of the line: a segment that is not found after this position cannot be
             // found after a later one either.
             from = end;
         }
@@ -89,38 +89,41 @@ impl Template {
     }
 }
 
-fn parse_run(source: &str) -> Option<Run> {
-    let mut run = Run::default();
+fn parse_segment(source: &str) -> Option<Segment> {
+    let mut segment = Segment::default();
     let mut left = source;
     if let Some(rest) = left.strip_prefix("{n}") {
-        (run.after_number, left) = (true, rest);
+        (segment.after_number, left) = (true, rest);
     }
     while !left.is_empty() {
-        let gaps = [
+        let placeholders = [
             ("{n}", Part::Number),
             ("{h}", Part::Hex),
             ("{w}", Part::Word),
         ];
-        if let Some((name, part)) = gaps.into_iter().find(|(name, _)| left.starts_with(name)) {
-            run.rest.push(part);
+        if let Some((name, part)) = placeholders
+            .into_iter()
+            .find(|(name, _)| left.starts_with(name))
+        {
+            segment.rest.push(part);
             left = &left[name.len()..];
             continue;
         }
         let places = ["{n}", "{h}", "{w}"].map(|name| left.find(name));
         let end = places.into_iter().flatten().min().unwrap_or(left.len());
         let text = left[..end].to_ascii_lowercase();
-        if run.text.is_empty() && run.rest.is_empty() {
-            run.text = text;
+        if segment.text.is_empty() && segment.rest.is_empty() {
+            segment.text = text;
         } else {
-            run.rest.push(Part::Text(text));
+            segment.rest.push(Part::Text(text));
         }
         left = &left[end..];
     }
-    (!run.text.is_empty()).then_some(run)
+    (!segment.text.is_empty()).then_some(segment)
 }
 
-impl Run {
-    /// The first match of the run between `from` and `end`.
+impl Segment {
+    /// Finds the first match of this segment in `lower[from..end]`.
     fn find(&self, lower: &str, from: usize, end: usize) -> Option<Match> {
         let mut at = from;
         loop {
@@ -132,10 +135,10 @@ impl Run {
         }
     }
 
-    /// Tries to match the run, given that its literal text starts at `begin`.
+    /// Tries to match this segment, given that its literal text starts at `begin`.
     fn match_at(&self, lower: &str, from: usize, begin: usize, end: usize) -> Option<Match> {
         let mut all = begin..begin + self.text.len();
-        let mut gaps = Vec::new();
+        let mut captures = Vec::new();
         if self.after_number {
             let before = &lower.as_bytes()[from..begin];
             let digits = before.iter().rev().take_while(|byte| byte.is_ascii_digit());
@@ -144,7 +147,7 @@ impl Run {
                 return None;
             }
             let at = all.start..begin;
-            gaps.push(Gap { at, is_hex: false });
+            captures.push(Capture { at, is_hex: false });
         }
         for part in &self.rest {
             let left = &lower[all.end..end];
@@ -165,11 +168,11 @@ impl Run {
             if !matches!(part, Part::Text(_)) {
                 let at = all.end..all.end + length;
                 let is_hex = *part == Part::Hex;
-                gaps.push(Gap { at, is_hex });
+                captures.push(Capture { at, is_hex });
             }
             all.end += length;
         }
-        Some(Match { all, gaps })
+        Some(Match { all, captures })
     }
 }
 
@@ -181,15 +184,15 @@ fn count_leading(text: &str, matches: impl Fn(u8) -> bool) -> usize {
 mod tests {
     use super::*;
 
-    fn captures(template: &str, text: &str) -> Option<Vec<String>> {
+    fn captured_values(template: &str, text: &str) -> Option<Vec<String>> {
         let matched = Template::read(template)
             .expect("invalid template")
             .find(text)?;
         Some(
             matched
-                .gaps
+                .captures
                 .into_iter()
-                .map(|gap| text[gap.at].to_owned())
+                .map(|capture| text[capture.at].to_owned())
                 .collect(),
         )
     }
@@ -199,27 +202,30 @@ mod tests {
         let index = "lastIndex {n} < appliedIndex {n}";
         let some = |all: &[&str]| Some(all.iter().map(ToString::to_string).collect());
         assert_eq!(
-            captures(index, "x lastindex 9 < appliedindex 26."),
+            captured_values(index, "x lastindex 9 < appliedindex 26."),
             some(&["9", "26"])
         );
         assert_eq!(
-            captures("{n} committed but", "a 12 committed but"),
+            captured_values("{n} committed but", "a 12 committed but"),
             some(&["12"])
         );
         assert_eq!(
-            captures("gen_{n}_{w}.sst", "/gen_1_default.sst.tmp"),
+            captured_values("gen_{n}_{w}.sst", "/gen_1_default.sst.tmp"),
             some(&["1", "default"])
         );
-        assert_eq!(captures("state = {n}", "state = -1"), some(&["-1"]));
-        assert_eq!(captures(index, "lastindex a < appliedindex 26"), None);
-        assert_eq!(captures("{n} committed but", " committed but"), None);
+        assert_eq!(captured_values("state = {n}", "state = -1"), some(&["-1"]));
+        assert_eq!(
+            captured_values(index, "lastindex a < appliedindex 26"),
+            None
+        );
+        assert_eq!(captured_values("{n} committed but", " committed but"), None);
     }
 
     #[test]
     fn wildcard_does_not_cross_lines() {
-        assert!(captures("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
-        assert!(captures("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
-        assert!(captures("a{n}b{*}c", "a1 a2b a3 c").is_some());
+        assert!(captured_values("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
+        assert!(captured_values("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
+        assert!(captured_values("a{n}b{*}c", "a1 a2b a3 c").is_some());
     }
 
     #[test]

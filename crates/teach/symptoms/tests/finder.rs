@@ -148,7 +148,7 @@ fn generic_go_panic_requires_course_selection() {
 }
 
 #[test]
-fn line_of_another_course_is_not_a_match() {
+fn error_from_unselected_course_does_not_match() {
     let answer = lookup(
         "config.go:545: one(101) failed to reach agreement",
         Some(Course::TinyKv),
@@ -250,7 +250,7 @@ fn every_listed_test_can_be_selected() {
 
 #[test]
 fn every_demo_is_found_by_its_bug_name() {
-    for bug in LIBRARY.demos() {
+    for bug in LIBRARY.bugs_with_demo() {
         let answer = lookup(bug, None);
         let causes = answer.found.iter().flat_map(|found| &found.causes);
         let demos: Vec<_> = causes.map(|cause| cause.demo.as_ref()).collect();

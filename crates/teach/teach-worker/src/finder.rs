@@ -1,4 +1,4 @@
-//! Answers the queries of *My test fails*.
+//! The web worker that answers queries from the symptom finder (*My test fails*).
 
 use symptoms::{Answer, Library, Question};
 

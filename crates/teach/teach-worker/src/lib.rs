@@ -1,10 +1,11 @@
-//! The workers of lessons and of *My test fails*. The entry point is [`start`]. They do not run
-//! the engine, so a lesson starts after a small download.
+//! The web workers for lessons and for the symptom finder (*My test fails*). The entry point is
+//! [`start`]. They do not include the simulation engine, which keeps their download small.
 
 mod finder;
 mod lesson;
 
-/// Runs the role selected by the worker's name.
+/// Starts either the lesson worker or the symptom finder worker, depending on this web worker's
+/// name.
 pub fn start() {
     match port::role().as_str() {
         "lesson" => lesson::run(),

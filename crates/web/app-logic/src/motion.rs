@@ -1,9 +1,9 @@
 //! Animation of messages and timers between two frames. All positions are a function of virtual
 //! time, and the page never shows an instant after the newest frame.
 //!
-//! Frames come a few times a second. The page *plays* each frame: the shown instant moves evenly to
-//! the frame's instant. A frame contains every message that arrived since the last frame, so even
-//! short trips are visible.
+//! Frames arrive a few times per second. For each frame, the displayed time advances linearly to
+//! the frame's time. A frame contains every message delivered since the previous frame, so even
+//! messages with a short latency are visible.
 
 use std::rc::Rc;
 use types::sorted::SortedMap;
@@ -15,24 +15,25 @@ use types::{
     time::VirtualTime,
 };
 
-/// The playback duration of a frame, in real milliseconds. The next frame arrives sooner, so motion
-/// is continuous.
-pub const PLAY_MS: f64 = 185.0;
+/// How long the animation of one frame lasts, in real milliseconds. This is longer than the
+/// interval between frames, so the animation does not stall.
+pub const FRAME_PLAYBACK_MS: f64 = 185.0;
 /// A message that travels for less than this, in real milliseconds, is shown as a flash.
 const FLASH_MS: u64 = 100;
 /// Maximum number of messages drawn as moving dots. With more, each is shown as a flash.
 const MAX_DOTS: usize = 40;
-/// Above this speed, in thousandths, each message is shown as a flash.
+/// Above this speed, in thousandths of real time, messages are shown as flashes instead of moving
+/// dots.
 const MAX_DOT_SPEED: u32 = 4_000;
 
 /// An interval of virtual time that is played at constant speed.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Play {
-    /// The virtual time at its start.
+    /// The start of the interval.
     pub from: VirtualTime,
-    /// The virtual time at its end.
+    /// The end of the interval.
     pub to: VirtualTime,
-    /// Its duration in real milliseconds.
+    /// How long the interval takes to play, in real milliseconds.
     pub ms: f64,
 }
 
@@ -106,12 +107,12 @@ impl Motion {
             .as_ref()
             .is_some_and(|last| last.now <= frame.now && last.event <= frame.event);
         let from = if is_continuation {
-            self.play(real_ms).from
+            self.remaining_interval(real_ms).from
         } else {
             self.flights.clear();
             frame.now
         };
-        // Messages of the last frame that ended after `from` are still drawn.
+        // Keep drawing earlier messages that arrive or are lost after `from`.
         self.flights
             .retain(|_, flight| flight.end.is_some_and(|end| end > from));
         let visible =
@@ -122,7 +123,7 @@ impl Motion {
         self.timers = timers
             .filter_map(|store| Some((store.id, store.timer?)))
             .collect();
-        let (to, ms) = (frame.now, PLAY_MS);
+        let (to, ms) = (frame.now, FRAME_PLAYBACK_MS);
         self.play = Play { from, to, ms };
         self.started_ms = real_ms;
         self.newest = Some(frame);
@@ -132,15 +133,14 @@ impl Motion {
         *self = Self::default();
     }
 
-    /// The newest frame.
     #[must_use]
-    pub fn newest(&self) -> Option<&Rc<Frame>> {
+    pub fn newest_frame(&self) -> Option<&Rc<Frame>> {
         self.newest.as_ref()
     }
 
     /// The interval that remains to be played at real time `real_ms`.
     #[must_use]
-    pub fn play(&self, real_ms: f64) -> Play {
+    pub fn remaining_interval(&self, real_ms: f64) -> Play {
         // `clamp` would pull in its panic message, and with it the float formatting code.
         let elapsed = (real_ms - self.started_ms).max(0.0).min(self.play.ms);
         Play {
@@ -157,8 +157,8 @@ impl Motion {
         self.flights.values().filter(visible).filter(is_dot)
     }
 
-    /// The messages drawn as flashes and sent after `since`, ordered by id. Lost messages have
-    /// their own mark.
+    /// The messages sent after `since` that are drawn as flashes, ordered by id. Excludes lost
+    /// messages, which are marked separately.
     pub fn flashes(&self, since: VirtualTime) -> impl Iterator<Item = &MessageFrame> {
         let delivered = self.flights.values().filter(|flight| !flight.is_lost);
         let messages = delivered.map(|flight| &flight.message);
@@ -168,7 +168,8 @@ impl Motion {
             .filter(|message| self.is_flash(message))
     }
 
-    /// While virtual time is paused, every message is a dot, so that the user can select it.
+    /// Whether `message` is drawn as a brief flash instead of a moving dot. Always `false` while
+    /// virtual time is paused, so that the user can select the message.
     fn is_flash(&self, message: &MessageFrame) -> bool {
         let pace = self.newest.as_ref().map(|frame| &frame.pace);
         let Some(pace) = pace.filter(|pace| pace.running) else {
@@ -210,13 +211,14 @@ impl Motion {
 /// Identifies a message in flight. The flag is true for the second copy of a duplicated message.
 pub type MessageKey = (OutputId, bool);
 
-/// The key of a message.
+/// The [`MessageKey`] that identifies `message`.
 #[must_use]
 pub const fn key(message: &MessageFrame) -> MessageKey {
     (message.id, message.duplicate)
 }
 
-/// How much of its path a message has covered at `shown`, 0 to 1. A held message does not move.
+/// The fraction of its path that `message` has covered at time `shown`, from 0 to 1. A message on
+/// hold does not move.
 #[must_use]
 pub fn progress(message: &MessageFrame, shown: VirtualTime) -> f64 {
     let moved_until = message.held.map_or(shown, |held| held.since.min(shown));
@@ -248,11 +250,11 @@ mod tests {
     use crate::state::tests::{frame, message};
 
     fn visible_dots(motion: &Motion, real_ms: f64) -> Vec<MessageFrame> {
-        let dots = motion.dots(motion.play(real_ms));
+        let dots = motion.dots(motion.remaining_interval(real_ms));
         dots.map(|flight| flight.message.clone()).collect()
     }
 
-    /// A frame at a hundredth of real speed, at which messages are dots.
+    /// Builds a frame at 0.01× speed, which is slow enough for messages to be drawn as dots.
     fn slow_frame(now: u64) -> Frame {
         let mut frame = frame(now);
         frame.pace.requested_permille = 10;
@@ -264,7 +266,7 @@ mod tests {
         let mut motion = Motion::default();
         motion.push_frame(Rc::new(frame(1_000_000)), 0.0);
         motion.push_frame(Rc::new(frame(1_100_000)), 100.0);
-        let play = motion.play(5_000.0);
+        let play = motion.remaining_interval(5_000.0);
         assert_eq!((play.from.get(), play.to.get()), (1_100_000, 1_100_000));
     }
 
@@ -273,12 +275,12 @@ mod tests {
         let mut motion = Motion::default();
         motion.push_frame(Rc::new(frame(1_000_000)), 0.0);
         motion.push_frame(Rc::new(frame(1_185_000)), 1_000.0);
-        assert_eq!(motion.play(1_030.0).from.get(), 1_030_000);
-        assert_eq!(motion.play(1_184.0).from.get(), 1_184_000);
-        // A frame that arrives early is played from the instant that is shown.
+        assert_eq!(motion.remaining_interval(1_030.0).from.get(), 1_030_000);
+        assert_eq!(motion.remaining_interval(1_184.0).from.get(), 1_184_000);
+        // If a frame arrives early, playback continues from the currently displayed time.
         motion.push_frame(Rc::new(frame(1_285_000)), 1_100.0);
-        assert_eq!(motion.play(1_100.0).from.get(), 1_100_000);
-        assert_eq!(motion.play(1_137.0).from.get(), 1_137_000);
+        assert_eq!(motion.remaining_interval(1_100.0).from.get(), 1_100_000);
+        assert_eq!(motion.remaining_interval(1_137.0).from.get(), 1_137_000);
     }
 
     #[test]
@@ -297,11 +299,14 @@ mod tests {
             2,
             "first message is still in flight"
         );
-        assert_eq!(visible_dots(&motion, 100.0 + PLAY_MS), second.messages);
+        assert_eq!(
+            visible_dots(&motion, 100.0 + FRAME_PLAYBACK_MS),
+            second.messages
+        );
     }
 
     #[test]
-    fn message_between_frames_is_shown() {
+    fn message_delivered_between_frames_is_shown() {
         let mut motion = Motion::default();
         motion.push_frame(Rc::new(slow_frame(1_000_000)), 0.0);
         let mut next = slow_frame(1_010_000);
@@ -327,7 +332,10 @@ mod tests {
         }];
         motion.push_frame(Rc::new(next.clone()), 100.0);
         assert_eq!(visible_dots(&motion, 100.0).len(), 1);
-        assert_eq!(visible_dots(&motion, 100.0 + 0.6 * PLAY_MS).len(), 0);
+        assert_eq!(
+            visible_dots(&motion, 100.0 + 0.6 * FRAME_PLAYBACK_MS).len(),
+            0
+        );
         next.pace.requested_permille = 1_000;
         motion.push_frame(Rc::new(next), 100.0);
         assert_eq!(motion.flashes(VirtualTime::ZERO).count(), 0);
@@ -363,7 +371,7 @@ mod tests {
         next.stores[0].timer = timer(1_050_000, 1_550_000);
         let store = next.stores[0].clone();
         motion.push_frame(Rc::new(next), 1_000.0);
-        let keyframes = motion.timer_keyframes(&store, motion.play(1_000.0));
+        let keyframes = motion.timer_keyframes(&store, motion.remaining_interval(1_000.0));
         assert_eq!(keyframes, [(0.0, 0.2), (0.5, 0.3), (0.5, 0.0), (1.0, 0.1)]);
     }
 }

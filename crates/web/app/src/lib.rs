@@ -1,11 +1,11 @@
-//! The page of the playground. It shows the cluster and sends actions to it. It holds no state that
-//! the cluster needs.
+//! The playground's web UI. It displays the cluster and sends user actions to it, but holds no
+//! state that the cluster depends on.
 //!
-//! * [`view`]: components, functions from the state to HTML.
-//! * [`animation`]: what moves on the stage between two frames.
-//! * [`platform`]: the browser: workers, files, storage, focus.
+//! * [`view`]: components that render the state as HTML.
+//! * [`animation`]: animates messages and timers between two frames from the cluster.
+//! * [`platform`]: wrappers around browser APIs for workers, files, storage and focus.
 //!
-//! The crate `app_logic` has everything that needs no browser: state, commands and texts.
+//! Browser-independent code (state, commands and UI text) is in the `app_logic` crate.
 
 pub mod animation;
 pub mod platform;

@@ -1,8 +1,8 @@
 //! A minimal parser for Project Fluent locale files.
 //!
 //! Our files use only variables and numeric selectors, so messages are parsed lazily here.
-//! `fluent-bundle` would be a tenth of the page's binary, and even `fluent-syntax` slows startup.
-//! A test checks every message against `fluent-syntax`.
+//! `fluent-bundle` would make up a tenth of the WebAssembly binary, and even `fluent-syntax` slows
+//! startup. A test checks every message against `fluent-syntax`.
 
 use crate::Lang;
 
@@ -16,9 +16,9 @@ pub(super) struct Catalog {
 
 /// The value of a message variable.
 pub(super) enum Value {
-    /// Inserted verbatim.
+    /// Text that is inserted verbatim.
     Text(String),
-    /// A number that selects variants, and its formatted digits.
+    /// A number, used to select a plural variant, and the text to display for it.
     Number(u64, String),
 }
 
@@ -28,7 +28,7 @@ fn leading_key(text: &str) -> &str {
 }
 
 impl Catalog {
-    /// Reads the content of a locale file.
+    /// Indexes the messages in `text`, the content of a locale file.
     pub(super) fn parse(lang: Lang, text: &str) -> Self {
         let (mut offsets, mut at) = (Vec::new(), 0);
         for line in text.split_inclusive('\n') {
@@ -50,8 +50,8 @@ impl Catalog {
         *self = Self::parse(self.lang, &format!("{}{text}", self.file));
     }
 
-    /// The raw source of message `name`: its value, followed by its attributes, each after `    .`.
-    fn message(&self, name: &str) -> Option<&str> {
+    /// Returns the unparsed source of the message `name`: its value, followed by its attributes.
+    fn message_source(&self, name: &str) -> Option<&str> {
         let is_before = |offset: &usize| leading_key(&self.file[*offset..]) < name;
         let offset = *self.offsets.get(self.offsets.partition_point(is_before))?;
         let text = &self.file[offset..];
@@ -64,14 +64,14 @@ impl Catalog {
         Some(&value[..first + rest.map(str::len).sum::<usize>()])
     }
 
-    /// Whether there is a text for `key`.
+    /// Whether the catalog defines the message `key`.
     pub(super) fn has(&self, key: &str) -> bool {
-        self.message(key).is_some()
+        self.message_source(key).is_some()
     }
 
     /// Formats the message `key` with `values`. Returns `None` if it is not defined.
-    pub(super) fn text(&self, key: &str, values: &[(&str, Value)]) -> Option<String> {
-        let pattern = self.message(key)?.split("\n    .").next()?;
+    pub(super) fn format_message(&self, key: &str, values: &[(&str, Value)]) -> Option<String> {
+        let pattern = self.message_source(key)?.split("\n    .").next()?;
         let mut text = String::new();
         self.write_pattern(&mut text, pattern.trim(), values);
         Some(text)
@@ -79,13 +79,14 @@ impl Catalog {
 
     /// The attribute `name` of the message `key`, or `None` if it has none.
     pub(super) fn attribute(&self, key: &str, name: &str) -> Option<String> {
-        let mut attributes = self.message(key)?.split("\n    .").skip(1);
+        let mut attributes = self.message_source(key)?.split("\n    .").skip(1);
         let pattern =
             attributes.find_map(|attribute| attribute.strip_prefix(name)?.strip_prefix(" ="))?;
         Some(pattern.trim().to_owned())
     }
 
-    /// Writes a pattern: text, `{ $variable }`, and `{ $count -> [one] text *[other] text }`.
+    /// Formats a Fluent pattern with `values` and appends it to `out`. Supports plain text,
+    /// variables (`{ $name }`) and selectors (`{ $count -> [one] text *[other] text }`).
     fn write_pattern(&self, out: &mut String, mut pattern: &str, values: &[(&str, Value)]) {
         while let Some((text, rest)) = pattern.split_once('{') {
             out.push_str(text);
@@ -171,7 +172,7 @@ mod tests {
 
     use super::*;
 
-    const TEXT: &str = "\
+    const SAMPLE_LOCALE: &str = "\
 plain = Nothing to fill in
 named = { $store } leads, { $count ->
     [0] nobody follows
@@ -181,38 +182,39 @@ named = { $store } leads, { $count ->
     .help = Help
 ";
 
-    fn number(value: u64) -> Value {
+    fn number_value(value: u64) -> Value {
         Value::Number(value, value.to_string())
     }
 
     #[test]
     fn formats_variables_and_plurals() {
-        let catalog = Catalog::parse(Lang::En, TEXT);
+        let catalog = Catalog::parse(Lang::En, SAMPLE_LOCALE);
         let format = |count| {
             let values = [
                 ("store", Value::Text("S1".to_owned())),
-                ("count", number(count)),
+                ("count", number_value(count)),
             ];
             catalog
-                .text("named", &values)
+                .format_message("named", &values)
                 .expect("message should exist")
         };
         assert_eq!(format(0), "S1 leads, nobody follows.");
         assert_eq!(format(1), "S1 leads, one store follows S1.");
         assert_eq!(format(12), "S1 leads, 12 stores follow.");
         assert_eq!(catalog.attribute("named", "help").as_deref(), Some("Help"));
-        assert_eq!(catalog.text("missing", &[]), None);
+        assert_eq!(catalog.format_message("missing", &[]), None);
     }
 
     #[test]
     fn chinese_has_one_plural_form() {
-        let catalog = Catalog::parse(Lang::Zh, TEXT);
-        let text = catalog.text("named", &[("count", number(1))]);
+        let catalog = Catalog::parse(Lang::Zh, SAMPLE_LOCALE);
+        let text = catalog.format_message("named", &[("count", number_value(1))]);
         assert_eq!(text.as_deref(), Some(" leads, 1 stores follow."));
     }
 
-    /// Formats a pattern parsed by `fluent-syntax`, as the reference output.
-    fn format_reference(lang: Lang, pattern: &Pattern<&str>, count: u64) -> String {
+    /// Formats a pattern parsed by `fluent-syntax`, with every variable set to `count`. The result
+    /// is the expected output of our own parser.
+    fn format_expected_text(lang: Lang, pattern: &Pattern<&str>, count: u64) -> String {
         let mut text = String::new();
         for element in &pattern.elements {
             let expression = match element {
@@ -235,7 +237,7 @@ named = { $store } leads, { $count ->
                     let chosen = variants.iter().find(|variant| is_match(&variant.key));
                     let default = || variants.iter().find(|variant| variant.default);
                     let chosen = chosen.or_else(default).expect("a default");
-                    text.push_str(&format_reference(lang, &chosen.value, count));
+                    text.push_str(&format_expected_text(lang, &chosen.value, count));
                     selector
                 }
             };
@@ -277,12 +279,16 @@ named = { $store } leads, { $count ->
                 let (key, value) = (message.id.name, message.value.expect("message has a value"));
                 for count in [0, 1, 2, 5] {
                     let names = variable_names(file);
-                    let values = names.into_iter().map(|name| (name, number(count)));
-                    let text = catalog.text(key, &values.collect::<Vec<_>>());
-                    assert_eq!(text, Some(format_reference(lang, &value, count)), "{key}");
+                    let values = names.into_iter().map(|name| (name, number_value(count)));
+                    let text = catalog.format_message(key, &values.collect::<Vec<_>>());
+                    assert_eq!(
+                        text,
+                        Some(format_expected_text(lang, &value, count)),
+                        "{key}"
+                    );
                 }
                 for attribute in message.attributes {
-                    let text = Some(format_reference(lang, &attribute.value, 0));
+                    let text = Some(format_expected_text(lang, &attribute.value, 0));
                     assert_eq!(catalog.attribute(key, attribute.id.name), text, "{key}");
                 }
             }

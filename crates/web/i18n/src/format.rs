@@ -1,6 +1,6 @@
 //! Formats bytes and times in the same way for all languages.
 
-/// Maximum bytes shown of a key or value. Megabytes of text would freeze the page.
+/// Maximum number of bytes of a key or value to display. Megabytes of text would freeze the page.
 pub const MAX_SHOWN_BYTES: usize = 512;
 
 /// Formats bytes for display. Escapes anything but printable UTF-8 and truncates long values.
@@ -15,7 +15,7 @@ pub fn display_bytes(bytes: &[u8]) -> String {
 }
 
 /// Whether a character is invisible or changes the direction of text.
-const fn is_hidden(ch: char) -> bool {
+const fn is_invisible(ch: char) -> bool {
     matches!(ch, '\u{ad}' | '\u{200b}' | '\u{200e}'..='\u{200f}' | '\u{2028}'..='\u{202e}'
         | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
@@ -24,7 +24,7 @@ fn escape(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
         for ch in chunk.valid().chars() {
-            if ch.is_control() || is_hidden(ch) {
+            if ch.is_control() || is_invisible(ch) {
                 text.extend(ch.escape_default());
             } else {
                 text.push(ch);

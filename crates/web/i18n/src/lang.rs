@@ -28,7 +28,7 @@ impl Lang {
         ["English", "中文"][self as usize]
     }
 
-    /// The tag without its region, such as `zh`.
+    /// The language code: the BCP 47 tag without its region subtag, such as `zh`.
     #[must_use]
     pub fn code(self) -> &'static str {
         primary_subtag(self.name())

@@ -82,13 +82,14 @@ impl Locale {
             .iter()
             .map(|(name, arg)| (&**name, value(arg)))
             .collect();
-        // In the page, the file may still be loading. Elsewhere, a missing key is a bug.
+        // In the browser, the locale file may still be loading, so show nothing. In native builds a
+        // missing key is a bug, so show the key itself.
         let missing = if cfg!(target_arch = "wasm32") {
             ""
         } else {
             key
         };
-        let text = self.catalog.text(key, &values);
+        let text = self.catalog.format_message(key, &values);
         text.unwrap_or_else(|| missing.to_owned())
     }
 }

@@ -36,16 +36,18 @@ impl Message {
 pub enum Arg {
     /// Text that is inserted verbatim.
     Text(String),
-    /// A quantity. It selects plural forms, and its digits are grouped.
+    /// A quantity. It selects plural forms, and is shown with thousands separators.
     Count(u64),
-    /// A number such as a term or an index. It selects plural forms, and is not grouped.
+    /// A number such as a term or an index. It selects plural forms, and has no thousands
+    /// separators.
     Number(u64),
     /// A nested message.
     Message(Message),
 }
 
 impl Arg {
-    /// Joins `items` with the message `key`, such as `{ $head }, { $tail }`.
+    /// Joins `items` into a localized list. The message `key` defines how to join two items, for
+    /// example `{ $head }, { $tail }`.
     pub fn join<T: Into<Self>>(key: &'static str, items: impl IntoIterator<Item = T>) -> Self {
         let pair = |head, tail| Message::new(key).with("head", head).with("tail", tail);
         let items = items.into_iter().map(Into::into);

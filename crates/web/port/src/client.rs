@@ -9,18 +9,21 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Event, MessageEvent, Worker};
 
 use crate::{
-    Error, consume, decode, error_message, log_post_error, post_bytes, server::accept_message,
+    Error, decode, decode_and_free, error_message, log_post_error, post_bytes,
+    server::accept_message,
 };
 
 thread_local! {
-    /// Keeps a late error of a terminated worker from being reported as an error of its owner.
+    /// An `error` handler for terminated workers. It prevents the browser from reporting their late
+    /// errors as uncaught errors in the page or worker that spawned them.
     static IGNORE_ERROR: Function = {
         let ignore = Closure::<dyn Fn(Event)>::new(|event: Event| event.prevent_default());
         ignore.into_js_value().unchecked_into()
     };
 }
 
-/// A worker that takes `Req` and sends `Resp`. Dropping the client terminates the worker.
+/// A handle to a worker that receives `Req` and responds with `Resp`. Dropping the client
+/// terminates the worker.
 pub struct Client<Req, Resp> {
     connection: Connection,
     types: PhantomData<fn(Req) -> Resp>,
@@ -30,7 +33,7 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
     /// Passes each response and each error of `worker` to `on_message`.
     pub fn new(worker: Worker, on_message: impl Fn(Result<Resp, Error>) + 'static) -> Self {
         Self::connect(worker, move |data| {
-            on_message(data.and_then(|data| consume(&data)));
+            on_message(data.and_then(|data| decode_and_free(&data)));
         })
     }
 

@@ -7,8 +7,8 @@
 //! | string, from a worker | the worker failed: see [`Error::Failed`] |
 //! | anything else | a value that cannot be encoded, such as a file or a compiled module |
 //!
-//! Messages that cannot be decoded are never dropped: in both directions, the client receives an
-//! [`Error`].
+//! Decoding failures are never silent. If a request or a response cannot be decoded, the client
+//! receives an [`Error`].
 
 mod client;
 pub mod memory;
@@ -21,11 +21,11 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue};
 
 pub use client::Client;
-pub use server::{Server, fail, listen, log_error, on_panic, post_value, real_us, scope};
+pub use server::{Server, fail, listen, log_error, post_value, real_us, scope, set_panic_hook};
 pub use spawn::{role, script_url, spawn, spawn_child};
 
-/// Buffers of up to this many bytes are copied, because transferring a small buffer takes twice as
-/// long.
+/// Buffers of up to this many bytes are copied instead of transferred, because transferring a small
+/// buffer takes twice as long as copying it.
 const MAX_COPIED_BYTES: u32 = 16_384;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -63,7 +63,7 @@ fn decode<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
 }
 
 /// Decodes a message and frees its buffer.
-fn consume<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
+fn decode_and_free<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
     let message = decode(data)?;
     memory::free(data.unchecked_ref());
     Ok(message)
@@ -83,8 +83,8 @@ fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), 
     }
 }
 
-/// Logs a failed `postMessage`. It throws only for values that cannot be cloned, which is a bug in
-/// the caller.
+/// Logs the error of a failed `postMessage` call. `postMessage` throws only for values that cannot
+/// be cloned, which is a bug in the caller.
 fn log_post_error(posted: Result<(), JsValue>) {
     if let Err(error) = posted {
         log_error(&format!("postMessage failed: {}", Error::from(error)));

@@ -15,7 +15,7 @@ extern "C" {
     #[wasm_bindgen(js_name = ArrayBuffer)]
     type Buffer;
 
-    /// Throws if the allocation fails.
+    /// Allocates a buffer of `length` bytes. Returns an error if the allocation fails.
     #[wasm_bindgen(constructor, catch, js_class = "ArrayBuffer")]
     fn new(length: u32) -> Result<Buffer, JsValue>;
 
@@ -35,7 +35,8 @@ pub fn free(buffer: &ArrayBuffer) {
     let _ = buffer.unchecked_ref::<Buffer>().transfer(0);
 }
 
-/// Triggers a garbage collection after every `messages` received messages.
+/// Enables periodic garbage collection. `messages` is the number of received messages between two
+/// collections.
 pub fn collect_garbage_every(messages: u32) {
     GC_INTERVAL.set(Some(messages));
 }

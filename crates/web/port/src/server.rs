@@ -7,7 +7,7 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use crate::{Error, consume, log_post_error, memory, post_bytes};
+use crate::{Error, decode_and_free, log_post_error, memory, post_bytes};
 
 thread_local! {
     static PANICKED: Cell<bool> = const { Cell::new(false) };
@@ -23,7 +23,7 @@ impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
     /// Passes each request to `on_request` for as long as the worker runs. A request that cannot
     /// be decoded is reported with [`fail`].
     pub fn serve(&self, mut on_request: impl FnMut(Req) + 'static) {
-        listen(move |data| consume(data).map(&mut on_request));
+        listen(move |data| decode_and_free(data).map(&mut on_request));
     }
 
     /// Decodes a request that [`listen`] has received.
@@ -32,7 +32,7 @@ impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
     ///
     /// [`Error::Unreadable`] if `data` is not an encoded `Req`.
     pub fn decode(&self, data: &JsValue) -> Result<Req, Error> {
-        consume(data)
+        decode_and_free(data)
     }
 
     pub fn send(&self, response: &Resp) {
@@ -48,7 +48,7 @@ impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
 }
 
 /// Like [`Server::serve`], for a worker that also receives values that are not encoded. An error
-/// of `on_data` is reported with [`fail`].
+/// returned by `on_data` is reported with [`fail`].
 pub fn listen(mut on_data: impl FnMut(&JsValue) -> Result<(), Error> + 'static) {
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         if accept_message()
@@ -72,9 +72,9 @@ pub fn fail(reason: &str) {
     post_value(&reason.into());
 }
 
-/// Logs a panic and passes its message to `report`. After a panic this worker handles no more
-/// messages, because its state may be inconsistent.
-pub fn on_panic(report: fn(&str)) {
+/// Installs a panic hook that logs the panic message and passes it to `report`. After a panic this
+/// worker handles no more messages, because its state may be inconsistent.
+pub fn set_panic_hook(report: fn(&str)) {
     std::panic::set_hook(Box::new(move |panic| {
         PANICKED.set(true);
         let message = panic.to_string();
@@ -83,13 +83,14 @@ pub fn on_panic(report: fn(&str)) {
     }));
 }
 
-/// Counts a received message, and returns whether it may be handled.
+/// Counts a received message, and returns whether to handle it. Returns `false` after a panic.
 pub(crate) fn accept_message() -> bool {
     memory::count_message();
     !PANICKED.get()
 }
 
-/// The global scope of this worker. The cast is unchecked, because Node also runs workers.
+/// The global scope of this worker. The cast is unchecked, because under Node.js the global object
+/// is not a `DedicatedWorkerGlobalScope`.
 #[must_use]
 pub fn scope() -> DedicatedWorkerGlobalScope {
     js_sys::global().unchecked_into()
@@ -104,6 +105,6 @@ pub fn log_error(line: &str) {
 #[must_use]
 pub fn real_us() -> u64 {
     let ms = scope().performance().map_or(0.0, |clock| clock.now());
-    // The value is never negative and far below 2^53.
+    // The cast cannot overflow: the value is non-negative and far below 2^53.
     (ms * 1_000.0) as u64
 }

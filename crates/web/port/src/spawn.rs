@@ -1,7 +1,7 @@
 //! Starts workers from `www/worker.js`, which loads the program for the role in the worker's name.
 //!
-//! A sandboxed frame has an opaque origin and cannot start a worker by URL. There a worker runs
-//! from a blob that imports the script, and its name also carries the script's URL:
+//! A sandboxed iframe has an opaque origin and cannot start a worker by URL. In that case, the
+//! worker runs from a blob that imports the script, and its name also carries the script's URL:
 //! `conductor|https://host/worker.js`.
 
 use js_sys::{Array, Reflect};
@@ -14,31 +14,31 @@ use crate::{Error, scope};
 ///
 /// # Errors
 ///
-/// If the browser allows no worker.
+/// Returns an error if the browser refuses to start the worker.
 pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
     let is_opaque = Reflect::get(&js_sys::global(), &"origin".into())? == "null";
     let worker = (!is_opaque)
         .then(|| spawn_by_url(role, script).ok())
         .flatten();
-    let worker = worker.map_or_else(|| spawn_by_import(role, script), Ok)?;
+    let worker = worker.map_or_else(|| spawn_from_blob(role, script), Ok)?;
     send_module(worker, &JsValue::NULL)
 }
 
-/// Starts a worker from another worker, in the same way as that one was started. `module` is the
-/// role's compiled program, or null if the new worker must fetch and compile it.
+/// Starts a child of the current worker, by URL or from a blob, whichever the current worker used.
+/// `module` is the role's compiled program, or null if the new worker must fetch and compile it.
 ///
 /// # Errors
 ///
-/// If the browser allows no worker.
+/// Returns an error if the browser refuses to start the worker.
 pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
     let worker = match scope().name().split_once('|') {
-        Some((_, script)) => spawn_by_import(role, script)?,
+        Some((_, script)) => spawn_from_blob(role, script)?,
         None => spawn_by_url(role, &scope().location().href())?,
     };
     send_module(worker, module)
 }
 
-/// The absolute URL of `worker.js`, also in a worker that runs from a blob.
+/// Returns the absolute URL of `worker.js`, even if this worker runs from a blob.
 #[must_use]
 pub fn script_url() -> String {
     let name = scope().name();
@@ -67,7 +67,7 @@ fn spawn_by_url(role: &str, script: &str) -> Result<Worker, JsValue> {
     Worker::new_with_options(script, &options)
 }
 
-fn spawn_by_import(role: &str, script: &str) -> Result<Worker, JsValue> {
+fn spawn_from_blob(role: &str, script: &str) -> Result<Worker, JsValue> {
     let quoted = js_sys::JSON::stringify(&JsValue::from_str(script))?;
     let code = format!(
         "kept=[];onmessage=(event)=>kept.push(event);import({quoted})\

@@ -1,4 +1,4 @@
-//! The tests of TinyKV and MIT 6.824 that the page can play.
+//! The tests of TinyKV and MIT 6.824 that the playground can run and replay.
 
 use serde::{Deserialize, Serialize};
 use types::time::VirtualTime;
@@ -10,7 +10,7 @@ use crate::lesson::Text;
 pub struct CourseTest {
     /// The test's name in the course, for example `TestBasicConfChange3B`.
     pub name: String,
-    /// Names used in other years of the course, which differ in the lab number.
+    /// The test's names in other years of the course. They differ only in the lab number.
     pub other_names: Vec<String>,
     /// The course that the test belongs to.
     pub course: String,
@@ -38,7 +38,7 @@ impl CourseTest {
 /// A step of a course test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CourseStep {
-    /// What happens, and what is checked.
+    /// A description of what the step does and what it checks.
     pub text: Text,
     /// The script for this step. See `docs/reference/course-tests.md` for the syntax.
     pub lines: Vec<String>,

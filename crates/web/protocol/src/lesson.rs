@@ -13,8 +13,8 @@ use types::action::Action;
 
 use crate::{RequestId, course::CourseTest, scene::ScenarioFile};
 
-/// Text in English and Chinese. If a file provides only one language, as `text = "…"` or `text.zh =
-/// "…"`, it is used for both.
+/// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
+/// `text.zh = "…"`, it is used for both.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Text {
     /// English.
@@ -72,7 +72,7 @@ pub struct Lesson {
     pub idea: Text,
     /// Estimated duration in minutes.
     pub minutes: u64,
-    /// Whether the logs are visible from the start.
+    /// Whether the Raft logs are shown when the lesson starts.
     #[serde(default)]
     pub logs: bool,
     /// Further reading.
@@ -86,9 +86,9 @@ pub struct Lesson {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Index {
-    /// The lessons by subject. Later ones build on earlier ones.
+    /// The lessons, grouped by subject. Later chapters build on earlier ones.
     pub chapters: Vec<Chapter>,
-    /// Selected lessons for different kinds of readers.
+    /// Learning paths: recommended sequences of lessons for different audiences.
     pub paths: Vec<Path>,
 }
 
@@ -102,7 +102,7 @@ pub struct Chapter {
     pub lessons: Vec<Entry>,
 }
 
-/// A lesson in the list.
+/// A lesson's entry in the [`Index`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
@@ -116,7 +116,7 @@ pub struct Entry {
     pub paper: Text,
 }
 
-/// Selected lessons for one kind of reader.
+/// A learning path: a recommended sequence of lessons for one audience.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Path {
@@ -171,18 +171,18 @@ pub enum ToLesson {
     Conductor(Vec<u8>),
     /// The reader pressed a button.
     Press(Press),
-    /// A script line sent by the host page of an embed.
+    /// Runs a scenario script command, sent by the page that embeds the playground.
     Line {
         /// Returned in [`FromLesson::Line`].
         id: RequestId,
-        /// For example `crash S2`.
+        /// The script command, for example `crash S2`.
         line: String,
     },
-    /// Sets the goal of an embed, as semicolon-separated conditions.
+    /// Sets the goal of an embedded exercise, as semicolon-separated conditions.
     Goal(String),
 }
 
-/// A button of a lesson.
+/// A button that the reader can press during a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Press {
     /// Go to the next step. If the current step is incomplete, its script runs first at full speed.
@@ -200,7 +200,7 @@ pub enum Press {
 pub enum FromLesson {
     /// A file is invalid. The error message includes the file name, the line and the field.
     Refused(String),
-    /// The scenario of a [`ToLesson::Read`].
+    /// The scenario parsed in response to [`ToLesson::Read`].
     File(Box<ScenarioFile>),
     /// The playlist chapters from a [`ToLesson::Read`], as scene IDs and file URLs.
     Playlist(Vec<String>),
@@ -208,7 +208,7 @@ pub enum FromLesson {
     Index(Index),
     /// The course tests of a file.
     Tests(Vec<CourseTest>),
-    /// The updated view.
+    /// The updated lesson state for the page to render.
     Show(Box<LessonView>),
     /// A message for the conductor: an encoded [`ToConductor`](crate::ToConductor).
     Conductor(Vec<u8>),
@@ -223,7 +223,7 @@ pub enum FromLesson {
     Goal(GoalResult),
 }
 
-/// Whether the reader of an embed reached the goal.
+/// Whether the reader reached the goal of an embedded exercise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum GoalResult {
     /// Every condition holds.

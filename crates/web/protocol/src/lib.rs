@@ -1,7 +1,8 @@
 //! The messages between the page and the conductor's worker.
 //!
-//! Both sides compare [`BUILD`] first. The `port` crate carries the messages. The page holds no
-//! cluster state: it sends actions and queries, and displays the responses.
+//! On startup, both sides check that they have the same [`BUILD`]. The `port` crate carries the
+//! messages. The page holds no cluster state: it sends actions and queries, and displays the
+//! responses.
 
 pub mod course;
 pub mod lesson;
@@ -97,20 +98,20 @@ pub type RequestId = u32;
 /// A message from the page to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToConductor {
-    /// The first message: opens a cluster, or creates it.
+    /// Opens a cluster, creating it if it does not exist. This must be the first message.
     Open {
         /// The page's [`BUILD`].
         build: String,
         /// The name of the cluster.
         cluster: ClusterName,
-        /// The settings of the cluster if it does not exist yet.
+        /// The settings to use if the cluster has to be created.
         settings: Settings,
         /// Whether to take the cluster over from another tab.
         take_over: bool,
         /// Whether to start paused. A separate [`Run::Pause`] could arrive too late.
         is_paused: bool,
         /// A recording, or the payload of a share link. The cluster resumes from the end of that
-        /// run, also after a reset, and its stores run in the conductor's worker.
+        /// run, even after a reset, and its stores run in the conductor's worker.
         /// [`FromConductor::Scripted`] is sent once the end is reached.
         recording: Option<Vec<u8>>,
     },
@@ -195,7 +196,7 @@ pub const SCENES: [&str; 9] = [
     "region-split",
 ];
 
-/// A run other than that of this cluster.
+/// A run to show instead of the live cluster, such as a recording, a scene or a bug demo.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OtherRun {
     /// A recording from a file ([`Query::Recording`]) or from a link.
@@ -210,7 +211,7 @@ pub enum OtherRun {
         lines: Vec<u8>,
         /// The time at which the run opens.
         at: VirtualTime,
-        /// The server that acted at that time.
+        /// The server that was active at time `at`, if known.
         server: Option<StoreId>,
         /// The log index to focus on, or 0 for none.
         entry: u64,
@@ -246,12 +247,12 @@ pub enum OtherRun {
 /// A job for the replay worker. It operates on the cluster's full recording.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplayJob {
-    /// Replays a segment up to an event, and returns a frame and the hashes of that moment.
+    /// Replays a segment up to an event, and returns the frame and state hashes there.
     Replay(ReplayMoment),
     /// Replays newly recorded events ahead of time, so that later seeks are fast. The conductor
     /// submits this job itself.
     Follow,
-    /// Seeks to a moment and returns its frame.
+    /// Seeks to a position in the recording and returns the frame at that position.
     Go {
         /// The seek target.
         to: Goal,
@@ -306,7 +307,7 @@ pub enum ReplayJob {
     /// Searches for another schedule on which an injected bug violates the same invariant, and
     /// returns frames spanning that run.
     OtherSchedule {
-        /// The demonstration that is shown.
+        /// The bug demo that is currently open.
         demo: Box<Demo>,
         /// The invariant that the demo violates.
         invariant: Invariant,
@@ -334,16 +335,16 @@ pub enum ReplayJob {
 /// A position in a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Goal {
-    /// This instant, after all of its events.
+    /// The given virtual time, after all events scheduled for that time.
     Time(VirtualTime),
     /// Like [`Goal::Time`], but stops first at each zero-latency message, to show it in flight. The
     /// two differ only for runs of the user's own servers.
     Toward(VirtualTime),
-    /// Immediately after this server's step at this time.
+    /// The position just after the step that the given server took at the given time.
     AfterStep(VirtualTime, StoreId),
     /// The end of the round that contains this event.
     Event(EventId),
-    /// Exactly the moment of an earlier frame, with the user's actions up to it.
+    /// The exact position of an earlier frame, including the user's actions up to that position.
     Moment(ReplayMoment),
     /// One round back.
     Back,
@@ -358,12 +359,12 @@ pub enum Goal {
     },
 }
 
-/// A moment of a recording.
+/// An exact position in a recording: an event, and optionally a virtual time after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayMoment {
-    /// The event. It resolves to the last event of its round.
+    /// The event to seek to. Replay continues to the end of the round that contains it.
     pub event: EventId,
-    /// The virtual time, if it advanced past the event. Never earlier than the event.
+    /// The virtual time, if the clock advanced after `event`. Never earlier than `event`.
     pub now: Option<VirtualTime>,
 }
 
@@ -383,8 +384,8 @@ pub struct ReplayResult {
     pub test: Option<Box<CourseRun>>,
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
-    /// For [`ReplayJob::Share`]: the bytes for [`ToConductor::Watch`]. For [`ReplayJob::Write`]:
-    /// the text of the file.
+    /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts. For
+    /// [`ReplayJob::Write`]: the text of the scenario file.
     pub link: Vec<u8>,
     /// For [`ReplayJob::Frames`]: the frames, oldest first.
     pub frames: Vec<Frame>,
@@ -421,13 +422,13 @@ pub enum ReplayError {
     /// The recording cannot be read.
     #[error("the recording cannot be read: {reason}")]
     Recording {
-        /// The reason.
+        /// A description of the error.
         reason: String,
     },
     /// A scenario or another prepared run failed to execute.
     #[error("{reason}")]
     Prepared {
-        /// The reason.
+        /// A description of the error.
         reason: String,
     },
     /// The replay diverged from the recording.
@@ -450,7 +451,7 @@ pub enum ReplayError {
         /// Whether the search went forward.
         is_later: bool,
     },
-    /// The moment cannot be saved as another cluster.
+    /// The selected state could not be saved as a new cluster.
     #[error("failed to save: {reason}")]
     Unsaved {
         /// The browser's error.
@@ -462,7 +463,7 @@ pub enum ReplayError {
     /// The replay worker was terminated, failed to start, or panicked.
     #[error("the replay worker exited: {reason}")]
     Ended {
-        /// The reason.
+        /// A description of the error.
         reason: String,
     },
 }
@@ -488,7 +489,7 @@ pub enum Run {
 pub enum Query {
     /// A store's full state. Fails while the store is down or unresponsive.
     Store(StoreId),
-    /// The rows on a store's disk, also while the store is down.
+    /// The rows on a store's disk. Works even while the store is down.
     Rows(StoreId),
     /// The state hash of every running store and of the conductor.
     Hashes,
@@ -670,9 +671,9 @@ pub enum FromConductor {
     ReplayAt(VirtualTime),
     /// An invariant was violated. Virtual time was paused at the end of that round.
     Violated(Box<Violation>),
-    /// The script has reached its pause point, or has failed with this error. The flag is whether
-    /// the cluster is past the end of `lines` in [`ToConductor::Script`]. If not, the message is
-    /// sent again when it gets there.
+    /// The script has reached its pause point, or has failed with this error. The value is `true`
+    /// if the cluster is past the end of `lines` in [`ToConductor::Script`]. Otherwise, this
+    /// message is sent again once it is.
     Scripted(Result<bool, String>),
     /// A notice to show to the user.
     Notice(Notice),
@@ -708,9 +709,9 @@ pub enum Notice {
         /// Why the store stopped.
         stop: Stop,
     },
-    /// A message from the page could not be decoded.
+    /// A message from the page could not be decoded, or is not valid in the current state.
     Refused {
-        /// The reason.
+        /// A description of the error.
         reason: String,
     },
 }
@@ -727,7 +728,7 @@ pub enum OpenError {
         /// Details of the version mismatch.
         reason: String,
     },
-    /// An older version saved the cluster, and the page was updated since.
+    /// The cluster was saved by an older version, in a format that this version cannot read.
     #[error("the cluster was saved by an older version: {reason}")]
     Older {
         /// Details of the version mismatch.

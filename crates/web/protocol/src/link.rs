@@ -1,4 +1,4 @@
-//! Encodes a run in a URL fragment: `#run=…`.
+//! Encodes a recorded run in the URL fragment of a share link: `#run=…`.
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 
@@ -10,7 +10,7 @@ pub const MAX_LENGTH: usize = 8_000;
 
 /// Encodes a run as a URL fragment.
 #[must_use]
-pub fn fragment(run: &[u8]) -> String {
+pub fn encode_fragment(run: &[u8]) -> String {
     format!("{PREFIX}{}", BASE64_URL_SAFE_NO_PAD.encode(run))
 }
 
@@ -29,7 +29,7 @@ mod tests {
     #[test]
     fn fragment_round_trips() {
         let run: Vec<u8> = (0..=255).collect();
-        assert_eq!(decode_fragment(&fragment(&run)), Some(run));
+        assert_eq!(decode_fragment(&encode_fragment(&run)), Some(run));
         assert_eq!(decode_fragment(""), None);
         assert_eq!(decode_fragment("#top"), None);
         assert_eq!(decode_fragment("#run=%%%"), Some(Vec::new()));

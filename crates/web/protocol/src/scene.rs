@@ -50,8 +50,8 @@ pub struct Scene {
 }
 
 impl Scene {
-    /// Parses the TOML subset used by built-in scenes: all settings on one line, then one script
-    /// line per line. Returns `None` for other input.
+    /// Parses the TOML subset used by built-in scenes: all settings on one line, then each script
+    /// command on its own line. Returns `None` for other input.
     ///
     /// A full TOML parser would be larger than all scenes combined. A test checks that both parsers
     /// agree.

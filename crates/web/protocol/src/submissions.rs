@@ -1,5 +1,5 @@
-//! Messages between the page *Check submissions* and its worker. The worker parses, checks and
-//! translates everything; the page only draws the [`Report`].
+//! Messages between the *Check submissions* page and its worker. The worker parses, checks and
+//! translates everything; the page only renders the [`Report`].
 
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,8 @@ pub struct Job {
     pub lang: Lang,
 }
 
-/// The worker sends a new report whenever rows have changed, or one error for the user.
+/// A message from the worker: an updated report, sent whenever rows change, or an error message to
+/// show to the user.
 pub type Response = Result<Report, String>;
 
 /// An exercise as the instructor specifies it. Empty strings mean "not set".
@@ -54,11 +55,11 @@ pub enum Status {
     Waiting,
     Reached,
     Missed,
-    /// The link is not a run of the exercise.
+    /// The submitted link does not contain a run of this exercise.
     Refused,
     /// The link could not be checked.
     Unchecked,
-    /// The line of the list is blank.
+    /// This line of the submission list is blank.
     Empty,
 }
 

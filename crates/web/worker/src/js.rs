@@ -10,8 +10,9 @@ extern "C" {
     #[derive(Debug, Clone)]
     pub type LockManager;
 
-    /// Calls `callback` with the lock, or with null. The lock is held until the promise that
-    /// `callback` returns settles. The promise returned here settles when the lock is released.
+    /// Requests the lock `name`, and calls `callback` with it, or with null if it is unavailable.
+    /// The lock is held until the promise that `callback` returns settles. The promise returned
+    /// here settles when the lock is released.
     #[wasm_bindgen(method, catch)]
     pub fn request(
         this: &LockManager,
@@ -20,7 +21,7 @@ extern "C" {
         callback: &Function,
     ) -> Result<Promise, JsValue>;
 
-    /// An `IDBDatabase` with the `durability` option of transactions.
+    /// An `IDBDatabase` whose `transaction` method accepts the `durability` option.
     #[derive(Debug, Clone)]
     pub type DurableDatabase;
 

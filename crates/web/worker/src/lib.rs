@@ -1,12 +1,12 @@
-//! The web workers that run the engine. A worker's name selects its role, and `www/worker.js` loads
-//! the program for that role.
+//! The web workers that run the simulation. A worker's name selects its role, and `www/worker.js`
+//! loads the program for that role.
 //!
 //! The program `cluster-worker` ([`start`]) has these roles:
 //!
 //! * `conductor` owns virtual time and the network ([`conductor`]). It drives a
 //!   [`cluster::Conductor`] in real time, starts a worker for each store, and saves what it needs
 //!   to resume after a reload.
-//! * `store` runs one [`raftstore::Store`] behind the messages of [`wire`]. It keeps its rows in
+//! * `store` runs one [`raftstore::Store`] and handles the [`wire`] messages. It keeps its rows in
 //!   IndexedDB ([`disk`]) and holds a Web Lock ([`locks`]).
 //! * `simulated` is a conductor that runs all stores itself, with their disks in memory.
 //!
@@ -29,7 +29,7 @@ pub mod wire;
 /// The engine's build ID: a hash of the sources of all crates that affect the outcome of a run.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
-/// Number of messages after which a worker lets the browser collect garbage.
+/// Number of received messages after which a worker triggers a garbage collection.
 const MESSAGES_PER_GC: u32 = 600;
 
 /// The entry point of `cluster-worker`.
@@ -46,7 +46,7 @@ pub fn start() {
 pub fn start_replay() {
     match port::role().as_str() {
         "replay" => replay::run(),
-        "continued" => conductor::run_continued(),
+        "continued" => conductor::run_with_resume_support(),
         "submissions" => submissions::run(),
         "checker" => submissions::run_checker(),
         role => port::fail(&format!("unknown role {role:?}")),

@@ -64,7 +64,7 @@ pub struct Lock {
 impl Drop for Lock {
     fn drop(&mut self) {
         self.released.set(true);
-        // Resolving a promise does not throw.
+        // The result can be ignored, because resolving a promise never throws.
         let _ = self.release.call0(&JsValue::UNDEFINED);
     }
 }
@@ -159,7 +159,7 @@ fn watch_rejection(
 ) {
     spawn_local(async move {
         if let Err(error) = JsFuture::from(ended).await {
-            // This has no effect if the lock was granted.
+            // Fail the pending `acquire` call. This has no effect if the lock was already granted.
             let _ = deny.call1(&JsValue::UNDEFINED, &error);
             if !released.get() && js::error_name(&error).as_deref() == Some("AbortError") {
                 on_stolen();

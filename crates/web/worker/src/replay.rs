@@ -27,7 +27,8 @@ use crate::{
 
 /// Maximum number of frames in the overview of a recording.
 const MAX_OVERVIEW_FRAMES: u64 = 400;
-/// Number of events between saves of the checker state. The conductor can drop earlier events.
+/// Number of events between saves of the checker state. After each save, the conductor can discard
+/// the events that the saved state covers.
 const CHECKPOINT_INTERVAL: usize = 2_048;
 /// Interval between progress reports, in real microseconds.
 const REPORT_INTERVAL_US: u64 = 200_000;
@@ -36,22 +37,22 @@ const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
 thread_local! {
     /// Number of events checked since the checker state was last saved.
-    static UNSAVED: Cell<usize> = const { Cell::new(0) };
-    static REPORTED_US: Cell<u64> = const { Cell::new(0) };
+    static EVENTS_SINCE_CHECKPOINT: Cell<usize> = const { Cell::new(0) };
+    static LAST_REPORT_US: Cell<u64> = const { Cell::new(0) };
 }
 
 /// Reports job progress to the page, at most once per `REPORT_INTERVAL_US`.
 fn report_progress(now: VirtualTime) {
     let real = port::real_us();
-    if real >= REPORTED_US.get() + REPORT_INTERVAL_US {
-        REPORTED_US.set(real);
+    if real >= LAST_REPORT_US.get() + REPORT_INTERVAL_US {
+        LAST_REPORT_US.set(real);
         CONDUCTOR.send(&FromReplay::At(now));
     }
 }
 
 /// Starts the replay worker.
 pub(crate) fn run() {
-    port::on_panic(port::fail);
+    port::set_panic_hook(port::fail);
     port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let (mut checker, mut playback, mut memory) = (HistoryChecker::new(true), None, u32::MAX);
     CONDUCTOR.serve(move |message| {
@@ -122,9 +123,9 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
     for event in events {
         checker.observe(event);
     }
-    let unsaved = UNSAVED.get() + events.len();
+    let unsaved = EVENTS_SINCE_CHECKPOINT.get() + events.len();
     let is_due = unsaved >= CHECKPOINT_INTERVAL;
-    UNSAVED.set(if is_due { 0 } else { unsaved });
+    EVENTS_SINCE_CHECKPOINT.set(if is_due { 0 } else { unsaved });
     FromReplay::Checked {
         taken: events.len() as u64,
         check: checker.check(),
@@ -181,7 +182,7 @@ struct Findings {
     violation: Option<Box<Violation>>,
     /// The result of a course test.
     test: Option<Box<CourseRun>>,
-    /// The key moment of a scene.
+    /// The position of the scene's key moment, where playback pauses.
     moment: Option<Goal>,
 }
 
@@ -232,7 +233,7 @@ fn open_recording(
     let (demo, has_bug) = match job {
         ReplayJob::Bug { demo, has_bug } => (demo.clone(), *has_bug),
         ReplayJob::OtherSchedule { demo, invariant } => {
-            let found = bug::find_other_schedule(demo, *invariant, RULE_REGISTRIES);
+            let found = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES);
             (Box::new(found.ok_or(ReplayError::NoSchedule)?), true)
         }
         _ => return Ok(Findings::default()),
@@ -241,7 +242,7 @@ fn open_recording(
         let reason = "a bug that makes a store panic needs a live cluster";
         return Err(prepare_error(reason.to_owned()));
     }
-    let result = bug::run_until_visible(&demo, has_bug, RULE_REGISTRIES);
+    let result = bug::run_until_bug_is_visible(&demo, has_bug, RULE_REGISTRIES);
     let (recording, violation) = result.map_err(|error| prepare_error(error.to_string()))?;
     *playback = Some(Playback::new(recording, RULE_REGISTRIES));
     Ok(Findings {
@@ -262,16 +263,16 @@ fn run_job(
     })?;
     match *job {
         ReplayJob::Replay(moment) => {
-            seek(playback, exact_goal(moment))?;
+            seek(playback, moment_to_seek_goal(moment))?;
             let end = playback.hashes().ok_or_else(no_position_error)?;
             Ok(ReplayResult {
                 hashes: Some(to_hashes(&end)),
-                ..current_frame(playback, None)
+                ..current_frame_result(playback, None)
             })
         }
         ReplayJob::Go { to, region } => {
             seek(playback, to_seek_goal(to))?;
-            Ok(current_frame(playback, Some(region)))
+            Ok(current_frame_result(playback, Some(region)))
         }
         ReplayJob::Why {
             topic,
@@ -298,13 +299,13 @@ fn run_job(
             seek_to_end_if_live(playback, is_live).map(|()| ReplayResult::default())
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
-        ReplayJob::Follow => follow_recording(playback).map(|()| ReplayResult::default()),
+        ReplayJob::Follow => catch_up_with_recording(playback).map(|()| ReplayResult::default()),
         ReplayJob::Frames
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)
         | ReplayJob::Bug { .. }
         | ReplayJob::OtherSchedule { .. }
-        | ReplayJob::Test { .. } => overview_result(playback, found),
+        | ReplayJob::Test { .. } => build_overview(playback, found),
         ReplayJob::Compare { ref demo } => Ok(ReplayResult {
             compared: Some(Box::new(compare_demo_runs(demo)?)),
             ..ReplayResult::default()
@@ -317,7 +318,7 @@ fn run_job(
 }
 
 /// Returns the frames and user actions of the whole run. For a scene, also seeks to its key moment.
-fn overview_result(
+fn build_overview(
     playback: &mut Playback<Server>,
     found: Findings,
 ) -> Result<ReplayResult, ReplayError> {
@@ -352,14 +353,14 @@ const fn to_seek_goal(to: protocol::Goal) -> Goal {
         | protocol::Goal::Toward(now)
         | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
-        protocol::Goal::Moment(moment) => exact_goal(moment),
+        protocol::Goal::Moment(moment) => moment_to_seek_goal(moment),
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,
         protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },
     }
 }
 
-const fn exact_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
+const fn moment_to_seek_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
     Goal::Event { event, now }
 }
 
@@ -371,7 +372,7 @@ fn seek_to_end_if_live(playback: &mut Playback<Server>, is_live: bool) -> Result
     Ok(())
 }
 
-fn follow_recording(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
+fn catch_up_with_recording(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
     seek(playback, Goal::End)?;
     playback.discard_compared_hashes();
     Ok(())
@@ -397,8 +398,9 @@ fn no_position_error() -> ReplayError {
     }
 }
 
-/// Returns the frame at the current position, focused on `region` if it existed at that time.
-fn current_frame(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
+/// Returns a result with the frame at the current position, focused on `region` if it existed at
+/// that time.
+fn current_frame_result(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
     ReplayResult {
         frame: playback.frame(region).map(Box::new),
         ..ReplayResult::default()

@@ -29,7 +29,7 @@ use crate::{
     wire::{FromStore, Open, StoreDisk, ToStore},
 };
 
-/// Initial and maximum backoff for a failed transaction, in milliseconds.
+/// Initial backoff for a failed transaction, in milliseconds.
 const INITIAL_BACKOFF_MS: u32 = 50;
 const MAX_BACKOFF_MS: u32 = 2_000;
 
@@ -37,7 +37,7 @@ const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 
 /// Starts the store worker.
 pub(crate) fn run() {
-    port::on_panic(port::fail);
+    port::set_panic_hook(port::fail);
     port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let worker = Rc::new(StoreWorker::default());
     CONDUCTOR.serve(move |message| worker.on_message(message));
@@ -107,7 +107,7 @@ impl StoreWorker {
     async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
         let mut backoff = Backoff::default();
         loop {
-            match try_open(&name, may_create).await {
+            match lock_and_load_disk(&name, may_create).await {
                 Ok((disk, lock, image)) => {
                     let disk = RefCell::new(Rc::new(disk));
                     let open = OpenDisk {
@@ -118,7 +118,7 @@ impl StoreWorker {
                     self.disk.replace(Some(Rc::new(open)));
                     return Ok(image);
                 }
-                Err(error) => backoff.wait_after(error).await?,
+                Err(error) => backoff.report_and_wait(error).await?,
             }
         }
     }
@@ -139,18 +139,19 @@ impl StoreWorker {
         if crashes {
             return port::scope().close();
         }
-        // In-memory disks are maintained by the conductor.
+        // Queue the write only for an IndexedDB disk. The conductor applies writes to in-memory
+        // disks.
         if let Some(write) = write
             && self.disk.borrow().is_some()
         {
             self.queue.borrow_mut().push_back(write);
-            self.flush_queue();
+            self.flush_write_queue();
         }
     }
 
     /// Applies the queued writes in order, one transaction at a time. A write that is being retried
     /// blocks all later ones.
-    fn flush_queue(self: &Rc<Self>) {
+    fn flush_write_queue(self: &Rc<Self>) {
         let disk = self.disk.borrow().clone();
         let Some(disk) = disk else { return };
         if self.writing.replace(true) {
@@ -208,7 +209,10 @@ impl StoreWorker {
 }
 
 /// Opens and loads the disk. Acquires the lock first to ensure that the previous worker has exited.
-async fn try_open(name: &str, may_create: bool) -> Result<(Disk, Lock, DiskImage), DiskError> {
+async fn lock_and_load_disk(
+    name: &str,
+    may_create: bool,
+) -> Result<(Disk, Lock, DiskImage), DiskError> {
     let lock = lock_disk(name).await?;
     let disk = if may_create {
         Disk::create(name).await?
@@ -238,12 +242,12 @@ impl OpenDisk {
             let Err(error) = disk.write(write).await else {
                 return Ok(());
             };
-            backoff.wait_after(error).await?;
+            backoff.report_and_wait(error).await?;
             // The browser may have closed the connection, and may have deleted the data as well.
             match self.reopen(write.cycle).await {
                 Ok(true) => return Ok(()),
                 Ok(false) => {}
-                Err(error) => backoff.wait_after(error).await?,
+                Err(error) => backoff.report_and_wait(error).await?,
             }
         }
     }
@@ -284,7 +288,7 @@ impl Backoff {
     /// # Errors
     ///
     /// Returns the stop reason if the error is not retryable.
-    async fn wait_after(&mut self, error: DiskError) -> Result<(), Stop> {
+    async fn report_and_wait(&mut self, error: DiskError) -> Result<(), Stop> {
         let reason = error.to_string();
         let is_full = error == DiskError::Full;
         if let Some(stop) = error.into_stop() {

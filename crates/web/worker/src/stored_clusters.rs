@@ -29,7 +29,8 @@ pub(crate) enum Leftovers {
     /// The disks may be wiped: the cluster was deleted intentionally or never fully saved, or the
     /// browser cannot list databases.
     Deleted,
-    /// The cluster was lost unexpectedly. The user must decide what to do with its disks.
+    /// The saved cluster is missing, but it was not deleted intentionally. The user must decide
+    /// what to do with its disks.
     Orphans,
 }
 
@@ -153,7 +154,8 @@ pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskErro
         let _lock = lock_disk(&name).await?;
         match Disk::create(&name).await {
             Ok(disk) => disk.wipe().await?,
-            // Leave these disks intact. The store reports the error when it opens its disk.
+            // Do not wipe a disk with a newer or incomplete schema. The store reports the error
+            // when it opens its disk.
             Err(DiskError::Newer { .. } | DiskError::NoTable { .. }) => {}
             Err(error) => return Err(error),
         }
@@ -207,7 +209,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
 }
 
 /// Returns the browser's storage usage estimate and the clusters that are not open in any tab.
-pub(crate) async fn storage_use() -> StorageUse {
+pub(crate) async fn query_storage_usage() -> StorageUse {
     let names = match Database::list_names().await {
         Existing::Names(names) => names,
         Existing::Unknown => Vec::new(),

@@ -1,5 +1,6 @@
 //! Submission checking. The page starts one `submissions` worker, which distributes the links over
-//! `checker` workers and reports the rows. A link that makes a store panic ends only its checker.
+//! `checker` workers and reports the rows. If a submission makes a store panic, only the checker
+//! that runs it is terminated.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -27,7 +28,7 @@ enum Request {
 
 /// Starts a `checker` worker, which checks one submission at a time.
 pub(crate) fn run_checker() {
-    port::on_panic(port::fail);
+    port::set_panic_hook(port::fail);
     let mut opened = None;
     COORDINATOR.serve(move |request| match request {
         Request::Open(task, lang) => {
@@ -46,7 +47,7 @@ pub(crate) fn run_checker() {
 
 /// Starts the `submissions` worker, which distributes the submissions over `checker` workers.
 pub(crate) fn run() {
-    port::on_panic(port::fail);
+    port::set_panic_hook(port::fail);
     PAGE.serve(|job| match Coordinator::new(job) {
         Ok(coordinator) => {
             let cores = port::scope().navigator().hardware_concurrency() as usize;
@@ -85,7 +86,7 @@ impl Coordinator {
     fn new(Job { task, list, lang }: Job) -> Result<Self, String> {
         let locale = report::load_locale(lang);
         let exercise = Exercise::open(&task).map_err(|error| locale.translate(&error.message()))?;
-        let list = submissions::read_list(&list);
+        let list = submissions::parse_submission_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
             return Err(locale.t("submissions-no-links"));
         }

@@ -37,7 +37,7 @@ pub enum ToStore {
     BusyLoop {
         /// Duration, in real milliseconds.
         ms: u32,
-        /// Whether to write the row.
+        /// Whether to write the marker row after the loop.
         then_write: bool,
     },
     /// Test hook: panics.
@@ -70,7 +70,7 @@ pub enum ToReplay {
         job: ReplayJob,
         recording: JobRecording,
     },
-    /// Initializes the worker and starts a client history.
+    /// Initializes the worker and its linearizability checker.
     Begin {
         /// Whether the cluster is new, so its history starts from empty stores.
         is_fresh: bool,
@@ -167,7 +167,7 @@ pub enum StoreDisk {
 pub enum FromStore {
     /// The result of loading the disk or of a call. Any write in the output has been queued.
     Report(Report),
-    /// The write of this cycle is durable.
+    /// The disk write with this cycle number has been persisted.
     Durable(Cycle),
     /// Browser storage is full. The store will retry.
     StorageFull,

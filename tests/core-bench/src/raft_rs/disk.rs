@@ -31,12 +31,12 @@ impl<E, S> Disk<E, S> {
     }
 
     /// Returns the index of the last compacted entry.
-    pub(super) fn truncated(&self) -> u64 {
+    pub(super) fn truncated_index(&self) -> u64 {
         self.truncated
     }
 
     /// Returns the index of the last entry.
-    pub(super) fn last(&self) -> u64 {
+    pub(super) fn last_index(&self) -> u64 {
         self.truncated + self.entries.len() as u64
     }
 

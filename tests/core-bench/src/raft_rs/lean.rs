@@ -1,4 +1,4 @@
-//! raft-rs with the fastest host that we found.
+//! raft-rs with the fastest storage and `Ready` loop that we found.
 //!
 //! - The `RawNode` uses custom storage without the lock of `MemStorage`.
 //! - Entries are moved from the `Ready` into storage, whereas `MemStorage` clones them.
@@ -43,7 +43,7 @@ impl Storage for LeanStorage {
         max_size: impl Into<Option<u64>>,
         _: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
-        if low <= self.disk.truncated() {
+        if low <= self.disk.truncated_index() {
             return Err(Error::Store(StorageError::Compacted));
         }
         let mut entries: Vec<Entry> = self.disk.entries(low, high).cloned().collect();
@@ -52,13 +52,13 @@ impl Storage for LeanStorage {
     }
 
     fn term(&self, index: u64) -> Result<u64> {
-        if index == self.disk.truncated() {
+        if index == self.disk.truncated_index() {
             return Ok(self.truncated_term);
         }
-        if index < self.disk.truncated() {
+        if index < self.disk.truncated_index() {
             return Err(Error::Store(StorageError::Compacted));
         }
-        if index > self.disk.last() {
+        if index > self.disk.last_index() {
             return Err(Error::Store(StorageError::Unavailable));
         }
         let entry = self.disk.entries(index, index + 1).next();
@@ -66,11 +66,11 @@ impl Storage for LeanStorage {
     }
 
     fn first_index(&self) -> Result<u64> {
-        Ok(self.disk.truncated() + 1)
+        Ok(self.disk.truncated_index() + 1)
     }
 
     fn last_index(&self) -> Result<u64> {
-        Ok(self.disk.last())
+        Ok(self.disk.last_index())
     }
 
     fn snapshot(&self, _: u64, _: u64) -> Result<Snapshot> {

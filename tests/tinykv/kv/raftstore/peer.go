@@ -1,4 +1,4 @@
-// Package raftstore implements a store and its peers, using the course's names.
+// Package raftstore implements a store and its peers, with the same identifiers as TinyKV.
 package raftstore
 
 import (

@@ -13,10 +13,10 @@ import (
 	"tinykv/proto/pkg/raft_serverpb"
 )
 
-// changePrefix marks an entry that changes its region. No key starts with it.
+// changePrefix marks a log entry as a split or a membership change. No user key starts with it.
 const changePrefix = "\x00"
 
-// Change returns the command that replaces a region with regions[0]. A split adds regions[1].
+// Change encodes a command that sets a region's metadata to regions[0]. A split creates regions[1].
 func Change(regions ...*metapb.Region) string {
 	data, _ := json.Marshal(regions)
 	return changePrefix + string(data)
@@ -61,7 +61,7 @@ func (s *Store) applyChange(p *Peer, regions []*metapb.Region, batch *engine_uti
 	return err
 }
 
-// adopt creates, updates or destroys the store's peer of a region, and adds its state to a batch.
+// adopt creates, updates or destroys the local peer to match region, and adds its state to batch.
 func (s *Store) adopt(region *metapb.Region, batch *engine_util.WriteBatch) error {
 	state := &raft_serverpb.RegionLocalState{Region: region}
 	switch self, p := region.PeerOn(s.id), s.peerOf(region.Id); {
@@ -95,7 +95,7 @@ func (s *Store) destroy(p *Peer) error {
 	return batch.WriteToDB(s.engines.Raft)
 }
 
-// savedRegions returns a store's persisted regions, or "first" if the store is new.
+// savedRegions returns the regions persisted in db, or only the initial region if there are none.
 func savedRegions(db *badger.DB, first *metapb.Region) (regions []*metapb.Region) {
 	txn := db.NewTransaction(false)
 	defer txn.Discard()

@@ -8,7 +8,7 @@ import (
 	"tinykv/proto/pkg/raft_cmdpb"
 )
 
-// SendRaftCommand accepts a request in the course's format.
+// SendRaftCommand submits a TinyKV client request and reports the response through cb.
 func (s *Store) SendRaftCommand(request *raft_cmdpb.RaftCmdRequest, cb *message.Callback) error {
 	go func() {
 		result, err := s.respond(request, cb)

@@ -15,10 +15,10 @@ type Request struct {
 	Answer  chan string
 }
 
-// Campaign makes the peer of a region start an election.
+// Campaign is an event that makes the store's peer of Region start an election.
 type Campaign struct{ Region uint64 }
 
-// Membership notifies a store that its peer of a region was added or removed.
+// Membership is an event that notifies a store that its peer of Region was added or removed.
 type Membership struct{ Region *metapb.Region }
 
 type Transport interface {

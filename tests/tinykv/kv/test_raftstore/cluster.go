@@ -1,4 +1,4 @@
-// Package test_raftstore runs several stores, using the course's names.
+// Package test_raftstore runs a test cluster of several stores, with the same API as in TinyKV.
 package test_raftstore
 
 import (
@@ -72,7 +72,7 @@ func (c *Cluster) StopServer(id uint64)    { c.simulator.StopStore(id) }
 func (c *Cluster) AddFilter(filter Filter) { c.simulator.trans.AddFilter(filter) }
 func (c *Cluster) ClearFilters()           { c.simulator.trans.ClearFilters() }
 
-// Request tries each store until one responds.
+// Request sends command to each store in turn until one responds, and returns the response.
 func (c *Cluster) Request(command string) string {
 	for try := 0; try < 100; try++ {
 		for id := range c.engines {

@@ -7,7 +7,7 @@ import (
 	"tinykv/proto/pkg/metapb"
 )
 
-// A MockSchedulerClient tracks the latest state of each region. It sends each operator once.
+// A MockSchedulerClient tracks the latest state of each region. It never retries an operator.
 type MockSchedulerClient struct {
 	regions   []*metapb.Region
 	transport *MockTransport
@@ -39,7 +39,7 @@ func (m *MockSchedulerClient) GetRegionByID(_ context.Context,
 	return nil, nil, nil
 }
 
-// RegionChanged is called by each store that has applied a change.
+// RegionChanged records a region's new metadata. Stores call it after a split or membership change.
 func (m *MockSchedulerClient) RegionChanged(region *metapb.Region) {
 	for i, old := range m.regions {
 		if old.Id != region.Id {
@@ -72,7 +72,7 @@ func (m *MockSchedulerClient) RemovePeer(region uint64, peer *metapb.Peer) {
 	m.changeMembers(region, peer.StoreId)
 }
 
-// changeMembers replaces the peer on a store. All peers get the request; only the leader proposes.
+// changeMembers proposes to replace the peer on store with peers. An empty list removes the peer.
 func (m *MockSchedulerClient) changeMembers(id, store uint64, peers ...*metapb.Peer) {
 	old, _, _ := m.GetRegionByID(context.TODO(), id)
 	region, epoch := *old, *old.RegionEpoch

@@ -36,8 +36,8 @@ func TestPersistPartition2B(t *testing.T) {
 	}
 }
 
-// TestSnapshotFile2C moves rows from one store to another as the course does: in a file that is
-// renamed once it is complete.
+// TestSnapshotFile2C transfers rows between stores as a TinyKV snapshot does: through a table file
+// that is renamed once it is complete.
 func TestSnapshotFile2C(t *testing.T) {
 	c := NewTestCluster(2, config.NewTestConfig())
 	dir, err := ioutil.TempDir("", "snap")

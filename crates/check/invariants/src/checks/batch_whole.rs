@@ -1,11 +1,12 @@
-//! M14, atomic write batch: all groups on a store share each disk write, so a write lost in a crash
-//! is lost for all of them. After a restart, no peer may have more state than was reported as
-//! persisted. R8 checks that none has less.
+//! M14, atomic write batch: all Raft groups on a store share each disk write, so a write lost in a
+//! crash is lost for all of them. A restarted peer must therefore not load any state that was never
+//! reported as persisted. R8 checks the converse: that no persisted state is lost.
 
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, Invariant};
 
-/// Checks a restarted peer against `before`, its state before the restart.
+/// Checks that a restarted peer loaded only state that it had persisted. `before` is its state
+/// before the restart.
 pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
     let (last, durable) = (start.last(), disk.log.last());

@@ -67,8 +67,8 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
     }
 }
 
-/// Returns the last committed entry on disk that must survive the next write. Entries that were
-/// legitimately truncated in memory may also be truncated on disk.
+/// Returns the last committed entry on disk, which the next disk write must keep. Entries that were
+/// legitimately truncated in memory are excluded, because the write may delete them.
 pub(crate) fn last_durable_commit(replica: &Replica, ledger: &Ledger) -> Option<LogPosition> {
     let disk = &replica.disk;
     let held = |index: LogIndex| {
@@ -151,9 +151,10 @@ mod tests {
         assert_eq!(cluster.commit_index(3), 5);
     }
 
-    /// Returns a cluster in which peers 1 and 2 have entry 2 of term 2. Peer 3 led term 3 without
-    /// that entry, and its conflicting entry has not reached peer 1 yet. Peer 2 leads term 4 and
-    /// has committed the entry of term 2, but peer 1 has not learned of the commit.
+    /// Returns a cluster with a stale leader, peer 3. Peers 1 and 2 have an entry from term 2 at
+    /// index 2. Peer 3 was elected in term 3 without that entry and appended a conflicting one,
+    /// which has not reached peer 1. Peer 2 now leads term 4 and has committed the entry from term
+    /// 2, but peer 1 has not learned of the commit.
     fn cluster_with_stale_leader() -> TestCluster {
         let mut cluster = TestCluster::new(5);
         cluster.elect(1, 1, &[2, 3, 4, 5]);
@@ -183,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_truncation_in_committing_term() {
+    fn detects_truncation_of_entry_committed_in_current_term() {
         let mut cluster = cluster_with_stale_leader();
         cluster.enter_term(1, 4);
         let truncated = RaftFact::ConflictsDeleted { from: index(2) };
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_truncation_after_disk_catches_up() {
+    fn detects_committed_entry_lost_from_disk_after_log_repair() {
         let mut cluster = cluster_with_stale_leader();
         cluster.follow_leader(1, 3, 3);
         cluster.copy_log(3, 1);
@@ -279,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn rewriting_committed_entry_is_allowed() {
+    fn rewriting_identical_committed_entry_is_allowed() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
             log: Some(LogChange {

@@ -18,8 +18,8 @@ pub(crate) struct Leaders {
 
 impl Leaders {
     /// Records that `store` became leader of `term`, and returns whether leadership moved to a
-    /// different store. Even the same store cannot win a term twice: a leader that steps down needs
-    /// a new term.
+    /// different store. Fails if the term already had a leader, even on the same store, because a
+    /// leader that steps down can be reelected only in a later term.
     pub(crate) fn record_election(
         &mut self,
         store: StoreId,
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_second_leader_after_first_is_gone() {
+    fn detects_second_leader_in_term_after_first_is_gone() {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[1, 3]);
         cluster.elect(3, 3, &[1, 2]);

@@ -1,8 +1,8 @@
 //! R4, leader completeness: a leader has all entries committed in earlier terms (paper, section
 //! 5.4).
 //!
-//! Delayed votes can elect the leader of an older term late. Such a leader need not have entries
-//! committed in later terms.
+//! If votes are delayed, a candidate can win an older term after a newer term has begun. Such a
+//! leader need not have the entries committed in later terms.
 
 use types::raft::{LogPosition, Term};
 

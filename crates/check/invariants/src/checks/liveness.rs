@@ -10,8 +10,8 @@ use crate::ledger::Ledger;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// Checks that the running, connected `replicas` have converged. `written` is the index of
-/// the new write.
+/// Checks that the running, connected `replicas` have converged. `written` is the index of a write
+/// that was proposed after the faults ended.
 pub(crate) fn check_converged(
     replicas: &[&Replica],
     written: LogIndex,
@@ -44,8 +44,9 @@ pub(crate) fn check_converged(
     }
 }
 
-/// Fails because `store` should host a member of the group but never started. `other` is any peer
-/// that did start and supplies the term of the failure. If there is none, the check passes.
+/// Returns a liveness failure for `store`, which should host a member of the group but never
+/// started. The failure takes its term from `other`, which is any peer that did start. Returns `Ok`
+/// if `other` is `None`.
 pub(crate) fn report_missing_store(store: StoreId, other: Option<&Replica>) -> CheckResult {
     match other {
         Some(replica) => Err(liveness_failure(replica, format!("{store} never started"))),
@@ -216,7 +217,7 @@ mod tests {
         cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.advance_commit(other, 4);
+            cluster.advance_follower_commit(other, 4);
         }
         cluster.apply(2);
         assert_eq!(
@@ -242,7 +243,7 @@ mod tests {
         cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.advance_commit(other, 4);
+            cluster.advance_follower_commit(other, 4);
             cluster.apply(other);
         }
         check_cluster_converged(&cluster, 3).expect("should pass once the change is applied");
@@ -272,7 +273,7 @@ mod tests {
         cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.advance_commit(other, written);
+            cluster.advance_follower_commit(other, written);
             cluster.apply(other);
         }
         check_cluster_converged(&cluster, written).expect("all peers still follow peer 1");

@@ -11,8 +11,9 @@ use crate::mirror::LogMirror;
 use crate::replica::{Replica, Start, entry_position};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
-/// Checks entries that were appended in memory. They must follow the last entry, and their terms
-/// must not exceed the peer's. Only the leader of a term creates entries of that term.
+/// Checks entries that a peer appended in memory. They must directly follow its last entry, and
+/// their terms must not exceed its current term. Only the leader of a term may create new entries
+/// in that term.
 pub(crate) fn check_append(
     replica: &Replica,
     entries: &[EntryBrief],

@@ -27,14 +27,15 @@ use crate::violation::{CheckResult, FailedCheck, Invariant};
 /// The membership history of a group, keyed by the index at which each change took effect.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memberships {
-    /// The memberships by the index at which they took effect. None is missing after the first
-    /// recorded index. Memberships at lower indexes are unknown.
+    /// The memberships, keyed by the index at which they took effect. The history is complete from
+    /// the first recorded index onward, and unknown before it.
     by_index: SortedMap<LogIndex, ConfState>,
     /// Whether the checker has observed the group since its creation.
     is_complete: bool,
 }
 
-/// A peer's most recent activity since it last reported its membership.
+/// Whether a peer has started or restored a snapshot since it last reported its membership. This
+/// determines which membership it may report next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
     /// The peer has started and may report the membership loaded from disk.
@@ -55,7 +56,7 @@ pub(crate) struct AppliedConfig {
     entries: VecDeque<LogIndex>,
 }
 
-/// The effect of a reported membership on the group.
+/// Describes how a membership that a peer reported changed the group's membership.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Change {
     /// Whether this is the first report of the change by any peer.
@@ -106,8 +107,8 @@ impl AppliedConfig {
         while self.entries.pop_back_if(|index| *index >= from).is_some() {}
     }
 
-    /// Records that the peer applied more entries. `before` is the previous applied index, so the
-    /// membership changes up to it are complete.
+    /// Records that the peer applied more entries. Marks the membership changes up to `before`, the
+    /// previous applied index, as applied.
     pub(crate) fn on_apply(&mut self, before: LogIndex) {
         self.phase = Phase::Applying;
         self.mark_applied(before);
@@ -160,8 +161,8 @@ impl Memberships {
         Some(membership)
     }
 
-    /// Checks a reported membership. It must either be unchanged or result from the peer's next
-    /// membership entry.
+    /// Checks the membership that a peer reports. It must either be unchanged or result from the
+    /// next membership change entry in the peer's log.
     pub(crate) fn check_reported_membership(
         &mut self,
         replica: &mut Replica,
@@ -172,7 +173,7 @@ impl Memberships {
         let is_known = applied_config.membership.as_ref() == Some(reported);
         let next = self.find_change_entry(replica, reported);
         let change = if applied_config.membership.is_none() {
-            self.accept_unchecked(applied_config.done, reported)
+            self.record_unchecked_membership(applied_config.done, reported)
         } else if is_known && (is_loaded || next.is_none()) {
             Change::default()
         } else if applied_config.phase == Phase::Started && replica.commit == LogIndex::ZERO {
@@ -206,8 +207,9 @@ impl Memberships {
         Ok(change)
     }
 
-    /// Finds the entry that produced `reported`: the oldest committed, unapplied change. Skips
-    /// changes known to produce a different membership, unless all of them do.
+    /// Returns the index of the entry that produced the membership `reported`. This is the oldest
+    /// committed but unapplied change that is not known to produce a different membership. If there
+    /// is no such change, falls back to the oldest committed but unapplied one.
     fn find_change_entry(&self, replica: &Replica, reported: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
         let mut committed = committed
@@ -228,9 +230,9 @@ impl Memberships {
         self.by_index.range(index..).next().is_some()
     }
 
-    /// Accepts a peer's membership at `index` unchecked. It may result from unobserved changes, so
-    /// the history before `index` is dropped.
-    fn accept_unchecked(&mut self, index: LogIndex, reported: &ConfState) -> Change {
+    /// Records `reported` as the membership at `index` without validating it. The history before
+    /// `index` is dropped, because the checker may have missed changes in between.
+    fn record_unchecked_membership(&mut self, index: LogIndex, reported: &ConfState) -> Change {
         let is_too_old = !self.by_index.is_empty() && self.membership_at(index).is_none();
         if !reported.voters.is_empty() && !is_too_old {
             self.by_index.retain(|since, _| *since > index);
@@ -328,9 +330,10 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     }
 }
 
-/// Checks that a removed peer is excluded from its last applied membership or a later one. The
-/// check is skipped if the peer is empty, the history is incomplete, or the peer's log contains an
-/// unreported change, which may be its removal.
+/// Checks that a peer is removed only after a membership change has excluded it. The check is
+/// skipped if the peer is uninitialized or the membership history is incomplete. It is also skipped
+/// if the peer's log contains a change that no peer has reported yet, since that change may be the
+/// removal.
 pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> CheckResult {
     let (peer, applied) = (
         replica.peer,
@@ -398,7 +401,7 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
     match (before.is_joint(), after.is_joint()) {
         (false, false) => {
-            let differing = count_differences(&before.voters, &after.voters);
+            let differing = count_changed_peers(&before.voters, &after.voters);
             (differing > 1).then_some("more than one voter changed without a joint phase")
         }
         (false, true) if after.outgoing != before.voters => {
@@ -419,7 +422,7 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
 }
 
-fn count_differences(left: &[PeerId], right: &[PeerId]) -> usize {
+fn count_changed_peers(left: &[PeerId], right: &[PeerId]) -> usize {
     let only = |of: &[PeerId], not: &[PeerId]| of.iter().filter(|peer| !not.contains(peer)).count();
     only(left, right) + only(right, left)
 }

@@ -1,5 +1,6 @@
-//! Single-group invariants, one per module. Each check is a small function over the state before an
-//! observation. Any state that an invariant needs is defined in its module.
+//! The invariants of a single Raft group, one per module. Each check is a small function that
+//! compares an observation with the state recorded before it. Any state that an invariant needs is
+//! defined in its module.
 
 pub(crate) mod append_only;
 pub(crate) mod batch_whole;

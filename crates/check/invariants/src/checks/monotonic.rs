@@ -123,8 +123,8 @@ pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult 
     Ok(())
 }
 
-/// Checks that term and vote are preserved when a split replaces the empty peer `before` without a
-/// store restart.
+/// Checks that the term and the vote are preserved when a split replaces the uninitialized peer
+/// `before` without a store restart.
 pub(crate) fn check_replacement(before: &Replica, start: &Start<'_>) -> CheckResult {
     check_hard_state_retained(before, start.hard_state)
 }
@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn split_replacing_empty_peer_keeps_its_vote() {
+    fn split_must_keep_vote_of_uninitialized_peer() {
         let mut cluster = TestCluster::settled();
         let template = cluster.started_fact(2);
         let mut blank = template.clone();

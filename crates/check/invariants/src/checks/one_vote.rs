@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn vote_may_repeat_and_resets_in_next_term() {
+    fn peer_may_repeat_vote_or_change_it_in_next_term() {
         let mut cluster = TestCluster::new(3);
         cluster.elect(1, 1, &[2, 3]);
         cluster

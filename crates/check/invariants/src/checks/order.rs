@@ -1,5 +1,5 @@
-//! R10, order: truncated <= snapshot <= applied <= committed <= last, and applied <= durable
-//! (paper, figure 2 and section 7).
+//! R10, order: each peer must keep truncated <= snapshot <= applied <= committed <= last index, and
+//! must apply only entries that it has persisted (paper, figure 2 and section 7).
 
 use types::raft::{LogIndex, LogPosition};
 
@@ -79,8 +79,8 @@ pub(crate) fn check_snapshot_sent(replica: &Replica, last: LogIndex) -> CheckRes
     check_within_applied(replica, "sent a snapshot", last)
 }
 
-/// The persisted truncated index must not exceed the persisted applied index, or the entries in
-/// between would be lost.
+/// Checks that the persisted truncated index does not exceed the persisted applied index. Otherwise
+/// a crash would lose the entries in between.
 pub(crate) fn check_write(replica: &Replica) -> CheckResult {
     let (truncated, applied) = (replica.disk.log.truncated().index, replica.disk.applied);
     if truncated <= applied {
@@ -157,7 +157,7 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.commit_all(1);
         cluster.copy_log(1, 3);
-        cluster.advance_commit(3, 4);
+        cluster.advance_follower_commit(3, 4);
         let hash = cluster.prefix_hash(3, 4) + 1;
         assert_eq!(
             expect_violation(cluster.clone().report_apply(3, 4, hash)),

@@ -59,7 +59,8 @@ pub(crate) fn check_own_match(replica: &Replica, matched: &[(PeerId, LogIndex)])
     }
 }
 
-/// Checks an outgoing message. `leader` is the leader of the message's term, if known.
+/// Checks that the sender has persisted the state that an outgoing message promises. `leader` is
+/// the leader of the message's term, if known.
 pub(crate) fn check_message(
     replica: &Replica,
     message: &Message,
@@ -78,8 +79,9 @@ pub(crate) fn check_message(
     }
 }
 
-/// A vote request implies that the candidate has persisted its own vote and its log. The log is
-/// checked only during the candidacy: afterward it may grow, and responses are ignored.
+/// Checks that the sender of a vote request has persisted its own vote and its log up to `last`.
+/// The log is checked only while the sender is still a candidate in `term`. After that, its log may
+/// grow and it ignores vote responses.
 fn check_vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult {
     let action = format!("requested votes in {term}");
     check_vote_persisted(replica, term, replica.peer, &action)?;
@@ -222,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_vote_sent_before_persisted() {
+    fn detects_vote_sent_before_it_is_persisted() {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.enter_term(2, 1);
@@ -320,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_own_vote_counted_before_persisted() {
+    fn detects_candidate_counting_its_unpersisted_vote() {
         let mut cluster = TestCluster::new(1);
         cluster.enter_term(1, 1);
         cluster
@@ -416,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_snapshot_ack_before_persisted() {
+    fn detects_ack_of_unpersisted_snapshot() {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer should start");
         cluster.follow_leader(4, 1, 1);
@@ -461,7 +463,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_own_log_counted_before_persisted() {
+    fn detects_leader_counting_its_unpersisted_entries() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         let to = index(last);

@@ -30,7 +30,8 @@ pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>)
     Ok(())
 }
 
-/// Handles a `Progressed` fact, which invalidates the previous view of that follower.
+/// Checks that `matched < next` in a `Progressed` fact, and discards the progress recorded for
+/// follower `peer`, which is now outdated.
 pub(crate) fn on_progress(
     replica: &mut Replica,
     peer: PeerId,
@@ -41,7 +42,8 @@ pub(crate) fn on_progress(
     check_match_below_next(replica, peer, matched, next)
 }
 
-/// Counts a sent message toward the appends in `FollowerView` if it is a non-empty append.
+/// Increments `FollowerView::appends` for the recipient if `message` is an append with at least one
+/// entry.
 pub(crate) fn on_sent(replica: &mut Replica, message: &Message) {
     if let MessageBody::Append { entries, .. } = &message.body
         && !entries.is_empty()

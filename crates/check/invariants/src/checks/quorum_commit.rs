@@ -81,9 +81,10 @@ pub(crate) fn check_follower_commit(
     Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
 }
 
-/// Checks a commit index loaded at startup that may never have been reported, because the leader
-/// crashed right after committing. The entry must still be on a quorum of either the peer's own
-/// membership or the `newest` one. Peers that never started are assumed to have the entry.
+/// Checks the commit index `to` that a peer loaded at startup. The checker may not have seen this
+/// commit if the leader crashed right after making it. In that case, a quorum of either the peer's
+/// own membership or the `newest` one must have persisted the entry. Peers that never started are
+/// assumed to have it.
 pub(crate) fn check_restart(
     replica: &Replica,
     to: LogIndex,
@@ -255,7 +256,7 @@ mod tests {
             Invariant::CommittedOnQuorum
         );
         cluster.commit_all(1);
-        cluster.advance_commit(2, last);
+        cluster.advance_follower_commit(2, last);
     }
 
     #[test]

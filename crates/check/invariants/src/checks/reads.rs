@@ -114,9 +114,9 @@ impl Reads {
     }
 }
 
-/// Checks the evidence that the leader still held leadership. `newest` is the highest term that has
-/// a leader.
-pub(crate) fn check_evidence(
+/// Checks that a heartbeat quorum or a valid lease confirmed the leader's leadership for a read.
+/// `newest` is the highest term that has a leader, and that leader's store.
+pub(crate) fn check_read_evidence(
     leader: &Replica,
     index: LogIndex,
     evidence: &ReadEvidence,
@@ -124,7 +124,7 @@ pub(crate) fn check_evidence(
 ) -> CheckResult {
     let message = match evidence {
         ReadEvidence::Round { needed, answered } => {
-            check_heartbeat_quorum(leader, *needed, answered)
+            heartbeat_quorum_error(leader, *needed, answered)
         }
         ReadEvidence::Lease { now_us, until_us } if now_us >= until_us => Some(format!(
             "a lease until {until_us} us was used at {now_us} us"
@@ -139,8 +139,9 @@ pub(crate) fn check_evidence(
     }
 }
 
-/// Checks that a quorum, including the leader, has acknowledged heartbeat round `needed` or later.
-fn check_heartbeat_quorum(
+/// Returns an error message unless a quorum, including the leader, has acknowledged heartbeat round
+/// `needed` or later.
+fn heartbeat_quorum_error(
     leader: &Replica,
     needed: u64,
     answered: &[(PeerId, u64)],
@@ -308,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn oldest_reads_are_evicted() {
+    fn oldest_tracked_reads_are_evicted_at_limit() {
         let mut reads = Reads::default();
         for id in 0..=MAX_TRACKED_READS as u64 {
             reads.on_request(peer(1), ReadId(id), index(1));

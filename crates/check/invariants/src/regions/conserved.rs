@@ -11,7 +11,7 @@ use crate::violation::{CheckResult, Invariant};
 /// The data hashes that stores have reported.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SplitHashes {
-    /// The previous and the current hash of each region.
+    /// The previous and the current data hash of each region on each store.
     hashes: SortedMap<(StoreId, RegionId), (Option<u64>, u64)>,
     /// Maps each split child that has not yet reported a hash to its parent.
     created: SortedMap<(StoreId, RegionId), RegionId>,
@@ -22,7 +22,8 @@ impl SplitHashes {
         self.created.insert((store, child), parent);
     }
 
-    /// Records a hash. The first hash of a split child is checked against its parent's hashes.
+    /// Records a region's data hash. For the first hash of a region created by a split, checks that
+    /// it and the parent's current hash add up to the parent's hash before the split.
     pub(super) fn check_apply(
         &mut self,
         store: StoreId,
@@ -71,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_pairs_lost_or_duplicated_by_split() {
+    fn detects_keys_lost_or_duplicated_by_split() {
         assert_eq!(check_split_hashes(100, 60, 40), None);
         assert_eq!(check_split_hashes(3, u64::MAX, 4), None);
         for (left, right) in [(60, 39), (60, 60), (0, 0)] {

@@ -29,7 +29,7 @@ fn store_ids(region: &Region) -> SortedSet<StoreId> {
 }
 
 impl RegionHistory {
-    /// Checks what a store reports about its regions, and records it.
+    /// Checks and records a fact that a store reported about one of its regions.
     pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact) -> CheckResult {
         match &fact.body {
             FactBody::Started { region, .. } => self.check_region(store, region, None),
@@ -81,8 +81,8 @@ impl RegionHistory {
             return Ok(());
         }
         if by.is_none() {
-            // The peer was loaded from disk, so any earlier removal was lost in a crash before it
-            // was persisted.
+            // The peer was loaded from disk, so any removal recorded earlier was never persisted
+            // and was undone by a crash.
             self.removed_at.remove(&(store, region.id));
         }
         if !region.end.is_empty() && region.start >= region.end {
@@ -219,7 +219,7 @@ mod tests {
 
     /// Returns the history of a store that has a single region or, if `is_split` is true, the two
     /// halves of that region split at "m".
-    fn sample_history(is_split: bool) -> RegionHistory {
+    fn single_store_history(is_split: bool) -> RegionHistory {
         let mut history = RegionHistory::default();
         let whole = region(1, "", "", (1, 1));
         assert_eq!(
@@ -244,7 +244,7 @@ mod tests {
     fn detects_overlapping_regions_on_store() {
         let overlapping = region(3, "x", "", (1, 1));
         let found = report_change(
-            &mut sample_history(true),
+            &mut single_store_history(true),
             &overlapping,
             RegionChange::Snapshot,
         );
@@ -254,27 +254,39 @@ mod tests {
     #[test]
     fn detects_epoch_regression_and_ambiguous_epoch() {
         let older = region(1, "", "", (1, 1));
-        let found = report_change(&mut sample_history(true), &older, RegionChange::Snapshot);
+        let found = report_change(
+            &mut single_store_history(true),
+            &older,
+            RegionChange::Snapshot,
+        );
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let mut other = region(1, "", "", (1, 1));
         other.end = Bytes::from_static(b"z");
-        let found = report_change(&mut sample_history(false), &other, RegionChange::Snapshot);
+        let found = report_change(
+            &mut single_store_history(false),
+            &other,
+            RegionChange::Snapshot,
+        );
         assert_eq!(found, Some(Invariant::EpochConsistency));
     }
 
     #[test]
     fn detects_spurious_conf_ver_increment_and_empty_range() {
         let again = region(1, "", "", (2, 1));
-        let found = report_change(&mut sample_history(false), &again, RegionChange::Membership);
+        let found = report_change(
+            &mut single_store_history(false),
+            &again,
+            RegionChange::Membership,
+        );
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let empty = region(3, "m", "m", (1, 2));
-        let found = report_change(&mut sample_history(true), &empty, RegionChange::Split);
+        let found = report_change(&mut single_store_history(true), &empty, RegionChange::Split);
         assert_eq!(found, Some(Invariant::SplitCoverage));
     }
 
     #[test]
     fn detects_gap_after_split() {
-        let mut history = sample_history(false);
+        let mut history = single_store_history(false);
         let left = region(1, "", "m", (1, 2));
         assert_eq!(
             report_change(&mut history, &left, RegionChange::Split),
@@ -286,8 +298,8 @@ mod tests {
     }
 
     #[test]
-    fn removed_peer_returns_only_with_higher_conf_ver() {
-        let mut history = sample_history(false);
+    fn removed_peer_may_rejoin_only_with_higher_conf_ver() {
+        let mut history = single_store_history(false);
         let peer = PeerId::new(11);
         let gone = fact(RegionId::new(1), FactBody::PeerRemoved { peer });
         assert_eq!(history.on_fact(S1, &gone), Ok(()));
@@ -303,7 +315,7 @@ mod tests {
 
     #[test]
     fn detects_reused_peer_id() {
-        let mut history = sample_history(true);
+        let mut history = single_store_history(true);
         let mut other = region(1, "", "m", (2, 2));
         other.peers[0].id = PeerId::new(21);
         let found = report_change(&mut history, &other, RegionChange::Membership);

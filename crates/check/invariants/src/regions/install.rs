@@ -15,7 +15,8 @@ pub(super) struct Installs {
 }
 
 impl Installs {
-    /// Checks that a transaction installing a snapshot is complete.
+    /// Checks that a transaction that installs a snapshot writes all of the snapshot's state at
+    /// once.
     pub(super) fn check_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
         let key = (store, change.region);
         let had_metadata = self.with_metadata.contains(&key);
@@ -30,7 +31,7 @@ impl Installs {
             }
             None => change.replaces_log,
         };
-        match missing_part(change, had_metadata).filter(|_| is_snapshot) {
+        match missing_snapshot_part(change, had_metadata).filter(|_| is_snapshot) {
             Some(part) => {
                 let region = change.region;
                 let message = format!("a snapshot of {region} was written without {part}");
@@ -45,8 +46,9 @@ impl Installs {
     }
 }
 
-/// Returns what a snapshot transaction lacks, or `None` if it is complete.
-fn missing_part(change: &DiskChange, has_metadata: bool) -> Option<&'static str> {
+/// Describes the state that a transaction installing a snapshot failed to write, or returns `None`
+/// if nothing is missing.
+fn missing_snapshot_part(change: &DiskChange, has_metadata: bool) -> Option<&'static str> {
     let Some(truncated) = change.truncated else {
         return Some("its last index and term");
     };

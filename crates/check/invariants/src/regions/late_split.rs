@@ -29,7 +29,8 @@ impl LateSplits {
         }
     }
 
-    /// Checks a region that a split created or changed on `store`.
+    /// Checks that a split on `store` does not recreate a peer of `region` that was already
+    /// removed.
     pub(super) fn check_split(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.destroyed.get(&(store, region.id)) {
             Some(removed_at) if *removed_at > region.epoch.conf_ver => {
@@ -54,7 +55,7 @@ mod tests {
     use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
-    fn splits_with_tombstone(conf_ver: u64) -> LateSplits {
+    fn tracker_with_tombstone(conf_ver: u64) -> LateSplits {
         let peer = PeerId::new(21);
         let mut splits = LateSplits::default();
         let change = DiskChange {
@@ -69,11 +70,11 @@ mod tests {
     #[test]
     fn detects_split_recreating_removed_peer() {
         let child = region(2, "m", "", (3, 2));
-        let invalid = splits_with_tombstone(4).check_split(S1, &child);
+        let invalid = tracker_with_tombstone(4).check_split(S1, &child);
         assert_eq!(violated_invariant(invalid), Some(Invariant::StaleSplit));
-        assert_eq!(splits_with_tombstone(3).check_split(S1, &child), Ok(()));
+        assert_eq!(tracker_with_tombstone(3).check_split(S1, &child), Ok(()));
         assert_eq!(
-            splits_with_tombstone(4).check_split(StoreId::new(2), &child),
+            tracker_with_tombstone(4).check_split(StoreId::new(2), &child),
             Ok(())
         );
     }

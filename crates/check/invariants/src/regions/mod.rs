@@ -1,8 +1,9 @@
 //! The multi-region invariants M1 to M15.
 //!
-//! M12, and M1 at the end of a run, are checked against the state of all peers ([`views`]). M14 is
-//! a single-group check because it needs the group's disks. M11 and parts of M4, M12 and M15
-//! concern region merge, which is not implemented.
+//! Peer cleanup (M12) and the final key coverage check (M1) use the state of all peers; see
+//! [`views`]. Write batch atomicity (M14) is implemented with the single-group checks because it
+//! needs the group's disks. M11 and parts of M4, M12 and M15 concern region merge, which is not
+//! implemented.
 
 mod conserved;
 mod data_range;
@@ -59,7 +60,7 @@ impl Regions {
         store: StoreId,
         observation: Observation<'_>,
     ) -> CheckResult {
-        self.tiling.finish_output((store, event))?;
+        self.tiling.check_previous_output((store, event))?;
         match observation {
             Observation::Fact(fact) => self.on_fact(event, store, fact),
             Observation::Disk(change) => self.on_disk_write(store, change),
@@ -129,7 +130,8 @@ impl Regions {
         }
     }
 
-    /// Discards the recorded state of a store whose disk has unreported changes.
+    /// Discards the recorded state of a store whose disk changed without being reported to the
+    /// checker.
     pub(crate) fn discard_store(&mut self, store: StoreId) {
         self.on_down(store);
         self.late_splits.discard_state(store);

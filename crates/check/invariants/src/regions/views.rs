@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_removed_peer_with_no_known_members() {
+    fn detects_removed_peer_that_is_stale_or_uninitialized() {
         let mut old = region(1, "", "", (1, 1));
         let mut new = region(1, "", "", (2, 1));
         new.peers.retain(|peer| peer.store == StoreId::new(1));

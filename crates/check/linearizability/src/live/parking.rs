@@ -20,7 +20,7 @@ impl Key {
                 |pending: &PendingOp| pending.is_abandoned && is_put(&pending.request);
             if self.pending[slot].as_ref().is_some_and(is_abandoned_put)
                 && self.parked.len() < MAX_PARKED
-                && !self.depends_on(slot)
+                && !self.is_needed_by_any_configuration(slot)
             {
                 self.configurations
                     .retain(|configuration, _| configuration.done & slot_mask(slot) == 0);
@@ -30,7 +30,7 @@ impl Key {
     }
 
     /// Whether some configuration is possible only if the operation at `slot` took effect.
-    fn depends_on(&self, slot: usize) -> bool {
+    fn is_needed_by_any_configuration(&self, slot: usize) -> bool {
         let mut all = self.configurations.keys();
         all.any(|configuration| {
             let done = configuration.done & !slot_mask(slot);
@@ -54,9 +54,9 @@ impl Key {
         Some(())
     }
 
-    /// Adds the configurations in which the put took effect and was then overwritten. Only the
-    /// latest overwrite matters: a pending read that overlaps an older one also overlaps the
-    /// latest.
+    /// Adds the configurations in which `put` took effect and was then overwritten. It is enough to
+    /// consider the latest overwrite, because a pending read that is concurrent with an earlier
+    /// overwrite is also concurrent with the latest one.
     fn add_overwritten_configurations(&mut self, slot: usize, put: &PendingOp) {
         let Action::Put { value } = &put.request else {
             return;

@@ -10,9 +10,9 @@ impl Search<'_> {
     /// never read, and placing optional calls.
     pub(super) fn next_move(&self, last: Option<Move>) -> Option<Move> {
         let seen = match last {
-            None => self.find_placeable(self.remaining.first()),
+            None => self.find_place_move(self.remaining.first()),
             Some(Move::Place(last)) => {
-                let next = self.find_placeable(self.remaining.next_call(last));
+                let next = self.find_place_move(self.remaining.next_call(last));
                 if !self.call(last).is_required() {
                     return next;
                 }
@@ -23,16 +23,18 @@ impl Search<'_> {
         let can_end = matches!(self.view, View::Visible(segment) if !segment.awaited);
         let unseen = || match last {
             None | Some(Move::Place(_)) if can_end => Some(Move::EndSegment),
-            Some(Move::Hide(last)) => self.find_hideable(self.remaining.return_after(last)),
-            _ => self.find_hideable(self.remaining.first_return()),
+            Some(Move::Hide(last)) => {
+                self.find_hide_move(self.remaining.next_in_return_order(last))
+            }
+            _ => self.find_hide_move(self.remaining.first_to_return()),
         };
         seen.or_else(unseen)
-            .or_else(|| self.find_placeable(self.remaining.first_optional()))
+            .or_else(|| self.find_place_move(self.remaining.first_optional()))
     }
 
-    /// Finds the first call, starting at `at` in its queue, that can be placed so that its effect
-    /// is read.
-    fn find_placeable(&self, mut at: Option<usize>) -> Option<Move> {
+    /// Returns a `Place` move for the first call that can be placed next and whose effect another
+    /// call could read. Scans in invocation order, starting at call `at`.
+    fn find_place_move(&self, mut at: Option<usize>) -> Option<Move> {
         let barrier = self.earliest_return_time();
         while let Some(call) = at
             && self.call(call).from <= barrier
@@ -49,11 +51,12 @@ impl Search<'_> {
         None
     }
 
-    /// Finds the first call that can be hidden, starting at `at` in return order. Only calls that
-    /// block others are considered: the first return, and simultaneous returns that precede another
-    /// call by their client.
-    fn find_hideable(&self, mut at: Option<usize>) -> Option<Move> {
-        let first = self.remaining.first_return();
+    /// Returns a `Hide` move for the first call that can be placed where its effect is never read.
+    /// Scans in return order, starting at call `at`. Only calls that block others qualify: the
+    /// first call to return, and calls that return at the same instant and must precede another
+    /// call by the same client.
+    fn find_hide_move(&self, mut at: Option<usize>) -> Option<Move> {
+        let first = self.remaining.first_to_return();
         let barrier = self.earliest_return_time();
         while let Some(call) = at
             && self.call(call).until == barrier
@@ -63,7 +66,7 @@ impl Search<'_> {
             if blocks_others && self.has_predecessors_placed(call) && self.can_hide(call) {
                 return Some(Move::Hide(call));
             }
-            at = self.remaining.return_after(call);
+            at = self.remaining.next_in_return_order(call);
         }
         None
     }

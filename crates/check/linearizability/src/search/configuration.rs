@@ -14,15 +14,16 @@ const KIND_OTHER: u64 = 4;
 /// later call must still read the current value.
 const AWAITED_SALT: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
 
-/// A pseudo-random number for a call. The sum of such numbers is the hash of a set of calls.
+/// Returns a pseudo-random hash for a call. A set of calls is hashed by summing the hashes of its
+/// members.
 pub(super) fn call_hash(call: usize) -> u128 {
     hash([KIND_CALL, call as u64, 0])
 }
 
 impl Search<'_> {
-    /// Records the current configuration and returns whether it is new. An earlier visit with a
-    /// subset of the placed optional calls also counts, since it allowed every continuation of this
-    /// one.
+    /// Marks the current configuration as visited and returns whether it is new. It is not new if
+    /// it was visited with a subset of the currently placed optional calls, because every move
+    /// possible now was also possible then.
     pub(super) fn mark_visited(&mut self) -> bool {
         let configuration = self.configuration_hash();
         if self.was_visited(configuration, None) {
@@ -34,14 +35,14 @@ impl Search<'_> {
         true
     }
 
-    /// Whether the current configuration was visited with a subset of `set`, the placed optional
-    /// calls.
+    /// Whether the current configuration was already visited with only some of the optional calls
+    /// in `set`, which must be the currently placed ones.
     pub(super) fn is_subsumed(&self, set: Set) -> bool {
         self.was_visited(self.configuration_hash(), Some(set))
     }
 
-    /// Whether `configuration` was visited with a set of optional calls, other than `except`, that
-    /// are all currently placed.
+    /// Whether `configuration` was visited with a subset of the currently placed optional calls. A
+    /// visit with the set `except` is ignored.
     fn was_visited(&self, configuration: u128, except: Option<Set>) -> bool {
         let is_in_use = |call: usize| {
             self.count_step();

@@ -15,9 +15,10 @@ pub(super) enum Visibility {
 }
 
 impl Search<'_> {
-    /// Whether a move made some read unsatisfiable. Checks the reads of the value that the move
-    /// replaced or hid, and the earliest-returning read.
-    pub(super) fn loses_needed_value(&self, mv: Move, before: View) -> bool {
+    /// Whether the move `mv` made it impossible for a remaining read to observe the value that it
+    /// returned. Only the earliest-returning read and the reads of the value that `mv` replaced or
+    /// hid are checked.
+    pub(super) fn makes_read_unsatisfiable(&self, mv: Move, before: View) -> bool {
         let values = &self.problem.values;
         let state = match before {
             View::Visible(segment) => values.id_of(segment.state),
@@ -40,12 +41,12 @@ impl Search<'_> {
         [state, hidden, first]
             .into_iter()
             .flatten()
-            .any(|id| self.is_unreachable(id))
+            .any(|id| self.is_value_unreachable(id))
     }
 
     /// Whether a remaining call must read `id` but the key cannot take that value before the call
     /// returns.
-    fn is_unreachable(&self, id: ValueId) -> bool {
+    fn is_value_unreachable(&self, id: ValueId) -> bool {
         let Some(reader) = self.remaining.first_reader_of(id) else {
             return false;
         };
@@ -74,8 +75,8 @@ impl Search<'_> {
             || self.problem.values.can_become(KeyState::Absent, id) && writes(ValueId::ABSENT)
     }
 
-    /// Determines whether any call can still read the key's current value. A call that returned
-    /// before the reader was invoked may have to overwrite the value first.
+    /// Determines whether any remaining call can still read the key's current value. A reader
+    /// cannot do so if another call must overwrite the value before the reader is invoked.
     pub(super) fn value_visibility(&self) -> Visibility {
         let View::Visible(ValueSegment { state, .. }) = self.view else {
             return Visibility::Unread;
@@ -144,7 +145,7 @@ impl Search<'_> {
                 self.record_blocking_return(reader);
                 return true;
             }
-            self.is_unreachable(id)
+            self.is_value_unreachable(id)
         })
     }
 }

@@ -1,4 +1,5 @@
-//! Forced moves: if the current order can be completed, some completion starts with such a move.
+//! Forced moves, which the search makes without trying alternatives. This is safe because, if the
+//! current order can be completed at all, it can be completed starting with such a move.
 
 use crate::problem::{Effect, NEVER, Precondition};
 use crate::search::Search;
@@ -11,7 +12,7 @@ impl Search<'_> {
     /// configuration was already visited.
     pub(super) fn make_forced_moves(&mut self) -> bool {
         loop {
-            if !self.place_reads_and_hide_unread() {
+            if !self.place_reads_and_unread_writes() {
                 return false;
             }
             if self.remaining.required_reads == 0 || self.is_budget_exhausted() {
@@ -26,7 +27,8 @@ impl Search<'_> {
             } else if !self.mark_visited() {
                 return false;
             } else if let Some(write) = self.find_write_with_ready_readers() {
-                if !(self.make_move(Move::Place(write), true) && self.place_reads_and_hide_unread())
+                if !(self.make_move(Move::Place(write), true)
+                    && self.place_reads_and_unread_writes())
                 {
                     return false;
                 }
@@ -41,7 +43,7 @@ impl Search<'_> {
 
     /// Places all read-only calls and all calls whose effects cannot be read. Returns `false` at a
     /// dead end.
-    fn place_reads_and_hide_unread(&mut self) -> bool {
+    fn place_reads_and_unread_writes(&mut self) -> bool {
         loop {
             if !self.place_reads() {
                 return false;
@@ -81,7 +83,7 @@ impl Search<'_> {
 
     /// Returns the earliest-returning call if its effect cannot be read and it can be hidden.
     fn find_unread_write(&self) -> Option<usize> {
-        let first = self.remaining.first_return()?;
+        let first = self.remaining.first_to_return()?;
         (self.has_predecessors_placed(first) && self.can_hide(first) && self.is_unread(first))
             .then_some(first)
     }
@@ -92,28 +94,30 @@ impl Search<'_> {
             return false;
         };
         let values = &self.problem.values;
-        let is_unread = !self.can_be_read(values.state_of(id), self.unreadable_from(index));
+        let is_unread = !self.can_be_read(values.state_of(id), self.overwrite_time(index));
         if is_unread {
             self.record_blocking_overwriter(index);
         }
         is_unread
     }
 
-    /// Returns the time after which newly invoked calls cannot read this call's write.
-    fn unreadable_from(&self, index: usize) -> u64 {
+    /// Returns the time by which the value written by call `index` has been overwritten, or
+    /// `NEVER`. Calls invoked later cannot read that value.
+    fn overwrite_time(&self, index: usize) -> u64 {
         self.overwriters[index].map_or(NEVER, |end| self.call(end).until)
     }
 
-    /// Calls `record_blocking_return` for the call that overwrites the value written by call
-    /// `index`, if there is one.
+    /// Records the call that overwrites the value written by call `index`, if any, as a cause of
+    /// backtracking. See `record_blocking_return`.
     fn record_blocking_overwriter(&self, index: usize) {
         if let Some(end) = self.overwriters[index] {
             self.record_blocking_return(end);
         }
     }
 
-    /// Finds a blind write that can be placed now together with all its possible readers. Doing so
-    /// loses no solution, because they then block no other call.
+    /// Finds a put or delete that can be placed now, directly followed by all calls that could read
+    /// its value. Placing them early is safe, because it cannot prevent any other call from being
+    /// placed.
     fn find_write_with_ready_readers(&self) -> Option<usize> {
         let barrier = self.earliest_return_time();
         let open = self.remaining.iter();
@@ -137,8 +141,8 @@ impl Search<'_> {
         if values.can_grow(values.state_of(id)) {
             return false;
         }
-        let unreadable_from = self.unreadable_from(write);
-        let is_in_time = |&call: &usize| self.call(call).from <= unreadable_from;
+        let overwrite_time = self.overwrite_time(write);
+        let is_in_time = |&call: &usize| self.call(call).from <= overwrite_time;
         let can_read = |call: usize| match self.call(call).precondition {
             Precondition::Anything => false,
             Precondition::Is(wanted) => wanted == id,

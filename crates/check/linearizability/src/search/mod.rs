@@ -29,7 +29,7 @@ pub(crate) enum SearchResult {
     Order(Vec<usize>),
     /// No valid order exists.
     NoOrder {
-        /// The length, in returns, of a prefix that is known not to be linearizable.
+        /// The number of returns in a prefix of the history that is known not to be linearizable.
         failing_cut: usize,
         best: Partial,
     },
@@ -69,15 +69,16 @@ pub(crate) enum Strategy {
     BreadthFirst,
 }
 
-/// The first strategy gets this many steps, plus `STEPS_PER_CALL` for each call. Then the
-/// strategies alternate, each time with [`STEP_GROWTH_FACTOR`] times as many steps.
+/// Base step limit for the first search attempt, to which `STEPS_PER_CALL` is added for each call.
+/// Each later attempt switches strategy and multiplies the limit by [`STEP_GROWTH_FACTOR`].
 const INITIAL_STEPS: u64 = 1_000_000;
 const STEPS_PER_CALL: u64 = 100;
 const STEP_GROWTH_FACTOR: u64 = 4;
 
-/// Searches for an order. `limits.steps` includes the steps of earlier searches in `usage`.
+/// Searches for a linearization of `problem`. The limit `limits.steps` is cumulative: the steps
+/// already recorded in `usage` count toward it.
 pub(crate) fn search(problem: &Problem, limits: Budget, usage: &mut Usage) -> SearchResult {
-    search_with(
+    search_with_strategies(
         &[Strategy::DepthFirst, Strategy::BreadthFirst],
         problem,
         limits,
@@ -87,7 +88,7 @@ pub(crate) fn search(problem: &Problem, limits: Budget, usage: &mut Usage) -> Se
 
 /// Alternates between `strategies`, with a growing step limit, until one finishes or the budget
 /// runs out.
-pub(crate) fn search_with(
+pub(crate) fn search_with_strategies(
     strategies: &[Strategy],
     problem: &Problem,
     limits: Budget,
@@ -125,7 +126,7 @@ const STEPS_PER_MOVE: u64 = 4;
 
 struct Search<'a> {
     problem: &'a Problem<'a>,
-    /// For each value, the longest written value that appends can extend to it. See
+    /// For each value, its longest written prefix from which appends can produce it. See
     /// [`Values::origins`](crate::value::Values::origins).
     origins: Vec<Option<ValueId>>,
     /// For each call, the call after which its value is unreadable. See
@@ -190,8 +191,8 @@ impl<'a> Search<'a> {
         self.steps.get() > self.max_steps
     }
 
-    /// Records that a configuration was abandoned because `call` must be placed. If the whole
-    /// search fails, no prefix containing the latest return recorded here is linearizable.
+    /// Records that the search backtracked because it could not place `call`. If the whole search
+    /// fails, the history up to the latest return recorded here is not linearizable.
     fn record_blocking_return(&self, call: usize) {
         let returned = self.call(call).returned.unwrap_or(0);
         self.blamed.set(self.blamed.get().max(returned));
@@ -203,7 +204,7 @@ impl<'a> Search<'a> {
 
     /// The earliest return time of the remaining calls. Calls invoked later cannot be placed yet.
     fn earliest_return_time(&self) -> u64 {
-        let first = self.remaining.first_return();
+        let first = self.remaining.first_to_return();
         first.map_or(NEVER, |call| self.call(call).until)
     }
 

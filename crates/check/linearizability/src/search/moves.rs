@@ -26,8 +26,8 @@ pub(super) struct ValueSegment {
     /// The sum of the hashes of the unplaced blind calls that can be placed before the segment's
     /// first write.
     pub(super) covered: u128,
-    /// Whether a later call must still read the last effect. `Move::Hide` covers the orders in
-    /// which no call reads it.
+    /// Whether a later call must read the current value before this segment can end. Orders in
+    /// which no call reads it are explored with `Move::Hide` instead.
     pub(super) awaited: bool,
 }
 
@@ -50,8 +50,9 @@ pub(super) enum Move {
     Place(usize),
     /// Ends the current segment, so that no read can be placed until after the next blind write.
     EndSegment,
-    /// Places a blind call just before a blind write, so that its effect is never read. Uses the
-    /// next blind write if the view is hidden, and the previous one otherwise.
+    /// Places a put, append or delete just before another put or delete, so that its effect is
+    /// never read. It goes before the next such write if the view is `Hidden`, and before the
+    /// previous one otherwise.
     Hide(usize),
 }
 
@@ -94,7 +95,7 @@ impl Search<'_> {
             self.remaining.remove(call, &self.problem.calls[call]);
         }
         self.frames.push(Frame { mv, forced, before });
-        !self.loses_needed_value(mv, before)
+        !self.makes_read_unsatisfiable(mv, before)
     }
 
     fn segment_after(&self, index: usize) -> ValueSegment {
@@ -161,7 +162,8 @@ impl Search<'_> {
             }
     }
 
-    /// Whether a blind call can be placed right before the last blind write.
+    /// Whether call `index` is a put, append or delete that can be placed right before the write
+    /// that started the current segment.
     pub(super) fn can_precede_last_write(&self, index: usize) -> bool {
         let View::Visible(ValueSegment { start, reach, .. }) = self.view else {
             return false;

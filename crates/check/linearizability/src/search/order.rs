@@ -4,7 +4,7 @@ use crate::problem::Problem;
 use crate::search::moves::{Frame, Move, View};
 use crate::search::{Partial, Search};
 
-/// The moves that produced the longest linearized prefix.
+/// The sequence of moves that linearized the longest prefix of the history so far.
 #[derive(Debug, Default)]
 pub(super) struct Best {
     returns: usize,
@@ -24,7 +24,7 @@ impl Search<'_> {
     /// Saves the current moves if they linearize a longer prefix than the best so far. Call this
     /// before backtracking.
     pub(super) fn save_prefix_if_longer(&mut self) {
-        let Some(first) = self.remaining.first_return() else {
+        let Some(first) = self.remaining.first_to_return() else {
             return;
         };
         self.record_blocking_return(first);

@@ -7,7 +7,7 @@ use super::check_operations;
 use super::random::{Random, RandomHistory, inject_error};
 use crate::key_checker::Usage;
 use crate::problem::Problem;
-use crate::search::{SearchResult, Strategy, search_with};
+use crate::search::{SearchResult, Strategy, search_with_strategies};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
 /// The sort key for one client's operations. Two zero-duration operations at the same instant have
@@ -16,7 +16,7 @@ fn sort_key(operation: &Operation) -> (u64, Option<u64>) {
     (operation.invoked, operation.returned)
 }
 
-fn comes_before(operations: &[Operation], first: usize, second: usize) -> bool {
+fn must_precede(operations: &[Operation], first: usize, second: usize) -> bool {
     let (a, b) = (&operations[first], &operations[second]);
     let Some(returned) = a.returned else {
         return false;
@@ -63,7 +63,7 @@ fn can_be_ordered(
     }
     all().any(|position| {
         let is_blocked =
-            all().any(|other| !placed[other] && comes_before(operations, other, position));
+            all().any(|other| !placed[other] && must_precede(operations, other, position));
         if placed[position] || is_blocked {
             return false;
         }
@@ -90,7 +90,7 @@ fn return_order(operations: &[Operation]) -> Vec<usize> {
 }
 
 /// Whether the first `cut` returns of one key are linearizable.
-fn is_cut_linearizable(operations: &[Operation], cut: usize) -> bool {
+fn is_prefix_linearizable(operations: &[Operation], cut: usize) -> bool {
     let mut required = vec![false; operations.len()];
     for &position in &return_order(operations)[..cut] {
         required[position] = true;
@@ -101,13 +101,13 @@ fn is_cut_linearizable(operations: &[Operation], cut: usize) -> bool {
 
 /// Whether a history of one key is linearizable.
 pub(super) fn is_linearizable(operations: &[Operation]) -> bool {
-    is_cut_linearizable(operations, return_order(operations).len())
+    is_prefix_linearizable(operations, return_order(operations).len())
 }
 
 /// Returns the position of the first operation that cannot be linearized.
 fn first_violation(operations: &[Operation]) -> usize {
     let returns = return_order(operations);
-    let fails = |cut: &usize| !is_cut_linearizable(operations, *cut);
+    let fails = |cut: &usize| !is_prefix_linearizable(operations, *cut);
     let cut = (1..=returns.len())
         .find(fails)
         .expect("some cut should be non-linearizable");
@@ -138,7 +138,7 @@ pub(super) fn assert_valid_order(
             "{position} is missing"
         );
         for other in 0..operations.len() {
-            if comes_before(operations, other, position) && placed.is_some() {
+            if must_precede(operations, other, position) && placed.is_some() {
                 let first = index_of.get(&other);
                 assert!(
                     first.is_some() && first < placed,
@@ -213,13 +213,13 @@ fn compare_with_brute_force(count: u32, mut seed: u64) {
 }
 
 #[test]
-fn matches_brute_force() {
+fn verdict_matches_brute_force() {
     compare_with_brute_force(10_000, 0);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn matches_brute_force_on_more_seeds() {
+fn verdict_matches_brute_force_on_many_seeds() {
     compare_with_brute_force(40_000, 1 << 32);
 }
 
@@ -233,7 +233,7 @@ fn each_strategy_matches_brute_force() {
         let returns = Problem::return_order(&history, all);
         let problem = Problem::new(&history, all, &returns, returns.len());
         for strategy in [Strategy::DepthFirst, Strategy::BreadthFirst] {
-            let found = search_with(
+            let found = search_with_strategies(
                 &[strategy],
                 &problem,
                 Budget::default(),
@@ -244,7 +244,7 @@ fn each_strategy_matches_brute_force() {
                     operations[position].returned.is_some()
                 }),
                 SearchResult::NoOrder { failing_cut, .. } => assert!(
-                    !is_cut_linearizable(&operations, failing_cut),
+                    !is_prefix_linearizable(&operations, failing_cut),
                     "{strategy:?} wrongly rejected {operations:?}"
                 ),
                 SearchResult::OutOfBudget { .. } => {
@@ -256,7 +256,7 @@ fn each_strategy_matches_brute_force() {
 }
 
 #[test]
-fn matches_brute_force_on_random_responses() {
+fn verdict_matches_brute_force_on_random_responses() {
     let (mut valid, mut invalid) = (0, 0);
     for seed in 0..40_000 {
         let mut random = Random::new(1 << 40 | seed);

@@ -1,13 +1,13 @@
 //! Performance tests. Cost is measured in steps because wall-clock time depends on the machine.
 
 use super::random::{Random, RandomHistory, inject_error};
-use super::{append, blocked_operation, cas, check_operations, get, put, without_response};
+use super::{append, cas, check_operations, get, put, unplaceable_operation, without_response};
 use crate::key_checker::Usage;
 use crate::problem::Problem;
 use crate::search::{SearchResult, search};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
-fn busy_history(values: usize, lost: usize) -> RandomHistory {
+fn large_history_params(values: usize, lost: usize) -> RandomHistory {
     RandomHistory {
         operations: 10_000,
         clients: 10,
@@ -66,7 +66,7 @@ fn check_with_budget(operations: Vec<Operation>, steps: u64, cache_size: usize) 
 fn large_history_takes_few_steps() {
     for seed in 0..10 {
         for (lost, values) in [(0, 1_000), (0, 5), (1, 50), (5, 1_000)] {
-            let operations = busy_history(values, lost).generate(&mut Random::new(seed));
+            let operations = large_history_params(values, lost).generate(&mut Random::new(seed));
             let report = check_operations(&operations);
             let is_ok = matches!(report.verdict, Verdict::Linearizable { .. });
             assert!(is_ok, "seed {seed}: {:?}", report.verdict);
@@ -86,11 +86,11 @@ fn large_history_takes_few_steps() {
 }
 
 #[test]
-fn stale_read_in_large_history_takes_few_steps() {
+fn stale_read_in_large_history_is_found_in_few_steps() {
     let mut found = 0;
     for seed in 0..20 {
         let mut random = Random::new(seed);
-        let mut operations = busy_history(1_000, 0).generate(&mut random);
+        let mut operations = large_history_params(1_000, 0).generate(&mut random);
         let read = |operation: &Operation| {
             let value = matches!(operation.action, Action::Get { value: Some(_) });
             value && operation.key == b"key 3"
@@ -98,12 +98,12 @@ fn stale_read_in_large_history_takes_few_steps() {
         let reads: Vec<usize> = (0..operations.len())
             .filter(|&position| read(&operations[position]))
             .collect();
-        // Replace a read's response with a long-stale one.
+        // Make a late read return the value of a much earlier read.
         let (old, new) = (reads[50], reads[200 + random.gen_below(150)]);
         operations[new].action = operations[old].action.clone();
         let report = check_operations(&operations);
         assert!(report.steps < 1_000_000, "{} steps", report.steps);
-        if let Some((_, longest)) = blocked_operation(&report) {
+        if let Some((_, longest)) = unplaceable_operation(&report) {
             assert!(longest);
             found += 1;
         }
@@ -174,7 +174,7 @@ fn concurrent_appends_take_few_steps() {
     assert!(report.steps < 100_000, "{} steps", report.steps);
     operations[100] = get(100, Some(&expected.replace("50 ", "50 50 ")), 11, 12);
     let report = check_operations(&operations);
-    assert_eq!(blocked_operation(&report), Some((100, true)));
+    assert_eq!(unplaceable_operation(&report), Some((100, true)));
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
 }
 
@@ -202,14 +202,14 @@ fn unread_timed_out_puts_take_few_steps() {
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
     operations.push(get(1_000, Some("7"), 5_000, 5_001));
     let report = check_operations(&operations);
-    assert_eq!(blocked_operation(&report), Some((900, true)));
+    assert_eq!(unplaceable_operation(&report), Some((900, true)));
     assert!(report.steps < 20_000_000, "{} steps", report.steps);
 }
 
 #[test]
 fn exhausted_budget_returns_unknown() {
     let mut random = Random::new(7);
-    let operations = busy_history(50, 1).generate(&mut random);
+    let operations = large_history_params(50, 1).generate(&mut random);
     let unknown = |verdict| matches!(verdict, Verdict::Unknown { .. });
     assert!(unknown(check_with_budget(operations.clone(), 0, 10)));
     assert!(unknown(check_with_budget(operations.clone(), 5_000, 10)));
@@ -233,13 +233,13 @@ fn expensive_key_does_not_mask_violation() {
         cache_size: 100,
     };
     assert_eq!(
-        blocked_operation(&check(&history, budget)),
+        unplaceable_operation(&check(&history, budget)),
         Some((easy + 1, true))
     );
 }
 
-/// Generates a busy single-key history with unique values, plus timed-out writes that are never
-/// read.
+/// Generates a highly concurrent single-key history with unique values, plus timed-out writes that
+/// are never read.
 fn history_with_lost_writes(seed: u64) -> Vec<Operation> {
     let mut random = Random::new(seed);
     let random_history = RandomHistory {
@@ -308,7 +308,7 @@ fn overwritten_appends_take_few_steps() {
     assert!(report.steps < 2_000, "{} steps", report.steps);
     operations[21] = get(21, Some("x 7 3 7 "), 11, 12);
     let report = check_operations(&operations);
-    assert_eq!(blocked_operation(&report), Some((21, true)));
+    assert_eq!(unplaceable_operation(&report), Some((21, true)));
     assert!(report.steps < 20_000, "{} steps", report.steps);
 }
 
@@ -326,7 +326,7 @@ fn sequential_appends_take_linear_steps() {
 }
 
 #[test]
-fn setup_scales_to_many_values_with_common_prefix() {
+fn search_setup_scales_to_many_values_with_common_prefix() {
     let mut operations = vec![get(0, Some("v"), 0, 1)];
     for number in 1..100_000 {
         let at = 2 * number;
@@ -340,7 +340,7 @@ fn setup_scales_to_many_values_with_common_prefix() {
 }
 
 #[test]
-fn prefix_search_finds_violation_when_full_search_runs_out() {
+fn prefix_search_finds_violation_if_full_search_exceeds_budget() {
     let budget = Budget {
         steps: 500,
         cache_size: 1_000,
@@ -367,7 +367,7 @@ fn prefix_search_finds_violation_when_full_search_runs_out() {
             search(&whole, budget, &mut Usage::default()),
             SearchResult::OutOfBudget { .. }
         );
-        found += u32::from(is_open && blocked_operation(&check(&history, budget)).is_some());
+        found += u32::from(is_open && unplaceable_operation(&check(&history, budget)).is_some());
     }
     assert!(found > 0, "no violation was found by a shorter cut");
 }

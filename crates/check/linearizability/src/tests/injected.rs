@@ -1,7 +1,10 @@
-//! Injects recorder and store errors into a correct history, one kind at a time.
+//! Tests that the checker detects each kind of store bug or recording error when it is injected
+//! into a correct history.
 
 use super::random::{Random, RandomHistory};
-use super::{append, blocked_operation, cas, check_operations, delete, get, put, without_response};
+use super::{
+    append, cas, check_operations, delete, get, put, unplaceable_operation, without_response,
+};
 use crate::{Operation, Verdict};
 
 /// The client of the injected operations. All generated clients have smaller IDs.
@@ -61,7 +64,7 @@ fn assert_detected(valid: &[Operation], invalid: &[Operation], culprit: usize) {
         let (operations, first) = embed_in_history(invalid, seed);
         let report = check_operations(&operations);
         assert_eq!(
-            blocked_operation(&report),
+            unplaceable_operation(&report),
             Some((first + culprit, true)),
             "{report:?}"
         );
@@ -227,9 +230,9 @@ fn detects_misordered_timestamps() {
 fn equal_timestamps_imply_order_only_within_one_client() {
     let history = |client| [put(CLIENT, "a", 0, 5), get(client, None, 5, 9)];
     let after_delete = |client| [&[delete(client, 0, 0)], &history(client)[..]].concat();
-    assert!(blocked_operation(&check_operations(&after_delete(101))).is_none());
+    assert!(unplaceable_operation(&check_operations(&after_delete(101))).is_none());
     assert_eq!(
-        blocked_operation(&check_operations(&after_delete(CLIENT))),
+        unplaceable_operation(&check_operations(&after_delete(CLIENT))),
         Some((2, true))
     );
 }

@@ -65,7 +65,7 @@ fn first_violation(
             live.complete(id, &operation.action);
         } else {
             live.invoke(id, &operation.key, to_request(&operation.action));
-            // A put's response is still checked after its client has given up.
+            // A late response to a put is still checked after the client has abandoned the put.
             let is_late = id % 2 == 0 && matches!(operation.action, Action::Put { .. });
             if abandons && (operation.returned.is_none() || is_late) {
                 live.abandon(id);
@@ -132,7 +132,7 @@ fn reports_same_operation_as_offline_checker() {
             continue;
         };
         broken += 1;
-        let blocked = super::blocked_operation(&check_operations(&distinct))
+        let blocked = super::unplaceable_operation(&check_operations(&distinct))
             .expect("history should not be linearizable");
         assert_eq!(blocked, (events[at].0, true), "{distinct:?}");
     }
@@ -187,7 +187,7 @@ fn abandoned_put_is_retired_once_read() {
 }
 
 #[test]
-fn overloaded_key_is_undecided_but_others_are_checked() {
+fn key_over_pending_limit_is_undecided_but_others_are_checked() {
     let mut live = LiveHistory::new(true);
     for id in 0..=MAX_PENDING as u64 {
         live.invoke(id, b"busy", put(&id.to_string()));
@@ -214,7 +214,7 @@ fn detects_read_of_canceled_put() {
 }
 
 #[test]
-fn terminates_with_maximum_concurrency() {
+fn live_check_terminates_at_maximum_concurrency() {
     let mut live = LiveHistory::new(true);
     for id in 0..MAX_PENDING as u64 - 1 {
         live.invoke(id, b"k", put(&id.to_string()));
@@ -225,7 +225,7 @@ fn terminates_with_maximum_concurrency() {
 }
 
 #[test]
-fn many_abandoned_puts_keep_key_decidable() {
+fn key_is_still_checked_after_many_abandoned_puts() {
     let mut live = LiveHistory::new(true);
     for id in 0..300 {
         live.invoke(id, b"k", put(&id.to_string()));

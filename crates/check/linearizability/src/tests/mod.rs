@@ -67,8 +67,9 @@ fn without_response(mut operation: Operation) -> Operation {
     operation
 }
 
-/// Returns the operation that cannot be placed, and whether the prefix is known to be the longest.
-fn blocked_operation(report: &Report) -> Option<(usize, bool)> {
+/// Returns the position of the operation that cannot be placed in any linearization, and whether
+/// the reported linearizable prefix is known to be the longest.
+fn unplaceable_operation(report: &Report) -> Option<(usize, bool)> {
     match report.verdict {
         Verdict::NotLinearizable {
             blocked, longest, ..

@@ -7,7 +7,7 @@ use super::recordings::{
     Recording, append_request, inject_lost_append, inject_stale_read, jepsen_register_request,
     kv_lab_request, read_write_request, single_key_request,
 };
-use super::{blocked_operation, check_operations};
+use super::{check_operations, unplaceable_operation};
 use crate::{Operation, Report, Verdict};
 
 const BASELINE_WORKLOAD: Recording = Recording {
@@ -82,7 +82,7 @@ fn steps_per_operation(report: &Report, operations: &[Operation]) -> u64 {
 }
 
 #[test]
-fn linearizable_recordings_take_few_steps() {
+fn realistic_histories_are_checked_in_few_steps() {
     for (name, recording, max_steps) in workloads() {
         for seed in 0..3 {
             let operations = recording.generate(seed);
@@ -114,7 +114,7 @@ fn wrong_response_is_found_in_few_steps() {
                 "{name}, seed {seed}: {steps} steps each"
             );
             let (blocked, longest) =
-                blocked_operation(&report).expect("the wrong response should be detected");
+                unplaceable_operation(&report).expect("the wrong response should be detected");
             assert!(
                 longest,
                 "{name}, seed {seed}: prefix may not be the longest"

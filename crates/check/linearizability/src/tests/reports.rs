@@ -31,7 +31,7 @@ fn rejects_overlapping_operations_of_one_client() {
 }
 
 #[test]
-fn client_may_invoke_after_timeout_or_at_time_of_return() {
+fn client_may_start_operation_once_previous_returns_or_times_out() {
     let operations = [
         put(1, "c", 9, 9),
         without_response(put(1, "a", 3, 0)),
@@ -116,7 +116,7 @@ fn pending_operation_must_match_later_response() {
 }
 
 #[test]
-fn response_of_unknown_outcome_is_ignored() {
+fn result_field_is_ignored_if_operation_never_returned() {
     let request = Action::CompareAndSet {
         expected: None,
         value: b"a".to_vec(),
@@ -137,7 +137,7 @@ fn response_of_unknown_outcome_is_ignored() {
 }
 
 #[test]
-fn prefix_is_not_longest_if_budget_runs_out() {
+fn prefix_is_not_marked_longest_if_budget_runs_out() {
     let mut operations = vec![put(0, "start", 0, 1)];
     for number in 0..200 {
         let at = 10 * number;
@@ -188,7 +188,7 @@ fn simultaneous_zero_duration_calls_are_unordered() {
 }
 
 #[test]
-fn missing_key_can_equal_empty_value() {
+fn absent_as_empty_treats_missing_key_as_empty_value() {
     let operations = |first, last| {
         [
             get(1, first, 0, 1),

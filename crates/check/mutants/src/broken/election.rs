@@ -82,7 +82,7 @@ pub(super) fn reset_timer_on_any_request(_verdict: VoteVerdict) -> bool {
 
 /// Exactly half of the votes are enough to win, so each half of the voters can elect its own
 /// leader.
-pub(super) fn elect_with_half(voters: usize, yes: usize, no: usize) -> VoteResult {
+pub(super) fn elect_with_half_of_votes(voters: usize, yes: usize, no: usize) -> VoteResult {
     if 2 * yes >= voters {
         VoteResult::Won
     } else {
@@ -90,7 +90,8 @@ pub(super) fn elect_with_half(voters: usize, yes: usize, no: usize) -> VoteResul
     }
 }
 
-/// The first response decides the election, so a term can have two leaders.
+/// A candidate wins as soon as it has more votes than rejections, even without a majority, so a
+/// term can have two leaders.
 pub(super) fn elect_with_plurality(voters: usize, yes: usize, no: usize) -> VoteResult {
     if yes > no {
         VoteResult::Won

@@ -4,7 +4,7 @@ use raft::rules::{ChangeCheck, MemberKind};
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
 
-/// Acknowledgments from learners count toward a commit.
+/// A leader counts acknowledgments from learners toward the quorum that commits an entry.
 pub(super) fn count_learners(_kind: MemberKind) -> bool {
     true
 }
@@ -14,7 +14,8 @@ pub(super) fn allow_concurrent_changes(_check: &ChangeCheck) -> bool {
     true
 }
 
-/// A new leader proposes a change while one from its predecessor is still unapplied.
+/// A new leader proposes a membership change while a change from an earlier leader is still
+/// unapplied.
 pub(super) fn ignore_inherited_change(_last: LogIndex) -> LogIndex {
     LogIndex::ZERO
 }

@@ -1,6 +1,6 @@
 //! Injected bugs that act on state before it is persisted.
 
-use raft::rules::{PersistCheck, Release, release};
+use raft::rules::{PersistCheck, Release, decide_release};
 use types::raft::{LogIndex, MessageKind};
 
 /// Releases messages of `kind` without waiting for the disk. Other messages are unaffected.
@@ -8,7 +8,7 @@ fn release_immediately(check: &PersistCheck, kind: MessageKind) -> Release {
     if check.kind == kind {
         Release::Immediate
     } else {
-        release(check)
+        decide_release(check)
     }
 }
 
@@ -18,7 +18,8 @@ pub(super) fn vote_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::RequestVoteResponse)
 }
 
-/// A candidate advertises unpersisted entries, which it can lose in a crash.
+/// A candidate requests votes before persisting its log, so the requests refer to entries that it
+/// can lose in a crash.
 pub(super) fn request_vote_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::RequestVote)
 }
@@ -34,7 +35,8 @@ pub(super) fn count_unpersisted_own_entries(_durable: LogIndex, last: LogIndex) 
     last
 }
 
-/// A delayed write completion marks newer, unwritten entries as persisted.
+/// A peer treats all entries up to `written` as persisted when a disk write completes, even if some
+/// of them were replaced while the write was in flight.
 pub(super) fn trust_stale_write_completion(written: LogIndex, _intact: LogIndex) -> LogIndex {
     written
 }

@@ -9,7 +9,8 @@ pub(super) fn read_before_first_commit(_commit_term: Option<Term>, _term: Term) 
     true
 }
 
-/// A deposed leader confirms reads with an earlier heartbeat round.
+/// A leader confirms a read with a heartbeat round that started before the read, so a deposed
+/// leader can serve stale data.
 pub(super) fn confirm_read_with_old_round(round: u64) -> u64 {
     round
 }

@@ -2,7 +2,7 @@
 
 use raft::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, SnapshotCheck,
-    SnapshotVerdict, Splice, SpliceCheck, leader_commit, splice,
+    SnapshotVerdict, Splice, SpliceCheck, decide_commit, decide_splice,
 };
 use types::raft::{LogIndex, Term};
 use types::sort;
@@ -12,7 +12,8 @@ pub(super) fn start_next_index_at_zero(_last: LogIndex) -> LogIndex {
     LogIndex::ZERO
 }
 
-/// A deposed leader sends its entries in the new term, and followers overwrite the new leader's.
+/// A deposed leader sends its entries in the new term, and followers overwrite the new leader's
+/// entries with them.
 pub(super) fn send_after_step_down(_led: Term, _own: Term) -> bool {
     true
 }
@@ -27,22 +28,24 @@ pub(super) fn skip_prev_term_check(check: &PrevCheck) -> PrevVerdict {
 
 /// A follower keeps entries that conflict with the leader's and acknowledges them.
 pub(super) fn keep_conflicting_entries(check: &SpliceCheck) -> Splice {
-    match splice(check) {
+    match decide_splice(check) {
         Splice::Replace { .. } => Splice::Keep,
         kept => kept,
     }
 }
 
-/// A delayed, shorter append truncates acknowledged entries.
+/// A follower truncates its log on every append, so a delayed append can delete entries that the
+/// follower has already acknowledged.
 pub(super) fn always_truncate(check: &SpliceCheck) -> Splice {
     if check.first <= check.own_last {
         Splice::Replace { from: check.first }
     } else {
-        splice(check)
+        decide_splice(check)
     }
 }
 
-/// A follower acknowledges stale entries that the leader does not have.
+/// A follower acknowledges its whole log instead of only the appended entries, including stale
+/// entries that the leader does not have.
 pub(super) fn ack_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
@@ -70,7 +73,8 @@ pub(super) fn keep_log_on_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {
     }
 }
 
-/// A delayed snapshot deletes entries that were acknowledged after it was created.
+/// A follower restores even an outdated snapshot, and so deletes newer entries that it has already
+/// acknowledged.
 pub(super) fn always_restore_snapshot(_check: &SnapshotCheck) -> SnapshotVerdict {
     SnapshotVerdict::Restore
 }
@@ -86,7 +90,7 @@ pub(super) fn back_off_below_match_index(_refusal: &Rejection) -> LogIndex {
 }
 
 /// An entry is committed once half of the voters have it, which is not a majority.
-pub(super) fn commit_with_half(matched: &mut [LogIndex]) -> LogIndex {
+pub(super) fn commit_with_half_of_voters(matched: &mut [LogIndex]) -> LogIndex {
     sort::by(matched, |a, b| b.cmp(a));
     let half = (matched.len() / 2).max(1);
     matched.get(half - 1).copied().unwrap_or_default()
@@ -97,10 +101,10 @@ pub(super) fn commit_without_outgoing_voters(incoming: LogIndex, _outgoing: LogI
     incoming
 }
 
-/// An entry from an earlier term is committed by counting replicas and later lost (paper, figure
-/// 8).
+/// A leader commits an entry from an earlier term by counting replicas, so a later leader can
+/// overwrite the committed entry (Raft paper, figure 8).
 pub(super) fn commit_old_term_entries(check: &CommitCheck) -> CommitVerdict {
-    leader_commit(&CommitCheck {
+    decide_commit(&CommitCheck {
         reached_term: check.reached_term.map(|_| check.term),
         ..*check
     })
@@ -111,7 +115,8 @@ pub(super) fn never_commit(_check: &CommitCheck) -> CommitVerdict {
     CommitVerdict::Unchanged
 }
 
-/// A heartbeat makes a follower commit entries that conflict with the leader's.
+/// A leader does not cap the commit index in a heartbeat at the follower's match index, so the
+/// follower can commit entries that conflict with the leader's log.
 pub(super) fn send_unclamped_commit_index(_matched: LogIndex, commit: LogIndex) -> LogIndex {
     commit
 }

@@ -9,7 +9,8 @@ fn offset_or_panic(index: LogIndex, base: LogIndex) -> u64 {
     offset.expect("index out of range")
 }
 
-/// A delayed append whose `prev` is already compacted causes an out-of-bounds log access.
+/// A follower panics with an out-of-bounds log access if the previous log index of an append is
+/// already compacted.
 pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
     check_prev: |check| {
         offset_or_panic(check.prev.index, check.truncated);
@@ -18,7 +19,8 @@ pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
     ..CORRECT
 };
 
-/// A `prev` just before the first entry produces a negative offset.
+/// A follower panics on a negative offset if the previous log index of an append precedes the first
+/// entry in its log.
 pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
     check_prev: |check| {
         offset_or_panic(check.prev.index, check.truncated.next());
@@ -27,7 +29,8 @@ pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
     ..CORRECT
 };
 
-/// A `prev` beyond the end of the log has no term, which is treated as a fatal error.
+/// A follower panics instead of rejecting an append whose previous log index is beyond the end of
+/// its log.
 pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
     check_prev: |check| {
         assert!(check.own_term.is_some(), "the entry is unavailable");
@@ -42,11 +45,11 @@ pub(super) static MEMBERSHIP_NOT_LOADED: Rules = Rules {
     ..CORRECT
 };
 
-/// A rejection by a follower with an empty log produces a negative offset.
+/// A leader panics on a negative offset when a follower with an empty log rejects an append.
 pub(super) static NEXT_OFFSET_UNDERFLOW: Rules = Rules {
-    next_after_rejection: |refusal| {
+    next_index_after_rejection: |refusal| {
         offset_or_panic(refusal.possible_match, refusal.matched.next());
-        rules::next_after_rejection(refusal)
+        rules::next_index_after_rejection(refusal)
     },
     ..CORRECT
 };

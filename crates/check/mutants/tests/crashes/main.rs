@@ -64,7 +64,8 @@ struct Script {
     steps: fn() -> Vec<(&'static str, ScriptStep)>,
 }
 
-/// Covers every `AdminCommand`, every `OperatorStep` and automatic log compaction.
+/// The scripts to run. Together they cover every `AdminCommand`, every `OperatorStep` and automatic
+/// log compaction.
 static SCRIPTS: [Script; 2] = [
     Script {
         options: |options| options,
@@ -237,7 +238,8 @@ fn two_cf_batch(key: &str, value: &str) -> Command {
     }
 }
 
-/// The disk writes of a command, and how many of them had messages waiting.
+/// The disk writes that a command caused, and how many of them had to complete before messages
+/// could be sent.
 #[derive(Debug, Default)]
 struct Writes {
     numbers: Vec<u64>,
@@ -273,7 +275,7 @@ impl Run {
         }
     }
 
-    /// Returns the leader's store and the region that contains `key`.
+    /// Finds the region that contains `key`. Returns the store ID of its leader, and the region.
     fn locate_key(&self, key: &str) -> Option<(u64, Region)> {
         [R1, R2, R3].into_iter().find_map(|region| {
             let leader = self.cluster.leader_of(region)?;
@@ -494,7 +496,8 @@ fn run_crash_cases(cases: Vec<(&'static Script, CrashPlan)>) {
     });
 }
 
-/// Sampling stride for the default test. It is coprime with the number of crash point kinds.
+/// The default test runs only every nth crash point. This stride is coprime with the number of
+/// crash point kinds, so that the sample includes every kind.
 const SAMPLE_STRIDE: usize = 7;
 
 #[test]
@@ -509,7 +512,7 @@ fn admin_commands_survive_sampled_crash_points() {
 
 #[test]
 #[ignore = "slow: more crash points"]
-fn admin_commands_survive_remaining_crash_points() {
+fn admin_commands_survive_unsampled_crash_points() {
     let crashes = all_crash_points().into_iter().enumerate();
     let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
     run_crash_cases(others.map(|(_, crash)| crash).collect());

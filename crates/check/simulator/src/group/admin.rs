@@ -6,8 +6,8 @@ use super::GroupNode;
 
 impl GroupNode {
     pub(super) fn handle_admin(&mut self, command: &AdminCommand) {
-        // Errors are ignored, because a rejected command has no effect. Raft emits a fact for each
-        // command that it accepts.
+        // Errors are ignored, because a rejected command has no effect. An accepted command is
+        // visible in the trace events (facts) that Raft emits.
         match command {
             AdminCommand::TransferLeader { to } => drop(self.raft.transfer_leader(*to)),
             AdminCommand::ChangePeers { change } => drop(self.raft.propose_conf_change(change)),

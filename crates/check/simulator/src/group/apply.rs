@@ -13,7 +13,7 @@ use super::GroupNode;
 
 impl GroupNode {
     /// Applies at most `budget` entries. Returns whether the applied index advanced.
-    pub(super) fn apply_queue(
+    pub(super) fn apply_queued_entries(
         &mut self,
         budget: &mut u64,
         cause: EventId,

@@ -1,7 +1,7 @@
 //! Storage for a raw group peer, using the same row format as a store.
 //!
 //! The whole state machine is a single row, written periodically, before log compaction, and when
-//! installing a snapshot. After a restart, the later log entries are reapplied.
+//! installing a snapshot. After a restart, the log entries after its applied index are reapplied.
 
 use bytes::Bytes;
 use raft::Restored;
@@ -21,7 +21,7 @@ use super::{GroupNode, state::State};
 /// The key of the state machine's row.
 const STATE_KEY: &[u8] = b"state";
 
-/// One disk write, and the messages that wait for it.
+/// The contents of one disk write, and the messages to send once it completes.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct Batch {
     /// The number of the last `Ready` in the batch, or zero if there is none.
@@ -39,7 +39,8 @@ pub(super) struct Batch {
     pub(super) flushes: Option<LogIndex>,
 }
 
-/// Where the log on disk starts.
+/// The position of the last compacted entry, after which the persisted log starts, and the log hash
+/// at that position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub(super) struct LogStart {
     pub(super) truncated: LogPosition,

@@ -68,7 +68,8 @@ pub struct GroupNode {
     snapshots_sent: BTreeMap<PeerId, u64>,
     /// The most recent hard state received in a `Ready`.
     hard_state: HardState,
-    /// Where the log on disk starts after the next write of the state machine.
+    /// The position at which the persisted log will start once the state machine is next written to
+    /// disk.
     log_start: LogStart,
     written: Cycle,
     open_batch: Option<Batch>,
@@ -206,9 +207,9 @@ impl GroupNode {
         });
     }
 
-    /// Advances Raft by the ticks elapsed since the last envelope. A removed leader is not ticked:
-    /// it still responds but sends no heartbeats, so the others can elect a new leader. TinyKV
-    /// would destroy such a peer.
+    /// Advances Raft by the ticks that have elapsed since the previous call. A removed leader is
+    /// not ticked: it still responds but sends no heartbeats, so the others can elect a new leader.
+    /// TinyKV would destroy such a peer.
     fn advance_ticks(&mut self, now: StoreTime, output: &mut Output) {
         let ticks = now.get() / self.tick_us;
         let elapsed = ticks.saturating_sub(self.ticks);
@@ -298,8 +299,9 @@ impl GroupNode {
         }
     }
 
-    /// Sends the messages that waited for a persisted batch. If the term changed within the batch,
-    /// votes and acknowledgments from the earlier term were never persisted and are dropped.
+    /// Notifies Raft that `batch` is persisted, and sends the messages that waited for it. If the
+    /// term changed within the batch, votes and acknowledgments from the earlier term were never
+    /// persisted and are dropped.
     fn finish_batch(&mut self, batch: Batch, output: &mut Output) {
         if batch.ready > 0 {
             self.raft.persisted(batch.ready);
@@ -334,14 +336,14 @@ impl GroupNode {
         loop {
             if let Some(ready) = self.raft.ready() {
                 self.handle_ready(ready, cause, output);
-            } else if !self.apply_queue(&mut budget, cause, output)
+            } else if !self.apply_queued_entries(&mut budget, cause, output)
                 && (self.open_batch.is_some() || !self.start_batch(output))
             {
                 break;
             }
         }
         self.serve_reads(output);
-        output.wake_at = self.wake_at();
+        output.wake_at = self.next_wake_time();
     }
 
     fn handle_ready(&mut self, ready: Ready, cause: EventId, output: &mut Output) {
@@ -389,8 +391,8 @@ impl GroupNode {
         true
     }
 
-    /// Returns when this peer must be woken if no input arrives first.
-    fn wake_at(&self) -> Option<StoreTime> {
+    /// Returns the time at which this peer must next run, unless an input arrives earlier.
+    fn next_wake_time(&self) -> Option<StoreTime> {
         let timer = (!self.is_removed_leader())
             .then(|| self.ticks + u64::from(self.raft.ticks_to_deadline()));
         let backlog = (!self.queue.is_empty()).then(|| self.ticks + 1);

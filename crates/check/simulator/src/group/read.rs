@@ -11,7 +11,7 @@ use types::{
 
 use super::GroupNode;
 
-/// A get that is waiting for its read index to be confirmed and applied.
+/// A read request that is waiting for its read index to be confirmed and applied.
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct PendingRead {
     request: Request,
@@ -23,7 +23,7 @@ pub(super) struct PendingRead {
     index: Option<LogIndex>,
 }
 
-/// Maximum number of attempts before a get is rejected.
+/// Maximum number of attempts before a read request is rejected.
 const MAX_ATTEMPTS: u32 = 4;
 
 impl GroupNode {
@@ -55,7 +55,7 @@ impl GroupNode {
     }
 
     /// Retries read index requests that got no response within an election timeout, reusing their
-    /// IDs. A get has no side effects, so it is safe to reject at any time.
+    /// IDs. A read has no side effects, so it is safe to reject at any time.
     pub(super) fn retry_reads(&mut self, output: &mut Output) {
         let due = self.ticks.saturating_sub(self.election_ticks);
         let is_due = |read: &PendingRead| read.index.is_none() && read.sent_tick <= due;
@@ -79,7 +79,7 @@ impl GroupNode {
         open.map(|read| read.sent_tick + self.election_ticks).min()
     }
 
-    /// Replies to the gets whose read index has been applied.
+    /// Replies to the read requests whose read index has been applied.
     pub(super) fn serve_reads(&mut self, output: &mut Output) {
         let applied = self.state.index();
         let is_ready = |read: &PendingRead| read.index.is_some_and(|index| index <= applied);

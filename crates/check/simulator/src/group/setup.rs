@@ -33,8 +33,8 @@ pub struct GroupSetup {
 /// covers more interleavings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostOptions {
-    /// Whether gets use [`raft::RawNode::read_index`], also on followers. Otherwise they go through
-    /// the log.
+    /// Whether leaders and followers serve reads with [`raft::RawNode::read_index`]. Otherwise
+    /// reads go through the log.
     pub reads_by_index: bool,
     /// Maximum number of entries applied per batch, or `None` for no limit.
     pub apply_at_once: Option<u64>,

@@ -6,8 +6,9 @@ use types::{event::EventId, id::PeerId, io::Output, raft::Snapshot, view::FactBo
 
 use super::{GroupNode, disk::Batch, state::State};
 
-/// A snapshot counts as lost after this many minimum election timeouts.
-const SNAPSHOT_TIMEOUT: u64 = 2;
+/// How long a leader waits for a snapshot to be acknowledged before treating it as lost, in
+/// multiples of the minimum election timeout.
+const SNAPSHOT_ELECTION_TIMEOUTS: u64 = 2;
 
 // Leader side.
 
@@ -35,7 +36,7 @@ impl GroupNode {
             .filter(|follower| is_sent(follower.state()));
         let open: Vec<PeerId> = sent.map(raft::progress::Progress::id).collect();
         self.snapshots_sent.retain(|to, _| open.contains(to));
-        let (now, time_limit) = (self.ticks, SNAPSHOT_TIMEOUT * self.election_ticks);
+        let (now, time_limit) = (self.ticks, SNAPSHOT_ELECTION_TIMEOUTS * self.election_ticks);
         let is_lost = |since: &u64| now.saturating_sub(*since) >= time_limit;
         for to in open {
             if self.snapshots_sent.get(&to).is_some_and(is_lost) {
@@ -47,7 +48,7 @@ impl GroupNode {
 
     pub(super) fn snapshot_deadline(&self) -> Option<u64> {
         let since = self.snapshots_sent.values().min()?;
-        Some(since + SNAPSHOT_TIMEOUT * self.election_ticks)
+        Some(since + SNAPSHOT_ELECTION_TIMEOUTS * self.election_ticks)
     }
 
     /// Decides at random whether this write also saves the state machine.

@@ -54,8 +54,9 @@ impl State {
         self.applied.index
     }
 
-    /// Marks `entry` as applied. The caller executes its command. Entry order is deliberately not
-    /// checked here, so that the checker has to detect injected bugs by comparing hashes.
+    /// Marks `entry` as applied. The caller executes its command. This deliberately does not check
+    /// that entries arrive in order, so that tests can verify that the invariant checker detects
+    /// such bugs on its own.
     pub(super) fn mark_applied(&mut self, entry: &Entry) {
         self.applied = LogPosition {
             index: entry.index,

@@ -23,7 +23,7 @@ pub(super) struct StateLines {
 }
 
 impl StateLines {
-    /// Adds a line for each peer that was observed and has changed.
+    /// Adds a line for each peer that has an event in `observed` and whose state has changed.
     pub(super) fn record(&mut self, sim: &Simulation<GroupNode>, observed: &[Observed]) {
         let mut last = None;
         for event in observed {

@@ -1,4 +1,4 @@
-//! Merges the planned steps and those chosen during a run into one list.
+//! Merges the steps of the fault script and the steps chosen during a run into one list.
 
 use types::time::VirtualTime;
 

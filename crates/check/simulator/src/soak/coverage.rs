@@ -5,9 +5,9 @@ use crate::FaultKind;
 
 /// Minimum number of seeds for the thresholds to apply.
 pub const MIN_COVERAGE_SEEDS: u64 = 1_000;
-/// The median run of each kind must acknowledge at least this many operations.
+/// Minimum median number of acknowledged operations per run, for each profile with clients.
 pub const MIN_ACKNOWLEDGED: u64 = 300;
-/// Minimum share of virtual time in which each kind of run must have a leader, in thousandths.
+/// Minimum share of virtual time with a leader, in thousandths, for each profile with clients.
 pub const MIN_LEADER_PERMILLE: u64 = 500;
 /// Each kind of fault must take effect at least this often per [`MIN_COVERAGE_SEEDS`] seeds.
 pub const MIN_FAULT_COUNT: u64 = 100;
@@ -15,7 +15,7 @@ pub const MIN_FAULT_COUNT: u64 = 100;
 /// destroyed a quorum.
 pub const MAX_UNAVAILABLE_PERMILLE: u64 = 20;
 
-/// A threshold that was missed.
+/// A coverage threshold that a soak test did not reach.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CoverageGap {
     #[error(
@@ -110,7 +110,7 @@ mod tests {
         totals
     }
 
-    fn single_gap_after(change: impl FnOnce(&mut Totals)) -> CoverageGap {
+    fn expect_single_gap(change: impl FnOnce(&mut Totals)) -> CoverageGap {
         let mut totals = passing_totals();
         change(&mut totals);
         let mut missed = find_gaps(&totals);
@@ -127,7 +127,7 @@ mod tests {
     fn median_operations_are_checked_per_profile() {
         for run in CLIENT_PROFILES {
             let few = [(299, 501), (9_000, 499)].into();
-            let gap = single_gap_after(|totals| {
+            let gap = expect_single_gap(|totals| {
                 totals.activity.entry(run).or_default().acknowledged = few;
             });
             assert_eq!(gap, CoverageGap::Acknowledged { run, median: 299 });
@@ -137,7 +137,7 @@ mod tests {
     #[test]
     fn leader_time_is_checked_per_profile() {
         for run in CLIENT_PROFILES {
-            let gap = single_gap_after(|totals| {
+            let gap = expect_single_gap(|totals| {
                 totals.activity.entry(run).or_default().leader_us -= 10_000;
             });
             let permille = 499;
@@ -170,7 +170,7 @@ mod tests {
     #[test]
     fn too_few_effective_faults_is_a_coverage_gap() {
         for name in passing_totals().faults.keys() {
-            let gap = single_gap_after(|totals| {
+            let gap = expect_single_gap(|totals| {
                 totals.faults.insert(*name, 99);
             });
             let (kind, times, expected) = (*name, 99, 100);
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn too_many_unavailable_seeds_is_a_coverage_gap() {
-        let gap = single_gap_after(|totals| totals.excused_seeds = 21);
+        let gap = expect_single_gap(|totals| totals.excused_seeds = 21);
         let (excused, seeds) = (21, 1_000);
         assert_eq!(gap, CoverageGap::Excused { excused, seeds });
     }
@@ -193,7 +193,7 @@ mod tests {
     #[test]
     fn missing_rare_event_is_a_coverage_gap() {
         for name in passing_totals().rare.keys() {
-            let gap = single_gap_after(|totals| {
+            let gap = expect_single_gap(|totals| {
                 totals.rare.insert(*name, 0);
             });
             let event = *name;
@@ -203,7 +203,7 @@ mod tests {
 
     #[test]
     fn undecided_history_is_a_coverage_gap() {
-        let gap = single_gap_after(|totals| totals.unknown = vec![7]);
+        let gap = expect_single_gap(|totals| totals.unknown = vec![7]);
         assert_eq!(gap, CoverageGap::Unknown { histories: 1 });
     }
 

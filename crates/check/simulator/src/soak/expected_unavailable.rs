@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-/// The accepted reasons for unavailability, derived from the cluster state rather than the fault
-/// plan.
+/// A reason why a cluster may stay unavailable without failing the test. It is derived from the
+/// cluster state rather than the fault plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::Display)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
@@ -18,7 +18,7 @@ pub enum ExpectedUnavailable {
     DisksWiped,
 }
 
-/// The condition of a store after the faults. All voters on a store share it.
+/// The health of a store after the fault phase. It applies to every voter on that store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Condition {
     /// The store is running, has a working disk, and can reach the healed stores.

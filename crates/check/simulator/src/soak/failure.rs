@@ -116,20 +116,27 @@ impl Location {
         location
     }
 
-    /// Formats a line like a violation, with a dash for each unknown part.
+    /// Formats a failure in the same one-line layout as an invariant violation, with a dash for
+    /// each unknown part of the location.
     pub(super) fn format_line(
         &self,
         what: impl Display,
         when: impl Display,
         detail: impl Display,
     ) -> String {
-        let (store, region) = (or_dash("S", self.store), or_dash("R", self.region));
-        let (term, index) = (or_dash("T", self.term), or_dash("", self.index));
+        let (store, region) = (
+            format_or_dash("S", self.store),
+            format_or_dash("R", self.region),
+        );
+        let (term, index) = (
+            format_or_dash("T", self.term),
+            format_or_dash("", self.index),
+        );
         format!("{what}: {store} in {region}, {term}, index {index}, {when}: {detail}")
     }
 }
 
-fn or_dash<T: Display>(prefix: &str, known: Option<T>) -> String {
+fn format_or_dash<T: Display>(prefix: &str, known: Option<T>) -> String {
     known.map_or_else(|| format!("{prefix}-"), |known| known.to_string())
 }
 

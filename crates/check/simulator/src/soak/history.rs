@@ -14,8 +14,9 @@ use cluster::{History, HistoryEvent, InvalidHistory};
 /// The first client ID reserved for the soak's own verification clients.
 const FIRST_VERIFICATION_CLIENT: u64 = 1 << 40;
 
-/// Returns the client that verifies a region after healing. Each region has its own, because a
-/// session runs operations sequentially and one stuck region would block the others.
+/// Returns the ID of the client that verifies `region` after healing. Each region has its own
+/// client, because a session runs operations sequentially and one stuck region would block the
+/// others.
 pub(super) const fn verification_client(region: RegionId) -> ClientId {
     ClientId::new(FIRST_VERIFICATION_CLIENT + region.get())
 }
@@ -38,7 +39,7 @@ pub(super) struct OutcomeCounts {
 }
 
 impl ClientHistory {
-    /// Appends the client events since the last call.
+    /// Appends `history`, which holds the client events recorded since the previous call.
     pub(super) fn add(&mut self, history: History) {
         self.history.extend(history);
     }

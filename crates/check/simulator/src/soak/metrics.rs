@@ -50,7 +50,7 @@ struct PendingSplit {
     had_election: bool,
 }
 
-/// The candidates of one term, and whether one became leader.
+/// The candidates in a term, and whether any of them became leader.
 #[derive(Debug, Clone, Default)]
 struct Election {
     candidates: BTreeSet<StoreId>,

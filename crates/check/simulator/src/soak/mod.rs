@@ -64,9 +64,9 @@ impl InjectedBug {
     /// Whether this bug can be injected into a run of `profile`.
     #[must_use]
     pub fn can_run_in(&self, profile: Profile) -> bool {
-        profile.has_groups() && self.raft.is_some()
-            || profile.has_stores() && self.applies_to(Profile::Store)
-            || profile.has_regions() && self.applies_to(Profile::MultiRaft)
+        profile.has_raw_groups() && self.raft.is_some()
+            || profile.has_single_region() && self.applies_to(Profile::Store)
+            || profile.has_multi_region() && self.applies_to(Profile::MultiRaft)
     }
 
     /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
@@ -80,19 +80,19 @@ impl InjectedBug {
 /// Number of messages that a raw group with an injected bug exchanges before healing.
 const BUG_SEARCH_MESSAGES: u64 = 4_000;
 
-/// Runs one seed. An injected bug is active for the whole run, and runs that it does not apply to
-/// are skipped.
+/// Runs one seed. If `bug` is given, it is active from start to end, and profiles that it cannot
+/// affect are skipped.
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);
     let is_wanted = |cluster| bug.is_none_or(|bug| bug.applies_to(cluster));
-    if profile.has_stores() && is_wanted(Profile::Store) {
+    if profile.has_single_region() && is_wanted(Profile::Store) {
         store::run(seed, Profile::Store, bug, &mut report);
     }
-    if profile.has_regions() && is_wanted(Profile::MultiRaft) {
+    if profile.has_multi_region() && is_wanted(Profile::MultiRaft) {
         store::run(seed, Profile::MultiRaft, bug, &mut report);
     }
-    if profile.has_groups() {
+    if profile.has_raw_groups() {
         match bug.map(|bug| bug.raft) {
             None => run_group(seed, None, &mut report),
             Some(Some(raft)) => run_group(seed, Some(raft), &mut report),
@@ -104,7 +104,7 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
 
 fn run_group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
     match trial::run(&shrunk::group_trial(seed, bug)) {
-        Ok(outcome) => report.add_group(&outcome),
+        Ok(outcome) => report.add_trial_outcome(&outcome),
         Err(failure) => report.add_failure(Failure::from_group_failure(&failure)),
     }
 }

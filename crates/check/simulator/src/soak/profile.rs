@@ -28,31 +28,31 @@ pub enum Profile {
 impl Profile {
     /// Whether this profile runs single-region clusters.
     #[must_use]
-    pub const fn has_stores(self) -> bool {
+    pub const fn has_single_region(self) -> bool {
         matches!(self, Self::Store | Self::All)
     }
 
     /// Whether this profile runs multi-region clusters.
     #[must_use]
-    pub const fn has_regions(self) -> bool {
+    pub const fn has_multi_region(self) -> bool {
         matches!(self, Self::MultiRaft | Self::All)
     }
 
     #[must_use]
     pub const fn has_clients(self) -> bool {
-        self.has_stores() || self.has_regions()
+        self.has_single_region() || self.has_multi_region()
     }
 
     /// Iterates over the included profiles that have a client workload.
     pub fn profiles_with_clients(self) -> impl Iterator<Item = Self> {
-        let stores = self.has_stores().then_some(Self::Store);
-        let regions = self.has_regions().then_some(Self::MultiRaft);
+        let stores = self.has_single_region().then_some(Self::Store);
+        let regions = self.has_multi_region().then_some(Self::MultiRaft);
         stores.into_iter().chain(regions)
     }
 
     /// Whether this profile runs raw groups.
     #[must_use]
-    pub const fn has_groups(self) -> bool {
+    pub const fn has_raw_groups(self) -> bool {
         matches!(self, Self::Raft | Self::All)
     }
 
@@ -65,8 +65,8 @@ impl Profile {
             || FaultKind::GROUP_FAULTS.contains(&kind);
         let by_regions = kind != FaultKind::SnapshotCrash;
         let by_stores = by_regions && !FaultKind::REGION_FAULTS.contains(&kind);
-        self.has_groups() && by_groups
-            || self.has_stores() && by_stores
-            || self.has_regions() && by_regions
+        self.has_raw_groups() && by_groups
+            || self.has_single_region() && by_stores
+            || self.has_multi_region() && by_regions
     }
 }

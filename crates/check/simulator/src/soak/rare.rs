@@ -51,7 +51,7 @@ events! {
     UnknownOutcome: Clients;
     /// A response arrived after its client had timed out.
     LateOutcome: Clients;
-    /// A write of entries, a vote or a snapshot failed because the disk was full.
+    /// A store could not persist log entries, a vote or a snapshot because its disk was full.
     DiskFull: Clients;
     /// A store found a corrupt row when it started, and stayed down.
     CorruptRow: Clients;
@@ -73,10 +73,10 @@ events! {
     ReadByRound: Members;
     /// The leader served a read under its lease, without a round of heartbeats.
     ReadByLease: Members;
-    /// A store received a retry of a session operation.
+    /// A store received a client operation again because the client retried it within its session.
     SessionRetry: Regions;
     Split: Regions;
-    /// The leader changed while a split was applied on only some stores.
+    /// The leader changed after some stores, but not all, had applied a split.
     SplitLeaderChange: Regions;
     /// A store installed a snapshot of a region.
     StoreSnapshot: Regions;
@@ -92,12 +92,12 @@ impl RareEvent {
     #[must_use]
     pub const fn applies_to(self, profile: Profile) -> bool {
         match self.scope() {
-            Scope::Everywhere => profile.has_clients() || profile.has_groups(),
+            Scope::Everywhere => profile.has_clients() || profile.has_raw_groups(),
             Scope::Clients => profile.has_clients(),
-            Scope::Stores => profile.has_stores(),
-            Scope::Regions => profile.has_regions(),
-            Scope::Groups => profile.has_groups(),
-            Scope::Members => profile.has_groups() || profile.has_regions(),
+            Scope::Stores => profile.has_single_region(),
+            Scope::Regions => profile.has_multi_region(),
+            Scope::Groups => profile.has_raw_groups(),
+            Scope::Members => profile.has_raw_groups() || profile.has_multi_region(),
         }
     }
 }

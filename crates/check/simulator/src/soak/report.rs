@@ -66,18 +66,23 @@ impl SeedReport {
         self.failures.push(failure);
     }
 
-    pub(super) fn count_event(&mut self, event: RareEvent, times: u64) {
+    pub(super) fn add_event_count(&mut self, event: RareEvent, times: u64) {
         *self.rare.entry(event).or_default() += times;
     }
 
-    pub(super) fn count_faults(&mut self, faults: &BTreeMap<FaultKind, u64>) {
+    pub(super) fn add_fault_counts(&mut self, faults: &BTreeMap<FaultKind, u64>) {
         for (kind, times) in faults {
             *self.faults.entry(*kind).or_default() += times;
         }
     }
 
-    /// Counts events that clusters and raw groups have in common.
-    pub(super) fn add_counts(&mut self, counts: &Counts, split_votes: u64, entries_lost: u64) {
+    /// Adds the counts of the rare events that occur both in store clusters and in raw Raft groups.
+    pub(super) fn add_common_counts(
+        &mut self,
+        counts: &Counts,
+        split_votes: u64,
+        entries_lost: u64,
+    ) {
         for (event, times) in [
             (RareEvent::LeaderChange, counts.leader_changes),
             (RareEvent::Truncation, counts.truncations),
@@ -85,11 +90,11 @@ impl SeedReport {
             (RareEvent::SplitVote, split_votes),
             (RareEvent::EntriesLost, entries_lost),
         ] {
-            self.count_event(event, times);
+            self.add_event_count(event, times);
         }
     }
 
-    pub(super) fn add_group(&mut self, outcome: &Outcome) {
+    pub(super) fn add_trial_outcome(&mut self, outcome: &Outcome) {
         self.events += outcome.events;
         let activity = Activity {
             virtual_us: outcome.faults_us + outcome.settled_us,
@@ -97,14 +102,15 @@ impl SeedReport {
             acknowledged: outcome.requests_done,
         };
         self.activity.insert(Profile::Raft, activity);
-        self.count_faults(&outcome.effective_faults);
-        self.add_counts(&outcome.counts, outcome.split_votes, outcome.entries_lost);
-        self.count_event(RareEvent::SnapshotInstall, outcome.counts.snapshots);
+        self.add_fault_counts(&outcome.effective_faults);
+        self.add_common_counts(&outcome.counts, outcome.split_votes, outcome.entries_lost);
+        self.add_event_count(RareEvent::SnapshotInstall, outcome.counts.snapshots);
         self.add_membership_counts(&outcome.counts);
         self.run_hash = outcome.run_hash;
     }
 
-    /// Counts the events specific to runs with membership changes.
+    /// Adds the counts of joint configurations, leadership transfers and reads, which only raw
+    /// groups and multi-region clusters report.
     pub(super) fn add_membership_counts(&mut self, counts: &Counts) {
         for (event, times) in [
             (RareEvent::JointPhase, counts.joint_phases),
@@ -114,7 +120,7 @@ impl SeedReport {
             (RareEvent::ReadByRound, counts.reads_by_round),
             (RareEvent::ReadByLease, counts.reads_by_lease),
         ] {
-            self.count_event(event, times);
+            self.add_event_count(event, times);
         }
     }
 }

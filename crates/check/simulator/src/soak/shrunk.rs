@@ -14,7 +14,7 @@ use crate::{
 pub struct ShrunkFailure {
     /// The failure of the original run.
     pub before: Failure,
-    /// The failure of the shrunk run, which is of the same kind.
+    /// The failure of the shrunk run. It is of the same kind as `before`.
     pub after: Failure,
     /// The number of events until the failure: in the original run, and in the shrunk run.
     pub events: (u64, u64),

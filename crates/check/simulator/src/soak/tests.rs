@@ -26,7 +26,7 @@ fn combined_profile_sums_individual_profiles() {
 fn injected_raft_bug_reports_failure_and_trace() {
     let rules: &'static Rules = {
         static RULES: Rules = Rules {
-            leader_commit: |_| raft::rules::CommitVerdict::Unchanged,
+            decide_commit: |_| raft::rules::CommitVerdict::Unchanged,
             ..raft::CORRECT
         };
         &RULES
@@ -52,7 +52,7 @@ fn injected_raft_bug_reports_failure_and_trace() {
 }
 
 static DROPS_VOTE_REQUESTS: raftstore::Rules = raftstore::Rules {
-    is_sent: |kind| kind != types::raft::MessageKind::RequestVote,
+    should_send_message: |kind| kind != types::raft::MessageKind::RequestVote,
     ..raftstore::CORRECT
 };
 static ACCEPTS_STALE_HEARTBEATS: scheduler::rules::Rules = scheduler::rules::Rules {
@@ -68,7 +68,7 @@ pub(super) const REGISTRIES: RuleRegistries = RuleRegistries {
     }),
 };
 
-pub(super) fn registry_bug(name: &'static str) -> InjectedBug {
+pub(super) fn bug_from_test_registry(name: &'static str) -> InjectedBug {
     InjectedBug {
         name,
         raft: None,
@@ -78,7 +78,7 @@ pub(super) fn registry_bug(name: &'static str) -> InjectedBug {
 
 #[test]
 fn store_bug_fails_clusters_and_skips_raw_groups() {
-    let bug = registry_bug("drops_votes");
+    let bug = bug_from_test_registry("drops_votes");
     for profile in [Profile::Store, Profile::MultiRaft] {
         assert_eq!(run(3, profile, None).failures, []);
         let report = run(3, profile, Some(bug));
@@ -97,7 +97,7 @@ fn store_bug_fails_clusters_and_skips_raw_groups() {
 
 #[test]
 fn scheduler_bug_runs_only_in_multiraft() {
-    let bug = registry_bug("accepts_stale");
+    let bug = bug_from_test_registry("accepts_stale");
     assert_ne!(run(0, Profile::MultiRaft, Some(bug)).events, 0);
     assert_eq!(run(0, Profile::Store, Some(bug)).events, 0);
     assert_eq!(run(0, Profile::Raft, Some(bug)).events, 0);
@@ -109,20 +109,20 @@ fn bug_runs_only_in_profiles_that_use_its_rule() {
         |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.can_run_in(*it)));
     // In the order of profiles: store, raft, multiraft, page, all.
     assert_eq!(
-        runs_in(registry_bug("drops_votes")),
+        runs_in(bug_from_test_registry("drops_votes")),
         [true, false, true, false, true]
     );
     assert_eq!(
-        runs_in(registry_bug("accepts_stale")),
+        runs_in(bug_from_test_registry("accepts_stale")),
         [false, false, true, false, true]
     );
-    assert_eq!(runs_in(registry_bug("unknown")), [false; 5]);
+    assert_eq!(runs_in(bug_from_test_registry("unknown")), [false; 5]);
     let raft_bug = InjectedBug {
         raft: Some(InjectedRaftBug {
             preset: Preset::Etcd,
             rules: &raft::CORRECT,
         }),
-        ..registry_bug("unknown")
+        ..bug_from_test_registry("unknown")
     };
     assert_eq!(runs_in(raft_bug), [false, true, false, false, true]);
 }

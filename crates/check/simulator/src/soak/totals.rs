@@ -64,7 +64,7 @@ pub struct Totals {
     pub excused: BTreeMap<ExpectedUnavailable, u64>,
     /// Number of seeds with at least one run that was expected to stay unavailable.
     pub excused_seeds: u64,
-    /// The seed of each history for which the checker reached no verdict.
+    /// The seed of each run for which the linearizability checker reached no verdict.
     pub unknown: Vec<u64>,
     pub failures: Vec<Failure>,
 }

@@ -13,8 +13,8 @@ use scenarios::{
 use types::{settings::TABLE, time::VirtualTime};
 
 const SEEDS: Range<u64> = 1..3;
-/// Seeds for `cargo xtask test --all`.
-const MORE_SEEDS: Range<u64> = 3..6;
+/// Additional seeds that only `cargo xtask test --all` runs.
+const EXTRA_SEEDS: Range<u64> = 3..6;
 
 mod restart_over_slow_link {
     use super::*;
@@ -92,33 +92,33 @@ mod restart_over_slow_link {
 
     #[test]
     #[ignore = "slow: more seeds"]
-    fn follower_catches_up_on_more_seeds() {
-        check_log_catch_up(&MORE_SEEDS);
-        check_snapshot_catch_up(&MORE_SEEDS);
+    fn follower_catches_up_on_many_seeds() {
+        check_log_catch_up(&EXTRA_SEEDS);
+        check_snapshot_catch_up(&EXTRA_SEEDS);
         check_large_value_catch_up(&(2..6));
     }
 }
 
 #[test]
-fn leader_with_full_disk_is_replaced_once() {
+fn leader_with_full_disk_is_replaced_by_stable_leader() {
     check_full_leader_disk(&SEEDS);
 }
 
 #[test]
-fn leader_reaching_one_follower_is_replaced() {
+fn leader_connected_to_only_one_follower_is_replaced() {
     check_leader_with_one_follower(&SEEDS);
 }
 
 #[test]
-fn split_during_move_leaves_no_extra_replica() {
+fn split_during_replica_move_leaves_no_extra_replica() {
     check_split_during_move(&(1..2));
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn cluster_stays_available_on_more_seeds() {
-    check_full_leader_disk(&MORE_SEEDS);
-    check_leader_with_one_follower(&MORE_SEEDS);
+fn cluster_stays_available_on_many_seeds() {
+    check_full_leader_disk(&EXTRA_SEEDS);
+    check_leader_with_one_follower(&EXTRA_SEEDS);
     check_split_during_move(&(2..4));
 }
 
@@ -162,7 +162,8 @@ fn check_split_during_move(seeds: &Range<u64>) {
     }
 }
 
-/// A portable seeded RNG. Returns a number less than `below`.
+/// Advances the RNG `state` and returns a pseudorandom number less than `below`. The sequence is
+/// the same on every platform.
 fn random_below(state: &mut u64, below: u64) -> u64 {
     *state = state
         .wrapping_mul(6_364_136_223_846_793_005)
@@ -201,7 +202,7 @@ fn leader_is_elected_unless_settings_trigger_warning() {
             let bits = 64 - (spec.max() - spec.min()).leading_zeros();
             let bits = random_below(&mut state, u64::from(bits) + 1);
             let value = spec.min() + random_below(&mut state, 1 << bits);
-            // Values that conflict with other settings are rejected.
+            // Ignore the error: a value that conflicts with other settings is simply not applied.
             drop(settings.set(name, &value.min(spec.max()).to_string()));
         }
         if settings.election_warning().is_some() {
@@ -260,7 +261,8 @@ mod snapshot_over_slow_link {
         }
     }
 
-    /// Runs with log-uniformly distributed bandwidths and random write loads.
+    /// Asserts that a follower catches up within twice the minimum transfer time, in `runs` runs
+    /// with log-uniformly distributed bandwidths and random write loads.
     fn check_transfer_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
         let mut state = 32;
         let mut late = Vec::new();
@@ -305,7 +307,7 @@ mod snapshot_over_slow_link {
         }
     }
 
-    fn check_shared_link(runs: u64) {
+    fn check_catch_up_over_shared_link(runs: u64) {
         for preset in ["tinykv", "etcd"] {
             for log_gc_entries in [2, 0] {
                 check_transfer_time(preset, 12, log_gc_entries, runs);
@@ -315,12 +317,12 @@ mod snapshot_over_slow_link {
 
     #[test]
     fn regions_catch_up_over_shared_link() {
-        check_shared_link(4);
+        check_catch_up_over_shared_link(4);
     }
 
     #[test]
     #[ignore = "slow: more seeds"]
-    fn regions_catch_up_over_shared_link_on_more_seeds() {
-        check_shared_link(12);
+    fn regions_catch_up_over_shared_link_on_many_seeds() {
+        check_catch_up_over_shared_link(12);
     }
 }

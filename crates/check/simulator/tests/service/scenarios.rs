@@ -47,7 +47,7 @@ pub(crate) fn act(sim: &mut Sim, action: Action) {
     assert_eq!(sim.act(action), Ok(ActionOutcome::Done), "{text}");
 }
 
-pub(crate) fn set(sim: &mut Sim, name: &str, value: u64) {
+pub(crate) fn change_setting(sim: &mut Sim, name: &str, value: u64) {
     let name = name.to_owned();
     act(sim, Action::Set { name, value });
 }
@@ -96,7 +96,12 @@ fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState {
 
 /// Repeats a write of `bytes` bytes until it is acknowledged. Returns the virtual milliseconds that
 /// this took, or `None` after `timeout_ms`.
-pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, timeout_ms: u64) -> Option<u64> {
+pub(crate) fn write_until_acknowledged(
+    sim: &mut Sim,
+    key: &str,
+    bytes: usize,
+    timeout_ms: u64,
+) -> Option<u64> {
     let start = sim.conductor().now();
     let elapsed_ms = |sim: &Sim| sim.conductor().now().since(start) / 1_000;
     while elapsed_ms(sim) < timeout_ms {
@@ -144,11 +149,11 @@ pub(crate) struct CatchUp {
     pub(crate) caught_up_ms: Option<u64>,
     /// Writes acknowledged in the minute after the restart.
     pub(crate) writes_per_minute: u64,
-    /// Number of new terms in that minute.
+    /// Number of new terms in the minute after the restart.
     pub(crate) terms: u64,
 }
 
-/// The values that a returning store has missed.
+/// The number and size of the values written while a store is down.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Missed {
     pub(crate) values: usize,
@@ -169,10 +174,11 @@ pub(crate) fn restart_over_slow_links(
     let store = store.expect("no follower");
     act(&mut sim, Action::Crash { store });
     for nth in 0..missed.values {
-        let written = write(&mut sim, &format!("big{nth}"), missed.bytes, TIMEOUT_MS);
+        let written =
+            write_until_acknowledged(&mut sim, &format!("big{nth}"), missed.bytes, TIMEOUT_MS);
         assert!(written.is_some(), "seed {seed}: write timed out");
     }
-    set(&mut sim, "bytes_per_ms", 100);
+    change_setting(&mut sim, "bytes_per_ms", 100);
     act(&mut sim, Action::Start { store });
     let start = sim.conductor().now();
     let goal = stores(&sim).into_iter().filter_map(|id| peer(&sim, id));
@@ -208,27 +214,28 @@ pub(crate) fn fill_leader_disk(seed: u64, overrides: &[(&str, &str)]) -> (Option
     let overrides = [&[("stores", "3")], overrides].concat();
     let mut sim = new_cluster(seed, &overrides);
     let store = wait_for_leader(&mut sim);
-    let written = write(&mut sim, "before", 10, TIMEOUT_MS);
+    let written = write_until_acknowledged(&mut sim, "before", 10, TIMEOUT_MS);
     assert!(written.is_some(), "seed {seed}");
     act(&mut sim, Action::FillDisk { store, full: true });
-    let served = write(&mut sim, "after", 10, TIMEOUT_MS);
+    let served = write_until_acknowledged(&mut sim, "after", 10, TIMEOUT_MS);
     let next = leader(&sim);
     let mut stays = next.is_some_and(|next| next != store);
     for nth in 0..20 {
         sim.run_ms(3_000);
-        stays &= write(&mut sim, &format!("more{nth}"), 10, 3_000).is_some();
+        stays &= write_until_acknowledged(&mut sim, &format!("more{nth}"), 10, 3_000).is_some();
         stays &= leader(&sim) == next;
     }
     (served, stays)
 }
 
-/// Partitions five stores so that the leader reaches only B, while B, C and D reach each other.
-/// Returns the milliseconds until a write is acknowledged.
+/// Blocks links among five stores so that the leader reaches only one follower. That follower and
+/// two others still reach each other and form a quorum. Returns the milliseconds until a write is
+/// acknowledged.
 pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]) -> Option<u64> {
     let overrides = [&[("stores", "5")], overrides].concat();
     let mut sim = new_cluster(seed, &overrides);
     let a = wait_for_leader(&mut sim);
-    assert!(write(&mut sim, "before", 10, TIMEOUT_MS).is_some());
+    assert!(write_until_acknowledged(&mut sim, "before", 10, TIMEOUT_MS).is_some());
     let others: Vec<StoreId> = stores(&sim).into_iter().filter(|id| *id != a).collect();
     let (b, c, d) = (others[0], others[1], others[2]);
     let open = [(a, b), (b, c), (b, d), (c, d)];
@@ -242,10 +249,10 @@ pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]
         }
     }
     act(&mut sim, Action::Block { ways });
-    write(&mut sim, "after", 10, TIMEOUT_MS)
+    write_until_acknowledged(&mut sim, "after", 10, TIMEOUT_MS)
 }
 
-/// The component that receives the split request during a move.
+/// The component that receives the split request while a replica is being moved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SplitBy {
     Scheduler,
@@ -264,7 +271,7 @@ pub(crate) fn split_during_move(
     let mut sim = new_cluster(seed, &[&base, overrides].concat());
     let leader_store = wait_for_leader(&mut sim);
     for key in ["a", "m", "z"] {
-        assert!(write(&mut sim, key, 100, TIMEOUT_MS).is_some());
+        assert!(write_until_acknowledged(&mut sim, key, 100, TIMEOUT_MS).is_some());
     }
     let region = sim.conductor().region().id;
     let from = peer(&sim, leader_store).expect("no peer").region.peers;

@@ -1,4 +1,4 @@
-//! Snapshots over slow links, with random bandwidths, while clients write.
+//! Measures how fast a follower catches up over slow links while clients keep writing.
 
 use std::fmt;
 
@@ -31,7 +31,7 @@ const TIMEOUT_FACTOR: u64 = 12;
 /// Maximum replication lag at which a follower counts as caught up.
 const MAX_LAG_MS: u64 = 500;
 
-/// The parameters of a run.
+/// The parameters of one catch-up measurement.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Transfer {
     pub(crate) seed: u64,
@@ -47,14 +47,14 @@ pub(crate) struct Transfer {
     pub(crate) clocks: (ClockRate, ClockRate),
 }
 
-/// The result of a run.
+/// The result of one catch-up measurement.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct TransferResult {
     /// Minimum time to transfer the missing data at the link's bandwidth.
     pub(crate) needed_ms: u64,
     /// Time until the follower applied the missing data, or `None` on timeout.
     pub(crate) took_ms: Option<u64>,
-    /// Time until it also applied the writes made during the transfer.
+    /// Time until the follower also applied the writes made during the transfer.
     pub(crate) caught_up_ms: Option<u64>,
     /// Number of new terms during the transfer.
     pub(crate) terms: u64,
@@ -112,7 +112,7 @@ fn commit_indexes(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
         .collect()
 }
 
-/// Whether a store has applied each region up to its index in `goals`.
+/// Whether `store` has reached the applied index that `goals` lists for each region.
 fn has_applied(sim: &Sim, store: StoreId, goals: &[(RegionId, LogIndex)]) -> bool {
     let peers = peers(sim, store);
     let has = |(region, goal): &(RegionId, LogIndex)| {
@@ -136,7 +136,7 @@ fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::Operati
 }
 
 /// Writes the `nth` value and waits for the acknowledgment.
-fn write(sim: &mut Sim, nth: usize, bytes: usize) {
+fn write_and_wait(sim: &mut Sim, nth: usize, bytes: usize) {
     let id = submit_put(sim, nth, bytes);
     let settled = |sim: &mut Sim| {
         let operations = sim.conductor_mut().frame().operations;
@@ -161,7 +161,7 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
     ];
     let mut sim = new_cluster(transfer.seed, &overrides);
     let leader = wait_for_leader(&mut sim);
-    write(&mut sim, 0, 10);
+    write_and_wait(&mut sim, 0, 10);
     let region = sim.conductor().region().id;
     for nth in (1..transfer.regions).rev() {
         let key = Some(format!("k{:03}", nth * VALUE_COUNT / transfer.regions).into());
@@ -177,14 +177,15 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
     (sim, leader)
 }
 
-/// Crashes a follower while clients write, then restarts it behind slow links.
+/// Crashes a follower, writes values, and restarts the follower behind slow links. Measures how
+/// long it takes to catch up while clients keep writing.
 pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
     let (mut sim, leader) = cluster_with_regions(transfer);
     let follower = (1..=3).map(StoreId::new).find(|id| *id != leader);
     let follower = follower.expect("no follower");
     act(&mut sim, Action::Crash { store: follower });
     for nth in 0..VALUE_COUNT {
-        write(&mut sim, nth, VALUE_BYTES);
+        write_and_wait(&mut sim, nth, VALUE_BYTES);
     }
     sim.run_ms(1_000);
     for other in (1..=3).map(StoreId::new).filter(|id| *id != follower) {

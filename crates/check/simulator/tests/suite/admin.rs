@@ -11,7 +11,10 @@ use types::{
     time::ClockRate,
 };
 
-use crate::support::{Sim, act, admin, crash, frame, isolate, set, split_at, start, store, write};
+use crate::support::{
+    Sim, act, change_setting, crash, frame, isolate, send_admin_command, split_at, start_store,
+    store, write,
+};
 
 const R1: RegionId = RegionId::new(1);
 const S1: StoreId = store(1);
@@ -28,7 +31,7 @@ pub(crate) fn five_store_cluster(scheduler: bool) -> Sim {
     let mut sim = Sim::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim.run_ms(100);
-    admin(&mut sim, S1, AdminCommand::Campaign);
+    send_admin_command(&mut sim, S1, AdminCommand::Campaign);
     sim.run_ms(1_000);
     write(&mut sim, "a", "1");
     sim
@@ -39,7 +42,7 @@ pub(crate) fn change_voters(ids: &[u64]) -> AdminCommand {
     AdminCommand::ChangeVoters { voters }
 }
 
-fn send_request(sim: &mut Sim, request: OperatorRequest) {
+fn send_operator_request(sim: &mut Sim, request: OperatorRequest) {
     act(sim, Action::Operator { request });
 }
 
@@ -76,7 +79,7 @@ fn every_command_reports_completion() {
             split_at("m"),
         ] {
             let mut sim = five_store_cluster(scheduler);
-            admin(&mut sim, S1, command.clone());
+            send_admin_command(&mut sim, S1, command.clone());
             assert_eq!(
                 wait_for_results(&mut sim),
                 [AdminState::Done],
@@ -114,7 +117,7 @@ fn store_rejects_admin_command_with_reason() {
         let mut sim = five_store_cluster(true);
         crash(&mut sim, s3);
         sim.run_ms(1_000);
-        admin(&mut sim, target, command.clone());
+        send_admin_command(&mut sim, target, command.clone());
         assert_eq!(
             wait_for_results(&mut sim),
             [AdminState::Failed(error)],
@@ -153,7 +156,7 @@ fn scheduler_reports_result_of_each_request() {
         ),
     ] {
         let mut sim = five_store_cluster(true);
-        send_request(&mut sim, request.clone());
+        send_operator_request(&mut sim, request.clone());
         let expected = expected.map_or_else(AdminState::Failed, |()| AdminState::Done);
         assert_eq!(wait_for_results(&mut sim), [expected], "{request:?}");
     }
@@ -163,8 +166,8 @@ fn scheduler_reports_result_of_each_request() {
 fn requests_that_need_crashed_scheduler_fail() {
     let mut sim = five_store_cluster(true);
     crash(&mut sim, SCHEDULER);
-    send_request(&mut sim, split_request("m"));
-    admin(&mut sim, S1, change_voters(&[1, 4]));
+    send_operator_request(&mut sim, split_request("m"));
+    send_admin_command(&mut sim, S1, change_voters(&[1, 4]));
     let unavailable = AdminState::Failed(AdminError::SchedulerUnavailable);
     assert_eq!(wait_for_results(&mut sim), [unavailable; 2]);
 }
@@ -174,9 +177,9 @@ fn requests_that_need_crashed_scheduler_fail() {
 fn first_split_does_not_complete_second_split_request() {
     for delay_ms in (0..200).step_by(20) {
         let mut sim = five_store_cluster(true);
-        send_request(&mut sim, split_request("m"));
+        send_operator_request(&mut sim, split_request("m"));
         sim.run_ms(delay_ms);
-        send_request(&mut sim, split_request("f"));
+        send_operator_request(&mut sim, split_request("f"));
         let [result] = wait_for_results(&mut sim);
         let regions = frame(&mut sim).regions;
         let is_split = regions.iter().any(|it| it.region.start == "f");
@@ -185,16 +188,16 @@ fn first_split_does_not_complete_second_split_request() {
 }
 
 #[test]
-fn stuck_change_times_out_and_can_still_complete() {
+fn timed_out_membership_change_can_still_complete() {
     let mut sim = five_store_cluster(false);
     crash(&mut sim, store(4));
-    admin(&mut sim, S1, change_voters(&[1, 4]));
+    send_admin_command(&mut sim, S1, change_voters(&[1, 4]));
     assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
-    admin(&mut sim, S1, change_voters(&[1, 5]));
+    send_admin_command(&mut sim, S1, change_voters(&[1, 5]));
     sim.run_ms(ADMIN_TIMEOUT_MS);
     let expected = [AdminError::TimedOut, AdminError::ChangeInProgress];
     assert_eq!(wait_for_results(&mut sim), expected.map(AdminState::Failed));
-    start(&mut sim, store(4));
+    start_store(&mut sim, store(4));
     assert_eq!(wait_for_results::<2>(&mut sim)[0], AdminState::Done);
 }
 
@@ -204,7 +207,7 @@ fn restart_interrupts_pending_request() {
     for restart in restarts {
         let mut sim = five_store_cluster(true);
         isolate(&mut sim, &[store(4)]);
-        send_request(
+        send_operator_request(
             &mut sim,
             OperatorRequest::AddPeer {
                 region: R1,
@@ -251,7 +254,7 @@ fn explicit_peer_ids_and_invalid_voters_are_rejected() {
 #[test]
 fn store_with_slow_clock_is_not_considered_down() {
     let mut sim = five_store_cluster(true);
-    set(&mut sim, "store_down_ms", 1_000);
+    change_setting(&mut sim, "store_down_ms", 1_000);
     for (store, rate) in [(SCHEDULER, ClockRate::DOUBLE), (store(5), ClockRate::HALF)] {
         act(&mut sim, Action::Drift { store, rate });
     }

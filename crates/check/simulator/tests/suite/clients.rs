@@ -19,9 +19,9 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, check_replay, cluster_with_leader, converge, crash, isolate, peer, put, read,
-    region_count, seconds, split_at, start, state, store, store_ids, submit, wait_for_leader,
-    wait_for_result,
+    Sim, act, check_replay, cluster_with_leader, converge, crash, isolate, operation_state, peer,
+    put, read, region_count, seconds, send_admin_command, split_at, start_store, store, store_ids,
+    submit, wait_for_leader, wait_for_result,
 };
 
 fn to_bytes(text: &str) -> Bytes {
@@ -63,7 +63,7 @@ const MIXED_WORKLOAD: WorkloadPlan = WorkloadPlan {
     until: None,
 };
 
-fn three_stores(workload: Option<WorkloadPlan>) -> SimulationConfig {
+fn three_store_config(workload: Option<WorkloadPlan>) -> SimulationConfig {
     let mut config = SimulationConfig::without_faults(3);
     config.cluster.settings.stores = 3;
     config.cluster.workload = workload;
@@ -72,7 +72,7 @@ fn three_stores(workload: Option<WorkloadPlan>) -> SimulationConfig {
 
 #[test]
 fn append_and_cas_survive_full_restart() {
-    let mut sim = Sim::new(three_stores(None));
+    let mut sim = Sim::new(three_store_config(None));
     wait_for_leader(&mut sim, &[]);
     for (command, result) in [
         (append("list", "a"), CommandResult::Append),
@@ -91,7 +91,7 @@ fn append_and_cas_survive_full_restart() {
         crash(&mut sim, store);
     }
     for store in store_ids(&sim) {
-        start(&mut sim, store);
+        start_store(&mut sim, store);
     }
     wait_for_leader(&mut sim, &[]);
     assert_eq!(read(&mut sim, "list").as_deref(), Some("cd"));
@@ -109,7 +109,7 @@ fn oversized_append_fails_without_effect() {
     let id = submit(&mut sim, append("k", "y"), None);
     sim.run_ms(2_000);
     let (bytes, limit) = (MAX_VALUE_BYTES + 1, MAX_VALUE_BYTES);
-    match state(&mut sim, id) {
+    match operation_state(&mut sim, id) {
         OperationState::Failed { error, .. } => {
             assert_eq!(error, ReplyError::ValueTooLong { bytes, limit });
         }
@@ -163,7 +163,7 @@ fn batch_enforces_count_and_size_limits() {
 
 #[test]
 fn raw_group_supports_append_and_cas() {
-    let mut sim = Simulation::<GroupNode>::new(three_stores(None));
+    let mut sim = Simulation::<GroupNode>::new(three_store_config(None));
     sim.run_ms(3_000);
     for command in [
         append("list", "a"),
@@ -247,8 +247,8 @@ fn histories_under_faults_are_linearizable() {
 }
 
 #[test]
-fn workload_cas_both_succeeds_and_fails() {
-    let mut sim = Sim::new(three_stores(Some(MIXED_WORKLOAD)));
+fn workload_generates_successful_and_failed_cas() {
+    let mut sim = Sim::new(three_store_config(Some(MIXED_WORKLOAD)));
     sim.run_until(seconds(30));
     let history = check_linearizable(&mut sim);
     let swaps = |wanted: bool| {
@@ -299,7 +299,7 @@ fn peak_concurrency(history: &History) -> usize {
 #[test]
 fn open_loop_client_caps_pending_operations() {
     let run = |client_loop, latency_ms| {
-        let mut config = three_stores(Some(WorkloadPlan {
+        let mut config = three_store_config(Some(WorkloadPlan {
             client_loop,
             think_ms_max: 40,
             ..MIXED_WORKLOAD
@@ -323,9 +323,9 @@ fn open_loop_client_caps_pending_operations() {
 #[test]
 fn history_includes_ui_client_only_when_enabled() {
     let history = |records: bool| {
-        let mut sim = Sim::new(three_stores(None));
+        let mut sim = Sim::new(three_store_config(None));
         if records {
-            sim.conductor_mut().record_ui_client();
+            sim.conductor_mut().enable_ui_client_history();
         }
         let id = submit(&mut sim, put("k", "v"), None);
         wait_for_result(&mut sim, id);
@@ -362,9 +362,9 @@ fn saved_cluster_rejects_invalid_workload() {
     }
 }
 
-/// A cluster with a scheduler. Store 1 leads the region.
+/// Creates a three-store cluster with a scheduler, in which store 1 leads the region.
 fn cluster_led_by_s1(settings: Settings) -> Sim {
-    let mut config = three_stores(None);
+    let mut config = three_store_config(None);
     config.cluster.settings = Settings {
         seed: 3,
         stores: 3,
@@ -377,7 +377,7 @@ fn cluster_led_by_s1(settings: Settings) -> Sim {
     if leader != first {
         let to = peer(&sim, first).peer;
         let command = AdminCommand::TransferLeader { to };
-        admin(&mut sim, leader, command);
+        send_admin_command(&mut sim, leader, command);
         assert!(sim.run_until_condition(5_000, |sim| current_leader(sim) == Some(first)));
     }
     sim
@@ -388,7 +388,7 @@ fn current_leader(sim: &Sim) -> Option<StoreId> {
 }
 
 #[test]
-fn client_leaves_isolated_leader_after_split() {
+fn client_switches_from_isolated_leader_after_split() {
     for (key, other) in [("a", "z"), ("z", "a")] {
         let mut sim = cluster_led_by_s1(Settings::default());
         let first = store(1);
@@ -396,19 +396,21 @@ fn client_leaves_isolated_leader_after_split() {
         assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
         isolate(&mut sim, &[first]);
         let second = wait_for_leader(&mut sim, &[first]);
-        // The outcome stays unknown, and the client looks for another leader.
+        // This write goes to the isolated leader and times out, so the client looks for another
+        // leader.
         submit(&mut sim, put(key, "lost"), None);
-        admin(&mut sim, second, split_at("m"));
+        send_admin_command(&mut sim, second, split_at("m"));
         assert!(sim.run_until_condition(5_000, |sim| region_count(sim, second) == 2));
         sim.run_ms(5_000);
         assert_eq!(current_leader(&sim), Some(second));
         for key in [key, other] {
             let id = submit(&mut sim, put(key, "new"), None);
-            let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
+            let is_done =
+                |sim: &mut Sim| matches!(operation_state(sim, id), OperationState::Done { .. });
             assert!(
                 sim.run_until_condition(500, is_done),
                 "{key}: {:?}",
-                state(&mut sim, id)
+                operation_state(&mut sim, id)
             );
         }
     }
@@ -440,7 +442,7 @@ fn scan_crosses_region_boundaries() {
         assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     }
     for (nth, key) in [(2, "t"), (3, "f")] {
-        admin(&mut sim, store(1), split_at(key));
+        send_admin_command(&mut sim, store(1), split_at(key));
         let is_split = |sim: &mut Sim| region_count(sim, store(1)) == nth;
         assert!(sim.run_until_condition(5_000, is_split));
     }
@@ -463,10 +465,10 @@ fn scan_crosses_region_boundaries() {
     check_replay(&mut sim);
 }
 
-/// Whether a put is acknowledged within a second.
+/// Writes to `key` and returns whether the write is acknowledged within a second.
 fn can_write(sim: &mut Sim, key: &str) -> bool {
     let id = submit(sim, put(key, "v"), None);
-    let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
+    let is_done = |sim: &mut Sim| matches!(operation_state(sim, id), OperationState::Done { .. });
     sim.run_until_condition(1_000, is_done)
 }
 
@@ -517,19 +519,20 @@ fn put_to_isolated_leader_does_not_block_session() {
         wait_for_leader(&mut sim, &[old]);
         let time_limit = sim.conductor().settings().client_timeout_ms;
         let next = submit(&mut sim, put("k", "v"), None);
-        let is_done = |sim: &mut Sim| matches!(state(sim, next), OperationState::Done { .. });
+        let is_done =
+            |sim: &mut Sim| matches!(operation_state(sim, next), OperationState::Done { .. });
         assert!(
             sim.run_until_condition(time_limit + 1_000, is_done),
             "seed {seed}"
         );
         assert!(matches!(
-            state(&mut sim, stuck),
+            operation_state(&mut sim, stuck),
             OperationState::Unknown { .. }
         ));
         assert!(can_write(&mut sim, "k"), "seed {seed}");
         converge(&mut sim);
         assert!(can_write(&mut sim, "k"), "seed {seed}: after healing");
-        let stuck = state(&mut sim, stuck);
+        let stuck = operation_state(&mut sim, stuck);
         assert!(
             matches!(stuck, OperationState::Failed { .. }),
             "seed {seed}: {stuck:?}"

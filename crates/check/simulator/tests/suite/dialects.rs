@@ -10,9 +10,9 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode},
 };
 
-use crate::support::{Sim, check_replay, peer, set, wait_for_leader, write};
+use crate::support::{Sim, change_setting, check_replay, peer, wait_for_leader, write};
 
-fn cluster_with(settings: Settings) -> Sim {
+fn cluster_with_settings(settings: Settings) -> Sim {
     let mut config = SimulationConfig::without_faults(settings.seed);
     config.cluster.settings = settings;
     let mut sim = Sim::new(config);
@@ -20,7 +20,7 @@ fn cluster_with(settings: Settings) -> Sim {
     sim
 }
 
-fn set_action(name: &str, value: u64) -> Action {
+fn change_setting_action(name: &str, value: u64) -> Action {
     let name = name.to_owned();
     Action::Set { name, value }
 }
@@ -28,7 +28,7 @@ fn set_action(name: &str, value: u64) -> Action {
 #[test]
 fn runtime_timer_changes_apply_and_replay() {
     for seed in 0..5 {
-        let mut sim = cluster_with(Settings {
+        let mut sim = cluster_with_settings(Settings {
             seed,
             ..Settings::default()
         });
@@ -38,7 +38,7 @@ fn runtime_timer_changes_apply_and_replay() {
             ("heartbeat_ticks", 5),
             ("tick_ms", 11),
         ] {
-            set(&mut sim, name, value);
+            change_setting(&mut sim, name, value);
             write(&mut sim, "a", name);
         }
         sim.run_ms(5_000);
@@ -62,17 +62,17 @@ fn runtime_timer_changes_apply_and_replay() {
 
 #[test]
 fn timer_changes_are_rejected_with_lease_reads() {
-    let mut sim = cluster_with(Settings {
+    let mut sim = cluster_with_settings(Settings {
         read_mode: ReadMode::Lease,
         ..Settings::default()
     });
     for name in ["election_ticks", "heartbeat_ticks", "tick_ms"] {
         let name = name.to_owned();
-        let refused = sim.act(set_action(&name, 7));
+        let refused = sim.act(change_setting_action(&name, 7));
         assert_eq!(refused, Err(Misuse::UnderLease { name }));
     }
     assert_eq!(
-        sim.act(set_action("loss_permille", 7)),
+        sim.act(change_setting_action("loss_permille", 7)),
         Ok(ActionOutcome::Done)
     );
 }

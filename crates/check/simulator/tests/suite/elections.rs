@@ -5,8 +5,9 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_agreement, cluster_with_leader, commit_index, converge, crash, default_cluster,
-    isolate, leader, peer, read, set, start, store, store_ids, submit, wait_for_leader, write,
+    Sim, act, change_setting, check_agreement, cluster_with_leader, commit_index, converge, crash,
+    default_cluster, isolate, leader, peer, read, start_store, store, store_ids, submit,
+    wait_for_leader, write,
 };
 
 #[test]
@@ -73,7 +74,7 @@ fn write_survives_leader_crash() {
             Some("value"),
             "seed {seed}"
         );
-        start(&mut sim, first);
+        start_store(&mut sim, first);
         sim.run_ms(2_000);
         assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
     }
@@ -117,7 +118,7 @@ fn data_survives_full_cluster_restart() {
         sim.run_ms(1_000);
         assert_eq!(sim.conductor().running_stores(), []);
         for id in 1..=5 {
-            start(&mut sim, store(id));
+            start_store(&mut sim, store(id));
         }
         assert_eq!(
             read(&mut sim, "key").as_deref(),
@@ -131,8 +132,8 @@ fn data_survives_full_cluster_restart() {
 fn in_flight_message_reaches_restarted_store() {
     for seed in 0..10 {
         let (mut sim, leader) = cluster_with_leader(seed);
-        set(&mut sim, "latency_ms_max", 300);
-        set(&mut sim, "latency_ms_min", 300);
+        change_setting(&mut sim, "latency_ms_max", 300);
+        change_setting(&mut sim, "latency_ms_min", 300);
         sim.run_ms(150);
         let frame = sim.conductor_mut().frame();
         let now = frame.now;
@@ -146,7 +147,7 @@ fn in_flight_message_reaches_restarted_store() {
             .expect("no heartbeat in flight");
         let follower = message.to;
         crash(&mut sim, follower);
-        start(&mut sim, follower);
+        start_store(&mut sim, follower);
         sim.run_until(message.due);
         let frame = sim.conductor_mut().frame();
         let shown = frame
@@ -169,8 +170,8 @@ fn in_flight_message_reaches_restarted_store() {
 #[test]
 fn crash_drops_inbound_but_not_outbound_messages() {
     let (mut sim, leader) = cluster_with_leader(3);
-    set(&mut sim, "latency_ms_max", 300);
-    set(&mut sim, "latency_ms_min", 300);
+    change_setting(&mut sim, "latency_ms_max", 300);
+    change_setting(&mut sim, "latency_ms_min", 300);
     sim.run_ms(150);
     crash(&mut sim, leader);
     let frame = sim.conductor_mut().frame();
@@ -197,8 +198,8 @@ fn crash_drops_inbound_but_not_outbound_messages() {
 #[test]
 fn partition_drops_in_flight_message() {
     let (mut sim, leader) = cluster_with_leader(4);
-    set(&mut sim, "latency_ms_max", 300);
-    set(&mut sim, "latency_ms_min", 300);
+    change_setting(&mut sim, "latency_ms_max", 300);
+    change_setting(&mut sim, "latency_ms_min", 300);
     sim.run_ms(150);
     isolate(&mut sim, &[leader]);
     let frame = sim.conductor_mut().frame();
@@ -234,14 +235,15 @@ fn leader_that_cannot_send_is_replaced() {
 }
 
 #[test]
-fn block_with_unknown_store_is_rejected() {
+fn blocking_link_to_unknown_store_is_rejected() {
     let (mut sim, leader) = cluster_with_leader(6);
     let ways = vec![(leader, store(99))];
     let refused = sim.act(Action::Block { ways });
     assert_eq!(refused, Err(Misuse::NoSuchStore { store: store(99) }));
 }
 
-/// Uses a host without late outputs, so that only the cluster determines the outcome.
+/// The simulated host injects no delays, so any leader change would be caused by the cluster
+/// itself.
 #[test]
 fn majority_keeps_new_leader_after_reload() {
     for seed in 0..20 {

@@ -1,7 +1,7 @@
 use std::ops::Range;
 
 use cluster::sim::{HostConfig, ScriptStep, SimulationConfig};
-use simulator::{FaultKind, FaultTiming, draw_plan};
+use simulator::{FaultKind, FaultTiming, random_script};
 use types::action::Action;
 
 use crate::support::{
@@ -10,8 +10,8 @@ use crate::support::{
     seconds,
 };
 
-/// Runs a seed with faults and checks all invariants. Then it heals the cluster, which must
-/// converge.
+/// Runs a simulation with faults and checks all invariants. Then heals the cluster, and asserts
+/// that it converges and that no acknowledged write is lost.
 fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     let mut config = config;
     config.host.observe = true;
@@ -45,7 +45,7 @@ struct Run {
 fn config_with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
     let until = seconds(15);
     let mut config = simulator::random_config(seed, until);
-    config.script = draw_plan(
+    config.script = random_script(
         seed,
         &config.cluster.settings,
         until,
@@ -62,7 +62,7 @@ fn random_faults_preserve_safety() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn random_faults_preserve_safety_on_more_seeds() {
+fn random_faults_preserve_safety_on_many_seeds() {
     check_random_faults(40..100);
 }
 

@@ -10,8 +10,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, admin, cluster_with_leader, frame, isolate, peer, put, split_at, store_ids, submit,
-    wait_for_leader, write,
+    Sim, cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_at, store_ids,
+    submit, wait_for_leader, write,
 };
 
 #[test]
@@ -71,7 +71,7 @@ fn assert_frame_matches(seed: u64, shown: &StoreFrame, view: &PeerView) {
 #[test]
 fn in_flight_messages_are_unique_and_not_yet_due() {
     let (mut sim, _) = cluster_with_leader(3);
-    crate::support::set(&mut sim, "duplicate_permille", 300);
+    crate::support::change_setting(&mut sim, "duplicate_permille", 300);
     for _ in 0..200 {
         sim.run_ms(7);
         let frame = sim.conductor_mut().frame();
@@ -163,7 +163,7 @@ fn crashed_store_shows_pending_write_until_restart() {
     crate::support::crash(&mut sim, leader);
     sim.run_ms(100);
     assert_eq!(writing(&mut sim), cycle);
-    crate::support::start(&mut sim, leader);
+    crate::support::start_store(&mut sim, leader);
     assert_eq!(writing(&mut sim), None);
 }
 
@@ -195,7 +195,7 @@ fn isolated_leader_shows_its_own_stale_view() {
     let isolated_at = sim.conductor().now();
     let new = wait_for_leader(&mut sim, &[old]);
     sim.run_ms(1_000);
-    admin(&mut sim, new, split_at("m"));
+    send_admin_command(&mut sim, new, split_at("m"));
     sim.run_ms(3_000);
 
     let frame = frame(&mut sim);

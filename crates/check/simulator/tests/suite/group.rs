@@ -1,4 +1,4 @@
-//! Tests of raw Raft groups in the simulator.
+//! Tests of standalone Raft groups, which run in the simulator without the raftstore layer.
 
 use bytes::Bytes;
 use cluster::{
@@ -202,7 +202,7 @@ fn compaction_survives_restart() {
 }
 
 #[test]
-fn removed_leader_is_replaced_in_both_dialects() {
+fn removed_leader_is_replaced_in_tinykv_and_etcd_dialects() {
     for preset in [Preset::TinyKv, Preset::Etcd] {
         let (mut sim, _) = three_voter_group(preset);
         let removed = leader(&sim).expect("no leader");
@@ -266,7 +266,7 @@ fn follower_read_appends_no_log_entry() {
 }
 
 #[test]
-fn trial_is_deterministic() {
+fn random_group_run_is_deterministic() {
     for preset in Preset::ALL {
         let trial = Trial::new(3, preset);
         let first = run(&trial).expect("trial failed");
@@ -275,7 +275,7 @@ fn trial_is_deterministic() {
 }
 
 #[test]
-fn trial_detects_peers_granting_every_vote() {
+fn random_group_run_detects_peers_granting_every_vote() {
     static GRANTS_EVERY_VOTE: Rules = Rules {
         decide_vote: |_| VoteVerdict::Granted,
         ..CORRECT

@@ -10,8 +10,9 @@ use types::{
 
 use crate::support::{Sim, cluster_with_leader, crash, get, put, seconds, wait_for_leader, write};
 
-/// Runs a seed with faults, checking every 700 ms and reloading every 1.4 s. Returns the
-/// observation and restart counts, summed over all checks.
+/// Runs a simulation with faults, checking for violations every 700 ms and reloading the cluster
+/// every 1.4 s. Returns the numbers of observed events and of store restarts, summed over all
+/// checks.
 fn run_with_reloads(seed: u64) -> (u64, u64) {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);
@@ -50,7 +51,7 @@ fn invariants_hold_across_reloads() {
 }
 
 #[test]
-fn checking_does_not_change_run() {
+fn invariant_checking_does_not_change_run() {
     let run = |is_checked: bool| {
         let until = seconds(5);
         let mut config = simulator::random_config(3, until);
@@ -71,7 +72,7 @@ fn checking_does_not_change_run() {
 }
 
 #[test]
-fn log_from_before_reload_is_accepted() {
+fn entries_written_before_reload_cause_no_violation() {
     let (mut sim, leader) = cluster_with_leader(11);
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
@@ -85,7 +86,8 @@ fn log_from_before_reload_is_accepted() {
     assert!(conductor.invariant_counts().commits > 0);
 }
 
-/// Incrementally checks the client history of a run with faults and reloads.
+/// Incrementally checks that the client history of a run with faults and reloads is linearizable.
+/// `tamper` may modify each event before the checker sees it.
 fn check_live_history(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> HistoryCheck {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);
@@ -93,7 +95,7 @@ fn check_live_history(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> H
     let mut sim = Sim::new(config);
     let mut total = HistoryCheck::default();
     for segment in 0..3 {
-        sim.conductor_mut().record_ui_client();
+        sim.conductor_mut().enable_ui_client_history();
         let mut checker = HistoryChecker::new(segment == 0);
         for moment in 1..=12 {
             let (key, value) = (format!("p{}", moment % 5), format!("{segment}.{moment}"));

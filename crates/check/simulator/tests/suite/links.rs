@@ -1,7 +1,7 @@
 //! Tests of per-link settings and of actions on individual messages.
 
 use cluster::SavedCluster;
-use simulator::{FaultKind, FaultTiming, draw_plan};
+use simulator::{FaultKind, FaultTiming, random_script};
 use types::{
     action::{Action, Identity, MAX_DELAY_MS, MessageAction, Misuse},
     frame::{HoldReason, LossReason, MessageFrame},
@@ -11,11 +11,11 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_replay, cluster_with_leader, converge, crash, frame, invariants::Invariants,
-    put, seconds, set, store, store_ids, submit, write,
+    Sim, act, change_setting, check_replay, cluster_with_leader, converge, crash, frame,
+    invariants::Invariants, put, seconds, store, store_ids, submit, write,
 };
 
-/// The default settings of a link, with one change.
+/// Returns the default link settings, modified by `change`.
 fn link_plan(change: impl FnOnce(&mut LinkPlan)) -> Option<LinkPlan> {
     let mut plan = LinkPlan::from_settings(&Settings::default());
     change(&mut plan);
@@ -62,8 +62,9 @@ fn followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
     (it, others.next().expect("no second follower"))
 }
 
-/// A cluster with a leader, and a message in flight from it.
-fn cluster_with_message(seed: u64) -> (Sim, MessageFrame) {
+/// Creates a cluster and runs it until the leader has a message in flight. Returns the cluster and
+/// that message.
+fn cluster_with_in_flight_message(seed: u64) -> (Sim, MessageFrame) {
     let (mut sim, leader) = cluster_with_leader(seed);
     let (to, _) = followers(&sim, leader);
     let found = sim.run_until_condition(1_000, |sim| !messages_on_link(sim, leader, to).is_empty());
@@ -167,7 +168,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
             let own = link_plan(|plan| plan.bytes_per_ms = 1);
             set_link(&mut sim, leader, slow, own);
         } else {
-            set(&mut sim, "bytes_per_ms", 1);
+            change_setting(&mut sim, "bytes_per_ms", 1);
         }
         submit(&mut sim, put("k", &"x".repeat(2_000)), Some(leader));
         let latest = |sim: &mut Sim| {
@@ -179,7 +180,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
         if by_plan {
             set_link(&mut sim, leader, slow, None);
         } else {
-            set(&mut sim, "bytes_per_ms", 0);
+            change_setting(&mut sim, "bytes_per_ms", 0);
         }
         assert!(latest(&mut sim) <= Some(26), "{:?}", latest(&mut sim));
         converge(&mut sim);
@@ -190,9 +191,9 @@ fn lifting_bandwidth_limit_reschedules_messages() {
 #[test]
 fn global_bandwidth_and_long_tail_settings_apply() {
     let (mut sim, _) = cluster_with_leader(4);
-    set(&mut sim, "latency_ms_max", 200);
-    set(&mut sim, "latency_shape", 1);
-    set(&mut sim, "bytes_per_ms", 100);
+    change_setting(&mut sim, "latency_ms_max", 200);
+    change_setting(&mut sim, "latency_shape", 1);
+    change_setting(&mut sim, "bytes_per_ms", 100);
     sim.run_ms(5_000);
     let counts = sim.conductor().network_counts();
     assert!(counts.long_tail > 300 && counts.queued > 300, "{counts:?}");
@@ -201,7 +202,7 @@ fn global_bandwidth_and_long_tail_settings_apply() {
 
 #[test]
 fn held_message_stays_held_after_heal() {
-    let (mut sim, message) = cluster_with_message(5);
+    let (mut sim, message) = cluster_with_in_flight_message(5);
     act(&mut sim, message_action(&message, MessageAction::Hold));
     let since = sim.conductor().now();
     sim.run_ms(2_000);
@@ -231,7 +232,7 @@ fn held_message_stays_held_after_heal() {
 
 #[test]
 fn message_can_be_dropped_delayed_and_duplicated() {
-    let (mut sim, message) = cluster_with_message(6);
+    let (mut sim, message) = cluster_with_in_flight_message(6);
     act(
         &mut sim,
         message_action(&message, MessageAction::Delay { ms: 700 }),
@@ -264,7 +265,7 @@ fn message_can_be_dropped_delayed_and_duplicated() {
 
 #[test]
 fn invalid_message_or_link_action_has_no_effect() {
-    let (mut sim, message) = cluster_with_message(7);
+    let (mut sim, message) = cluster_with_in_flight_message(7);
     act(&mut sim, message_action(&message, MessageAction::Double));
     let before = sim.segment_end();
     let id = message.id;
@@ -317,7 +318,7 @@ fn invalid_message_or_link_action_has_no_effect() {
 #[test]
 fn state_hash_covers_held_messages_and_links() {
     let state = |actions: &[Action]| {
-        let (mut sim, message) = cluster_with_message(8);
+        let (mut sim, message) = cluster_with_in_flight_message(8);
         for action in actions {
             act(&mut sim, action.clone());
         }
@@ -349,7 +350,7 @@ fn state_hash_covers_held_messages_and_links() {
 
 #[test]
 fn reload_keeps_link_settings_but_not_held_messages() {
-    let (mut sim, message) = cluster_with_message(9);
+    let (mut sim, message) = cluster_with_in_flight_message(9);
     act(&mut sim, message_action(&message, MessageAction::Hold));
     let clogged = link_plan(|plan| plan.clogged = true);
     set_link(&mut sim, store(2), store(1), clogged);
@@ -437,14 +438,14 @@ fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
 }
 
 #[test]
-fn network_faults_are_safe_and_replay() {
+fn random_network_faults_are_safe_and_replayable() {
     let mut totals = cluster::NetworkCounts::default();
     for seed in 0..30 {
         let until = seconds(10);
         let mut config = simulator::random_config(seed, until);
         let kinds = [FaultKind::Crash, FaultKind::Partition, FaultKind::OneWay];
         let settings = config.cluster.settings;
-        config.script = draw_plan(seed, &settings, until, &kinds, FaultTiming::DEFAULT);
+        config.script = random_script(seed, &settings, until, &kinds, FaultTiming::DEFAULT);
         config.host.observe = true;
         let mut sim = Sim::new(config);
         let mut invariants = Invariants::new(&sim);
@@ -452,7 +453,8 @@ fn network_faults_are_safe_and_replay() {
         while sim.conductor().now() < until {
             sim.run_ms(20);
             if let Some(action) = random_action(&mut sim, &mut rng) {
-                // Some actions are invalid, such as a link from a store to itself.
+                // Ignore errors, because some random actions are invalid, such as configuring a
+                // link from a store to itself.
                 drop(sim.act(action));
             }
             invariants.check_invariants(&mut sim);

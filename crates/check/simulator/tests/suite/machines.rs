@@ -21,9 +21,10 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, check_replay, cluster_with_leader, commit_index, converge, crash,
-    default_cluster, frame, get, leader, peer, put, read, region_count, seconds, set, split_at,
-    start, state, store, store_ids, submit, wait_for_leader, wait_for_result, write,
+    Sim, act, change_setting, check_replay, cluster_with_leader, commit_index, converge, crash,
+    default_cluster, frame, get, leader, operation_state, peer, put, read, region_count, seconds,
+    send_admin_command, split_at, start_store, store, store_ids, submit, wait_for_leader,
+    wait_for_result, write,
 };
 
 fn store_frame(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
@@ -92,7 +93,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
         sim.act(Action::Resume { store }),
         Err(Misuse::NotPaused { store })
     );
-    start(&mut sim, store);
+    start_store(&mut sim, store);
     converge(&mut sim);
     check_replay(&mut sim);
 }
@@ -149,7 +150,7 @@ fn lease_expires_before_election_under_max_drift() {
         wait_for_leader(&mut sim, &[old]);
         let read = submit(&mut sim, get("key"), Some(old));
         sim.run_ms(200);
-        let answered = matches!(state(&mut sim, read), OperationState::Done { .. });
+        let answered = matches!(operation_state(&mut sim, read), OperationState::Done { .. });
         assert!(
             !answered,
             "seed {seed}: {old} served a read after its lease expired"
@@ -172,7 +173,7 @@ fn full_disk_blocks_acks_until_space_is_freed() {
     let id = submit(&mut sim, put("key", "value"), None);
     sim.run_ms(settings.client_timeout_ms + 500);
     assert!(matches!(
-        state(&mut sim, id),
+        operation_state(&mut sim, id),
         OperationState::Unknown { .. }
     ));
     assert_eq!(
@@ -238,7 +239,7 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
         sim.run_ms(100);
         crash(&mut sim, store);
         assert!(sim.counts().entries_lost > 0, "seed {seed}");
-        start(&mut sim, store);
+        start_store(&mut sim, store);
         let up = |sim: &mut Sim| sim.node(store).is_some();
         assert!(sim.run_until_condition(1_000, up));
         assert_eq!(peer(&sim, store).persisted, before.index, "seed {seed}");
@@ -268,7 +269,7 @@ fn corrupt_row_prevents_start_until_wipe() {
         crash(&mut sim, store);
         act(&mut sim, Action::CorruptRow { store, nth });
         for _ in 0..2 {
-            start(&mut sim, store);
+            start_store(&mut sim, store);
             sim.run_ms(500);
             let status = store_frame(&mut sim, store).map(|store| store.life);
             assert!(
@@ -295,7 +296,7 @@ fn corrupt_row_prevents_start_until_wipe() {
 }
 
 #[test]
-fn wiped_store_keeps_faults_and_id_after_reload() {
+fn wiped_store_keeps_faults_and_new_id_after_reload() {
     let (mut sim, _) = cluster_with_leader(5);
     let store = follower(&sim);
     let others = store_ids(&sim)
@@ -324,7 +325,7 @@ fn wiped_store_keeps_faults_and_id_after_reload() {
     check_replay(&mut sim);
 }
 
-/// Wipes followers one at a time, and returns the resulting violation, if any.
+/// Wipes the disks of followers one at a time, and returns the first invariant violation, if any.
 fn wipe_followers(seed: u64, identity: Identity) -> Option<invariants::Violation> {
     let mut config = SimulationConfig::without_faults(seed);
     config.host.observe = true;
@@ -395,7 +396,8 @@ fn every_crash_point_preserves_invariants() {
     assert!(fired.iter().all(|count| *count >= 40), "{fired:?}");
 }
 
-/// Steps one event at a time until the store is down, since its host restarts it soon after.
+/// Runs until the store is down. Processes one event at a time, because the host restarts the store
+/// soon after and a larger step could miss the crash.
 fn step_until_down(sim: &mut Sim, id: StoreId) {
     for _ in 0..10_000 {
         if sim.node(id).is_none() {
@@ -407,7 +409,7 @@ fn step_until_down(sim: &mut Sim, id: StoreId) {
 }
 
 /// Whether the store has an in-flight acknowledgment of an entry after `index`.
-fn has_acked(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
+fn has_ack_in_flight(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
     let messages = frame(sim).messages.into_iter();
     let mut sent = messages.filter(|message| message.from == id);
     sent.any(|message| matches!(message.detail, MessageDetail::Matched(to) if to > index))
@@ -426,11 +428,15 @@ fn crash_point_decides_if_entry_is_persisted_and_acked() {
             let id = follower(&sim);
             let before = sim.disk(id).expect("no disk").cycle();
             let last = peer(&sim, id).last.index;
-            set(&mut sim, "disk_ms_max", 200);
+            change_setting(&mut sim, "disk_ms_max", 200);
             sim.crash_at(id, point);
             let put = submit(&mut sim, put("key", "value"), None);
             step_until_down(&mut sim, id);
-            assert_eq!(has_acked(&mut sim, id, last), is_acked, "seed {seed}");
+            assert_eq!(
+                has_ack_in_flight(&mut sim, id, last),
+                is_acked,
+                "seed {seed}"
+            );
             let after = sim.disk(id).expect("no disk").cycle();
             assert_eq!(after > before, is_written, "seed {seed}: {before} {after}");
             wait_for_result(&mut sim, put);
@@ -453,7 +459,7 @@ fn split_is_atomic_across_crash() {
         }
         let id = follower(&sim);
         sim.crash_at(id, CrashPoint::BetweenSplitSteps);
-        admin(&mut sim, leader_id, split_at("m"));
+        send_admin_command(&mut sim, leader_id, split_at("m"));
         step_until_down(&mut sim, id);
         assert_eq!(sim.counts().crashes_between_split_steps, 1);
         let image = sim.disk(id).expect("no disk").image();

@@ -7,7 +7,7 @@ use cluster::{
 };
 use linearizability::{Budget, Verdict};
 use raftstore::audit;
-use simulator::{FaultKind, FaultTiming, draw_plan};
+use simulator::{FaultKind, FaultTiming, random_script};
 use types::{
     action::Action,
     id::StoreId,
@@ -20,9 +20,9 @@ use crate::support::{Sim, seconds, submit, wait_for_result};
 /// Faults that cause leader changes, quorum loss and message loss.
 const DISRUPTIVE_FAULTS: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
 /// How long clients keep issuing operations.
-const BUSY_SECONDS: u64 = 15;
+const WORKLOAD_SECONDS: u64 = 15;
 
-fn config(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
+fn multi_region_config(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
     let mut config = SimulationConfig::without_faults(seed);
     config.cluster.settings = Settings {
         seed,
@@ -46,12 +46,12 @@ fn config(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
         delete_permille: 50,
         scan_permille: 50,
         compare_and_set_permille: 50,
-        until: Some(seconds(BUSY_SECONDS)),
+        until: Some(seconds(WORKLOAD_SECONDS)),
         ..WorkloadPlan::default()
     });
-    let until = seconds(BUSY_SECONDS);
+    let until = seconds(WORKLOAD_SECONDS);
     let settings = config.cluster.settings;
-    config.script = draw_plan(seed, &settings, until, kinds, FaultTiming::DEFAULT);
+    config.script = random_script(seed, &settings, until, kinds, FaultTiming::DEFAULT);
     config
 }
 
@@ -61,10 +61,10 @@ fn check_no_violation(sim: &Sim, seed: u64) {
     }
 }
 
-/// Combines region moves, all read modes, sessions, an unreliable host, and periodic scheduler
-/// crashes.
+/// Returns a configuration that combines region moves, an unreliable host and periodic scheduler
+/// crashes. The seed selects the read mode and whether sessions are enabled.
 fn unreliable_config(seed: u64) -> SimulationConfig {
-    let mut config = config(seed, &FaultKind::BASIC);
+    let mut config = multi_region_config(seed, &FaultKind::BASIC);
     let settings = &mut config.cluster.settings;
     settings.replicas = 3;
     settings.balance_region = true;
@@ -73,11 +73,11 @@ fn unreliable_config(seed: u64) -> SimulationConfig {
     settings.store_down_ms = 2_000;
     settings.read_mode = ReadMode::ALL[(seed % 3) as usize];
     settings.sessions = (seed % 2 == 1).into();
-    // With this limit, idle regions hibernate on every store with two peers.
+    // With a threshold of 1, idle regions hibernate on every store that has at least two peers.
     settings.hibernate_above = if seed.is_multiple_of(3) { 1 } else { 64 };
     config.host = HostConfig::unreliable(seed);
     let scheduler = StoreId::SCHEDULER;
-    for second in (2..BUSY_SECONDS).step_by(4) {
+    for second in (2..WORKLOAD_SECONDS).step_by(4) {
         let store = scheduler;
         let crash = (seconds(second), Action::Crash { store }.into());
         let start = (seconds(second + 1), Action::Start { store }.into());
@@ -87,15 +87,16 @@ fn unreliable_config(seed: u64) -> SimulationConfig {
     config
 }
 
-/// Runs a seed. Returns the number of regions at the end, and the number of operations.
+/// Runs a simulation and checks the invariants, linearizability and the disk contents. Returns the
+/// final number of regions and the number of client operations.
 fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
     let initial = config.cluster.settings;
     let mut sim = Sim::new(config);
     sim.conductor_mut().stop_recording();
     sim.conductor_mut().enable_invariant_checks();
-    sim.conductor_mut().record_ui_client();
+    sim.conductor_mut().enable_ui_client_history();
     let mut events = History::default();
-    for second in 1..=BUSY_SECONDS + 1 {
+    for second in 1..=WORKLOAD_SECONDS + 1 {
         sim.run_until(seconds(second));
         check_no_violation(&sim, seed);
         events.extend(sim.conductor_mut().take_history());
@@ -143,7 +144,7 @@ fn read_all_keys(sim: &mut Sim) -> usize {
 #[test]
 fn regions_split_under_load() {
     for seed in 0..4 {
-        let (regions, operations) = run_and_check(seed, config(seed, &[]));
+        let (regions, operations) = run_and_check(seed, multi_region_config(seed, &[]));
         assert!(regions > 3, "seed {seed}: {regions} regions");
         assert!(operations > 500, "seed {seed}: {operations} operations");
     }
@@ -153,7 +154,7 @@ fn regions_split_under_load() {
 fn regions_survive_faults_and_compaction() {
     let mut regions = 0;
     for seed in 0..8 {
-        regions += run_and_check(seed, config(seed, &DISRUPTIVE_FAULTS)).0;
+        regions += run_and_check(seed, multi_region_config(seed, &DISRUPTIVE_FAULTS)).0;
     }
     assert!(regions > 24, "{regions} regions in all runs");
 }
@@ -161,7 +162,7 @@ fn regions_survive_faults_and_compaction() {
 #[test]
 fn regions_survive_basic_faults() {
     for seed in 100..108 {
-        run_and_check(seed, config(seed, &FaultKind::BASIC));
+        run_and_check(seed, multi_region_config(seed, &FaultKind::BASIC));
     }
 }
 
@@ -175,11 +176,11 @@ fn regions_survive_moves_and_scheduler_crashes() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn regions_survive_faults_on_more_seeds() {
+fn regions_survive_faults_on_many_seeds() {
     for nth in 0..12 {
-        run_and_check(4 + nth, config(4 + nth, &[]));
-        run_and_check(8 + nth, config(8 + nth, &DISRUPTIVE_FAULTS));
-        run_and_check(108 + nth, config(108 + nth, &FaultKind::BASIC));
+        run_and_check(4 + nth, multi_region_config(4 + nth, &[]));
+        run_and_check(8 + nth, multi_region_config(8 + nth, &DISRUPTIVE_FAULTS));
+        run_and_check(108 + nth, multi_region_config(108 + nth, &FaultKind::BASIC));
         run_and_check(205 + nth, unreliable_config(205 + nth));
     }
 }

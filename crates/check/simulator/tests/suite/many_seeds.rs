@@ -10,9 +10,9 @@ use simulator::group::trial::{Failure, Outcome, Reason, Trial, run};
 use types::raft::Preset;
 
 /// The number of seeds, over all presets.
-const SEEDS: u64 = 200;
+const SEED_COUNT: u64 = 200;
 /// Additional seeds for `cargo xtask test --all`.
-const MORE_SEEDS: u64 = 1_800;
+const EXTRA_SEED_COUNT: u64 = 1_800;
 const THREADS: usize = 2;
 
 /// Reads an override from the environment.
@@ -24,9 +24,9 @@ fn env_override(name: &str) -> Option<String> {
     std::env::var(name).ok()
 }
 
-/// Builds trials for the `default_seeds` seeds, cycling through the dialects. Environment variables
-/// override both.
-fn trials(default_seeds: Range<u64>) -> Vec<Trial> {
+/// Builds one trial per seed in `default_seeds`, cycling through the presets. `GROUP_SEED` and
+/// `GROUP_SEEDS` override the seeds, and `GROUP_PRESET` overrides the preset.
+fn build_trials(default_seeds: Range<u64>) -> Vec<Trial> {
     let number = |name| env_override(name).map(|text| text.parse().expect("invalid number"));
     let preset = env_override("GROUP_PRESET").map(|name| {
         let mut presets = Preset::ALL.into_iter();
@@ -60,7 +60,7 @@ fn format_failure(failure: &Failure) -> String {
     text
 }
 
-fn run_all(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
+fn run_trials(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
     let (mut outcomes, mut failures) = (Vec::new(), Vec::new());
     thread::scope(|scope| {
         let share = |nth| trials.iter().skip(nth).step_by(THREADS);
@@ -78,8 +78,8 @@ fn run_all(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
     (outcomes, failures)
 }
 
-/// How often each event happened, over all trials.
-fn counters(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
+/// Counts how often each event of interest, such as a leader change, happened in all trials.
+fn event_counts(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
     let sum = |field: fn(&Outcome) -> u64| outcomes.iter().map(field).sum();
     [
         ("leader changes", sum(|o| o.counts.leader_changes)),
@@ -114,9 +114,9 @@ fn print_summary(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
 }
 
 fn check_seeds(default_seeds: Range<u64>) {
-    let trials = trials(default_seeds);
-    let (outcomes, failures) = run_all(&trials);
-    let counters = counters(&outcomes);
+    let trials = build_trials(default_seeds);
+    let (outcomes, failures) = run_trials(&trials);
+    let counters = event_counts(&outcomes);
     let mut commits: Vec<u64> = outcomes.iter().map(|o| o.counts.commits).collect();
     commits.sort_unstable();
     let commits = commits.get(commits.len() / 2).copied().unwrap_or_default();
@@ -140,11 +140,11 @@ fn check_seeds(default_seeds: Range<u64>) {
 
 #[test]
 fn random_groups_are_safe_and_converge() {
-    check_seeds(0..SEEDS);
+    check_seeds(0..SEED_COUNT);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn random_groups_are_safe_on_more_seeds() {
-    check_seeds(SEEDS..SEEDS + MORE_SEEDS);
+fn random_groups_are_safe_on_many_seeds() {
+    check_seeds(SEED_COUNT..SEED_COUNT + EXTRA_SEED_COUNT);
 }

@@ -7,12 +7,12 @@ use types::{
 
 use crate::support::{
     check_agreement, check_replay, cluster_with_leader, commit_index, converge, crash,
-    default_cluster, get, isolate, put, state, store, submit, wait_for_leader, wait_for_result,
-    write,
+    default_cluster, get, isolate, operation_state, put, store, submit, wait_for_leader,
+    wait_for_result, write,
 };
 
 #[test]
-fn isolated_leader_times_out_and_commits_nothing() {
+fn requests_to_isolated_leader_time_out_and_never_commit() {
     for seed in 0..20 {
         let (mut sim, old) = cluster_with_leader(seed);
         write(&mut sim, "key", "before");
@@ -25,7 +25,7 @@ fn isolated_leader_times_out_and_commits_nothing() {
         write(&mut sim, "key", "after");
         sim.run_ms(3_500);
         for id in [lost, read] {
-            let state = state(&mut sim, id);
+            let state = operation_state(&mut sim, id);
             assert!(
                 matches!(state, OperationState::Unknown { .. }),
                 "seed {seed}: {state:?}"
@@ -38,7 +38,7 @@ fn isolated_leader_times_out_and_commits_nothing() {
         assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
         // The entries were overwritten, so the late responses report a stale command.
         for id in [lost, read] {
-            let state = state(&mut sim, id);
+            let state = operation_state(&mut sim, id);
             let error = ReplyError::StaleCommand {
                 term: types::raft::Term::ZERO,
             };
@@ -64,7 +64,7 @@ fn follower_rejects_put_with_leader_hint() {
     sim.run_ms(300);
     let id = submit(&mut sim, put("key", "value"), Some(follower));
     sim.run_ms(200);
-    match state(&mut sim, id) {
+    match operation_state(&mut sim, id) {
         OperationState::Failed {
             error: ReplyError::NotLeader {
                 leader: Some(peer), ..
@@ -76,7 +76,7 @@ fn follower_rejects_put_with_leader_hint() {
 }
 
 #[test]
-fn client_finds_leader() {
+fn client_finds_new_leader_after_crash() {
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
         write(&mut sim, "key", "value");
@@ -96,7 +96,7 @@ fn operation_is_never_sent_if_all_stores_are_down() {
     let id = submit(&mut sim, put("key", "value"), None);
     sim.run_ms(4_000);
     assert!(matches!(
-        state(&mut sim, id),
+        operation_state(&mut sim, id),
         OperationState::NeverSent { .. }
     ));
 }

@@ -8,8 +8,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, check_replay, cluster_with_leader, commit_index, converge, frame, isolate,
-    peer, put, read, start, store_ids, submit, write,
+    Sim, act, check_replay, cluster_with_leader, commit_index, converge, frame, isolate, peer, put,
+    read, send_admin_command, start_store, store_ids, submit, write,
 };
 
 fn schedule_crash(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
@@ -26,7 +26,7 @@ fn crash_status(sim: &mut Sim, id: StoreId) -> (ProcessStatus, Option<CrashMomen
 fn start_isolated(sim: &mut Sim, store: StoreId) {
     assert_eq!(crash_status(sim, store), (ProcessStatus::Crashed, None));
     isolate(sim, &[store]);
-    start(sim, store);
+    start_store(sim, store);
     sim.run_ms(100);
 }
 
@@ -36,7 +36,7 @@ fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
 }
 
 #[test]
-fn crash_before_vote_loses_vote() {
+fn crash_before_vote_is_persisted_keeps_old_term() {
     for seed in 0..12 {
         let (mut sim, leader) = cluster_with_leader(seed);
         converge(&mut sim);
@@ -48,7 +48,7 @@ fn crash_before_vote_loses_vote() {
         converge(&mut sim);
         let scheduled = (ProcessStatus::Up, Some(CrashMoment::BeforeVote));
         assert_eq!(crash_status(&mut sim, store), scheduled);
-        admin(&mut sim, candidate, AdminCommand::Campaign);
+        send_admin_command(&mut sim, candidate, AdminCommand::Campaign);
         sim.run_ms(200);
         start_isolated(&mut sim, store);
         assert_eq!(peer(&sim, store).hard_state.term, term, "seed {seed}");

@@ -10,7 +10,7 @@ use types::{
 };
 
 use crate::support::{
-    Sim, check_replay, cluster_with_leader, crash, seconds, start, wait_for_leader, write,
+    Sim, check_replay, cluster_with_leader, crash, seconds, start_store, wait_for_leader, write,
 };
 
 fn run_random_cluster(seed: u64, host: HostConfig) -> Sim {
@@ -30,7 +30,7 @@ fn replay_matches_original_hashes() {
 }
 
 #[test]
-fn replay_matches_with_unreliable_host() {
+fn replay_matches_original_run_on_unreliable_host() {
     for seed in 0..100 {
         check_replay(&mut run_random_cluster(seed, HostConfig::unreliable(seed)));
     }
@@ -51,7 +51,7 @@ fn replay_includes_externally_submitted_operations() {
 }
 
 #[test]
-fn observing_does_not_change_run() {
+fn reading_frames_and_recording_does_not_change_run() {
     for seed in 0..10 {
         let unobserved = run_random_cluster(seed, HostConfig::new(seed));
         let until = seconds(10);
@@ -97,7 +97,7 @@ fn every_segment_replays_after_reload() {
             crate::support::read(&mut sim, "key").as_deref(),
             Some("value")
         );
-        start(&mut sim, leader);
+        start_store(&mut sim, leader);
         sim.run_ms(2_000);
         let segments = check_replay(&mut sim);
         assert_eq!(segments.len(), 2, "seed {seed}");
@@ -114,7 +114,7 @@ fn reload_keeps_partition_and_abandons_operations() {
     let cut = sim.conductor_mut().frame().cut;
     sim.reload();
     assert_eq!(sim.conductor_mut().frame().cut, cut);
-    let state = crate::support::state(&mut sim, id);
+    let state = crate::support::operation_state(&mut sim, id);
     assert!(matches!(
         state,
         types::frame::OperationState::Unknown { .. }
@@ -152,7 +152,7 @@ fn truncated_recording_replays_complete_chunks() {
 }
 
 #[test]
-fn replay_rejects_other_engine_version() {
+fn replay_rejects_engine_version_mismatch() {
     let mut recording = sample_recording(1);
     recording.segments[0].engine_version = ENGINE_VERSION + 1;
     assert!(matches!(
@@ -250,7 +250,7 @@ fn sample_recording(seed: u64) -> Recording {
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
     sim.run_ms(500);
-    start(&mut sim, leader);
+    start_store(&mut sim, leader);
     sim.run_ms(1_000);
     Recording::decode(sim.recording()).expect("invalid recording")
 }

@@ -53,7 +53,7 @@ impl Host {
     }
 }
 
-/// Replays a recording to its end in several increments.
+/// Replays a recording to its end, in steps of 700 ms of virtual time.
 fn replay_to_end(recording: Recording) -> Continued<Server> {
     let run = Continuation::new(recording, RuleRegistries::default());
     let mut run = run.expect("engine version mismatch");
@@ -104,7 +104,7 @@ fn resumed_run_makes_progress_and_replays() {
         let end = playback.hashes().expect("no position");
         assert_eq!((end.run, end.conductor), (run, conductor), "seed {seed}");
         assert!(end.stores.iter().map(|store| store.state).eq(stores));
-        // Moments before the takeover can still be replayed.
+        // The recording can still be replayed up to the point where the new host took over.
         let (event, now) = (moment.event, Some(moment.now));
         playback
             .seek(Goal::Event { event, now })

@@ -24,7 +24,7 @@ pub(crate) fn playback(sim: &mut Sim) -> Playback<Server> {
     Playback::new(recording, RuleRegistries::default())
 }
 
-/// Seeks to an event and returns the hashes there.
+/// Seeks to an event and returns the run and state hashes at that position.
 fn hashes_at(
     playback: &mut Playback<Server>,
     event: EventId,
@@ -366,7 +366,8 @@ fn explanation_omits_commit_without_quorum() {
     );
 }
 
-/// Queries causes for many topics in runs with faults.
+/// Requests explanations of roles, votes, entries and operations in runs with faults. At least 90%
+/// must be non-empty, and none may cite a future event.
 #[test]
 fn explanations_cite_past_events_and_cover_most_topics() {
     let (mut queried, mut answered) = (0, 0);
@@ -399,7 +400,8 @@ fn explanations_cite_past_events_and_cover_most_topics() {
             let why = playback
                 .explain(topic, frame.region.id)
                 .expect("seek failed");
-            // A report from after the current position has no explanation.
+            // If a reported fact has an explanation, it must end with that fact. A fact from after
+            // the playback position has none.
             if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
                 let TimelineItem::Fact(last) = last else {
                     panic!("seed {seed}: {topic:?} has {why:?}");
@@ -472,11 +474,11 @@ type FramePredicate = fn(before: &Frame, frame: &Frame) -> bool;
 /// Search conditions, each with a predicate that recognizes the event in a frame.
 const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     (UntilEvent::Vote, None, |_, frame| {
-        frame.facts.iter().any(is_vote)
+        frame.facts.iter().any(is_granted_vote)
     }),
     (UntilEvent::Vote, Some(StoreId::new(2)), |_, frame| {
         let mut facts = frame.facts.iter();
-        facts.any(|fact| fact.store == StoreId::new(2) && is_vote(fact))
+        facts.any(|fact| fact.store == StoreId::new(2) && is_granted_vote(fact))
     }),
     (
         UntilEvent::Received(MessageKind::Append),
@@ -512,7 +514,7 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     }),
 ];
 
-fn is_vote(fact: &FactFrame) -> bool {
+fn is_granted_vote(fact: &FactFrame) -> bool {
     let FactBody::Raft(RaftFact::VoteDecided {
         verdict, pre_vote, ..
     }) = fact.fact.body
@@ -591,7 +593,7 @@ fn search_finds_every_match_in_both_directions() {
 }
 
 #[test]
-fn run_until_stops_at_first_search_match() {
+fn stop_event_triggers_at_first_search_match() {
     let mut playback = playback(&mut run_with_crashes(5, false));
     for (event, store, _) in SEARCH_CASES {
         let region = None;

@@ -10,7 +10,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_replay, frame, isolate, peer, set, store, store_ids, wait_for_leader, write,
+    Sim, act, change_setting, check_replay, frame, isolate, peer, store, store_ids,
+    wait_for_leader, write,
 };
 
 const KEYS: u64 = 40;
@@ -62,14 +63,15 @@ fn snapshot_chunks_do_not_starve_heartbeats() {
     for seed in 0..3 {
         let mut sim = cluster_with_lagging_store(seed, |_| {});
         // At this bandwidth, sending one snapshot chunk takes 100 ms.
-        set(&mut sim, "bytes_per_ms", 20);
+        change_setting(&mut sim, "bytes_per_ms", 20);
         act(&mut sim, Action::Heal);
         let (mut chunks, mut states) = (BTreeSet::new(), BTreeSet::new());
         let mut heartbeats = Vec::new();
         for _ in 0..1_000 {
             sim.run_ms(10);
             let state = peer(&sim, store(3)).snapshot;
-            // By now, all messages sent before the transfer have been delivered.
+            // Once four chunks have arrived, all messages sent before the transfer have been
+            // delivered.
             let is_receiving = matches!(state, SnapshotState::Receiving { got: 4.., .. });
             let messages = frame(&mut sim).messages;
             for message in messages.iter().filter(|message| message.to == store(3)) {
@@ -116,9 +118,9 @@ fn snapshot_completes_over_lossy_network() {
     for seed in 0..10 {
         let mut sim = cluster_with_lagging_store(seed, |_| {});
         act(&mut sim, Action::Heal);
-        set(&mut sim, "loss_permille", 100);
-        set(&mut sim, "duplicate_permille", 100);
-        set(&mut sim, "reorder_permille", 100);
+        change_setting(&mut sim, "loss_permille", 100);
+        change_setting(&mut sim, "duplicate_permille", 100);
+        change_setting(&mut sim, "reorder_permille", 100);
         assert_catches_up(&mut sim);
         check_replay(&mut sim);
     }

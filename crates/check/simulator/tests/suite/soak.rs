@@ -1,4 +1,5 @@
-//! A short soak with commit-derived seeds and regression seeds. `cargo xtask soak` runs more.
+//! A short soak test with regression seeds and seeds derived from the Git commit hash. `cargo xtask
+//! soak` runs many more seeds.
 
 use std::process::Command;
 use std::thread;
@@ -6,13 +7,13 @@ use std::thread;
 use simulator::soak::{Profile, Totals, run};
 
 /// Number of seeds for single-region clusters and raw groups.
-const SEEDS: u64 = 8;
+const SEED_COUNT: u64 = 8;
 /// Number of seeds for `cargo xtask test --all`.
-const MORE_SEEDS: u64 = 40;
+const LONG_SEED_COUNT: u64 = 40;
 /// Number of seeds for multi-region clusters.
-const REGION_SEEDS: u64 = 12;
+const MULTIRAFT_SEED_COUNT: u64 = 12;
 /// Enough seeds for every fault and rare event to occur.
-const MANY_REGION_SEEDS: u64 = 200;
+const LONG_MULTIRAFT_SEED_COUNT: u64 = 200;
 const THREADS: u64 = 2;
 
 /// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly.
@@ -25,7 +26,8 @@ fn first_seed() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Runs `seeds` commit-derived seeds and asserts that none fails.
+/// Runs `seeds` consecutive seeds, starting at one derived from the Git commit hash, and asserts
+/// that none fails.
 fn run_soak(profile: Profile, seeds: u64) -> Totals {
     let from = first_seed();
     let mut all = Totals::new(profile);
@@ -56,15 +58,15 @@ fn format_failures(totals: &Totals) -> Vec<String> {
 
 #[test]
 fn store_and_raft_soaks_pass() {
-    run_soak(Profile::Raft, SEEDS);
-    check_liveness(&run_soak(Profile::Store, SEEDS));
+    run_soak(Profile::Raft, SEED_COUNT);
+    check_liveness(&run_soak(Profile::Store, SEED_COUNT));
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn store_and_raft_soaks_pass_on_more_seeds() {
-    run_soak(Profile::Raft, MORE_SEEDS);
-    check_liveness(&run_soak(Profile::Store, MORE_SEEDS));
+fn store_and_raft_soaks_pass_on_many_seeds() {
+    run_soak(Profile::Raft, LONG_SEED_COUNT);
+    check_liveness(&run_soak(Profile::Store, LONG_SEED_COUNT));
 }
 
 /// Asserts that clients make progress and that there is a leader at least half the time.
@@ -76,13 +78,13 @@ fn check_liveness(totals: &Totals) {
 
 #[test]
 fn multiraft_soak_passes() {
-    check_liveness(&run_soak(Profile::MultiRaft, REGION_SEEDS));
+    check_liveness(&run_soak(Profile::MultiRaft, MULTIRAFT_SEED_COUNT));
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn long_multiraft_soak_covers_all_events() {
-    let all = run_soak(Profile::MultiRaft, MANY_REGION_SEEDS);
+    let all = run_soak(Profile::MultiRaft, LONG_MULTIRAFT_SEED_COUNT);
     check_liveness(&all);
     assert!(
         all.faults.values().all(|times| *times > 0),
@@ -90,7 +92,8 @@ fn long_multiraft_soak_covers_all_events() {
         all.faults
     );
     assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
-    // Allow 5% rather than the usual 2%, which a small sample can exceed by chance.
+    // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The usual
+    // limit is 2%, which a small sample can exceed by chance.
     assert!(all.excused_seeds * 20 <= all.seeds, "{:?}", all.excused);
 }
 

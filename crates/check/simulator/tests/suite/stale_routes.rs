@@ -4,7 +4,10 @@ use types::{action::Action, frame::OperationState, id::StoreId, raft::Role};
 
 use crate::{
     admin::{change_voters, five_store_cluster},
-    support::{Sim, act, admin, crash, frame, isolate, put, set, split_at, state, store, submit},
+    support::{
+        Sim, act, change_setting, crash, frame, isolate, operation_state, put, send_admin_command,
+        split_at, store, submit,
+    },
 };
 
 /// Returns the number of attempts until a write to `key` is acknowledged.
@@ -12,7 +15,7 @@ fn count_write_attempts(sim: &mut Sim, key: &str) -> u32 {
     let is_acknowledged = |_: &u32| {
         let id = submit(sim, put(key, "v"), None);
         sim.run_ms(4_000);
-        matches!(state(sim, id), OperationState::Done { .. })
+        matches!(operation_state(sim, id), OperationState::Done { .. })
     };
     (1..=5).find(is_acknowledged).expect("no write succeeded")
 }
@@ -24,7 +27,7 @@ fn move_region(sim: &mut Sim, stale: &[StoreId], to: &[u64]) {
     let stores = frame(sim).stores.into_iter();
     let mut leaders = stores.filter(|it| it.role == Role::Leader && !stale.contains(&it.id));
     let leader = leaders.next().expect("no leader").id;
-    admin(sim, leader, change_voters(to));
+    send_admin_command(sim, leader, change_voters(to));
     sim.run_ms(3_000);
 }
 
@@ -58,7 +61,7 @@ fn client_finds_leader_despite_majority_of_stale_peers() {
 #[test]
 fn client_finds_split_region_while_parent_is_down() {
     let mut sim = five_store_cluster(false);
-    admin(&mut sim, store(1), split_at("m"));
+    send_admin_command(&mut sim, store(1), split_at("m"));
     move_region(&mut sim, &[], &[4]);
     crash(&mut sim, store(4));
     assert_eq!(count_write_attempts(&mut sim, "x"), 1);
@@ -68,7 +71,7 @@ fn client_finds_split_region_while_parent_is_down() {
 fn client_with_empty_cache_writes_without_scheduler() {
     for timeout_ms in [100, 3_000] {
         let mut sim = five_store_cluster(true);
-        set(&mut sim, "client_timeout_ms", timeout_ms);
+        change_setting(&mut sim, "client_timeout_ms", timeout_ms);
         crash(&mut sim, StoreId::SCHEDULER);
         act(&mut sim, Action::ForgetRoutes);
         assert!(count_write_attempts(&mut sim, "a") <= 2);

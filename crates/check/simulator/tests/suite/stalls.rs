@@ -4,8 +4,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, check_agreement, check_replay, cluster_with_leader, converge, crash, frame, peer, start,
-    state, submit, wait_for_leader, write,
+    Sim, check_agreement, check_replay, cluster_with_leader, converge, crash, frame,
+    operation_state, peer, start_store, submit, wait_for_leader, write,
 };
 
 fn process_state(sim: &mut Sim, id: StoreId) -> ProcessStatus {
@@ -63,26 +63,26 @@ fn stalled_store_can_crash_and_restart() {
         assert_eq!(process_state(&mut sim, stuck), ProcessStatus::Late);
         crash(&mut sim, stuck);
         sim.run_ms(200);
-        start(&mut sim, stuck);
+        start_store(&mut sim, stuck);
         converge(&mut sim);
         check_replay(&mut sim);
     }
 }
 
 #[test]
-fn request_to_stalled_store_is_unknown_until_reply() {
+fn request_to_stalled_store_has_unknown_result_until_reply() {
     let (mut sim, stuck) = cluster_with_leader(2);
     sim.set_stuck(stuck, true);
     sim.run_ms(200);
     let id = submit(&mut sim, crate::support::put("key", "value"), Some(stuck));
     sim.run_ms(4_000);
     assert!(matches!(
-        state(&mut sim, id),
+        operation_state(&mut sim, id),
         OperationState::Unknown { .. }
     ));
     sim.set_stuck(stuck, false);
     sim.run_ms(2_000);
-    let settled = state(&mut sim, id);
+    let settled = operation_state(&mut sim, id);
     let known = matches!(
         settled,
         OperationState::Failed { .. } | OperationState::Done { .. }

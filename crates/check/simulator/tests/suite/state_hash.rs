@@ -1,4 +1,4 @@
-//! The state hash covers the conductor, the host, the script and the stores.
+//! Tests that the state hash covers the conductor, the host, the fault script and the stores.
 
 use cluster::{
     WorkloadPlan,
@@ -6,13 +6,15 @@ use cluster::{
 };
 use types::action::{Action, MessageAction};
 
-use crate::support::{Sim, act, crash, frame, put, seconds, set, store, submit, wait_for_leader};
+use crate::support::{
+    Sim, act, change_setting, crash, frame, put, seconds, store, submit, wait_for_leader,
+};
 
 /// The name of a part of the state, and a function that modifies that part.
 type Change = (&'static str, fn(&mut Sim));
 
 const CHANGES: [Change; 9] = [
-    ("settings", |sim| set(sim, "latency_ms_max", 77)),
+    ("settings", |sim| change_setting(sim, "latency_ms_max", 77)),
     ("network", |sim| {
         let ways = vec![(store(1), store(2))];
         act(sim, Action::Block { ways });

@@ -36,7 +36,7 @@ fn step_delivers_at_most_one_input() {
             Next::Round(round) => {
                 assert_eq!(round.first, round.last);
                 assert_eq!(round.deliveries.len(), 1);
-                conductor.submit_output(round.deliveries[0].store, idle_output());
+                conductor.submit_output(round.deliveries[0].store, empty_output());
             }
             other => panic!("{other:?}"),
         }
@@ -48,7 +48,7 @@ fn step_delivers_at_most_one_input() {
 }
 
 #[test]
-fn hashes_are_stable_without_steps() {
+fn hashes_do_not_change_unless_events_are_processed() {
     let until = seconds(5);
     let mut config = simulator::random_config(9, until);
     config.host = HostConfig::unreliable(9);
@@ -139,9 +139,9 @@ fn unexpected_output_is_dropped() {
         .act(types::action::Action::Crash { store })
         .expect("crash was rejected");
     assert!(!conductor.submit_output(store, output_with_write()));
-    assert!(conductor.submit_output(StoreId::new(1), idle_output()));
+    assert!(conductor.submit_output(StoreId::new(1), empty_output()));
     assert!(
-        !conductor.submit_output(StoreId::new(1), idle_output()),
+        !conductor.submit_output(StoreId::new(1), empty_output()),
         "a second output should be dropped"
     );
 }
@@ -188,7 +188,7 @@ fn booting_conductor() -> Conductor {
 }
 
 /// Returns an output with no messages, writes or timers.
-fn idle_output() -> Output {
+fn empty_output() -> Output {
     Output::default()
 }
 

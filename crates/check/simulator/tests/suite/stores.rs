@@ -10,11 +10,11 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_replay, cluster_with_leader, frame, isolate, read, set, store, write,
+    Sim, act, change_setting, check_replay, cluster_with_leader, frame, isolate, read, store, write,
 };
 
 /// Creates a four-store cluster with three replicas and a scheduler.
-fn four_stores(seed: u64) -> Sim {
+fn four_store_cluster(seed: u64) -> Sim {
     cluster_with_stores(4, seed)
 }
 
@@ -47,7 +47,7 @@ fn add_store(sim: &mut Sim) -> StoreId {
 }
 
 /// The stores with a peer of the first region.
-fn members(sim: &mut Sim) -> Vec<StoreId> {
+fn member_stores(sim: &mut Sim) -> Vec<StoreId> {
     let peers = frame(sim).region.peers;
     let mut stores: Vec<StoreId> = peers.iter().map(|peer| peer.store).collect();
     stores.sort_unstable();
@@ -55,30 +55,30 @@ fn members(sim: &mut Sim) -> Vec<StoreId> {
 }
 
 fn wait_for_members(sim: &mut Sim, wanted: impl Fn(&[StoreId]) -> bool) {
-    let reached = sim.run_until_condition(60_000, |sim| wanted(&members(sim)));
-    assert!(reached, "the region is on {:?}", members(sim));
+    let reached = sim.run_until_condition(60_000, |sim| wanted(&member_stores(sim)));
+    assert!(reached, "the region is on {:?}", member_stores(sim));
 }
 
 #[test]
 fn added_store_replaces_drained_store() {
     for seed in 0..5 {
-        let mut sim = four_stores(seed);
+        let mut sim = four_store_cluster(seed);
         write(&mut sim, "key", "value");
         let added = add_store(&mut sim);
         assert_eq!(added, store(5), "expected a new store ID");
         let up = sim.run_until_condition(5_000, |sim| sim.conductor().running_stores().len() == 6);
         assert!(up, "the new store did not start");
         sim.run_ms(2_000);
-        set(&mut sim, "repair", 1);
+        change_setting(&mut sim, "repair", 1);
         let (first, second) = (store(1), store(4));
         let request = OperatorRequest::TakeOffline { store: second };
         act(&mut sim, Action::Operator { request });
         sim.run_ms(100);
         let request = OperatorRequest::TakeOffline { store: first };
         act(&mut sim, Action::Operator { request });
-        // Only the new store can replace the first one.
+        // Store 4 is offline too, so only the new store can take over the replica of store 1.
         wait_for_members(&mut sim, |on| *on == [store(2), store(3), added]);
-        // The last message to the removed peer may be in flight.
+        // Wait for the last message to the removed peer, which may still be in flight.
         sim.run_ms(1_000);
         act(&mut sim, Action::RemoveStore { store: first });
         let stores: Vec<StoreId> = frame(&mut sim).stores.iter().map(|it| it.id).collect();
@@ -151,7 +151,7 @@ fn partition_groups_track_added_and_removed_stores() {
 #[test]
 fn region_survives_removal_of_leader_store() {
     for seed in 0..5 {
-        let mut sim = four_stores(seed);
+        let mut sim = four_store_cluster(seed);
         write(&mut sim, "key", "value");
         let leader = wait_for_live_leader(&mut sim);
         act(&mut sim, Action::RemoveStore { store: leader });
@@ -173,7 +173,7 @@ fn stale_peer_learns_of_removal_via_scheduler() {
         let mut sim = cluster_with_stores(5, seed);
         write(&mut sim, "key", "value");
         let (region, leader) = (RegionId::new(1), wait_for_live_leader(&mut sim));
-        let mut others = members(&mut sim);
+        let mut others = member_stores(&mut sim);
         others.retain(|store| *store != leader);
         let (removed, other) = (others[0], others[1]);
         isolate(&mut sim, &[removed]);
@@ -182,7 +182,8 @@ fn stale_peer_learns_of_removal_via_scheduler() {
             act(&mut sim, Action::Operator { request });
             wait_for_members(&mut sim, |on| on.contains(&to) && !on.contains(&from));
             sim.run_ms(1_000);
-            // The scheduler could otherwise choose the store that is cut off.
+            // Transfer leadership explicitly, because the scheduler could otherwise choose the
+            // isolated store as the next leader.
             let request = OperatorRequest::TransferLeader { region, to };
             act(&mut sim, Action::Operator { request });
             assert!(sim.run_until_condition(10_000, |sim| wait_for_live_leader(sim) == to));

@@ -48,7 +48,7 @@ pub(crate) fn wait_for_leader(sim: &mut Sim, excluded: &[StoreId]) -> StoreId {
     leader(sim, excluded).expect("no leader")
 }
 
-/// The running leader with the highest term, except for the stores in `excluded`.
+/// Returns the running leader with the highest term, ignoring the stores in `excluded`.
 pub(crate) fn leader(sim: &Sim, excluded: &[StoreId]) -> Option<StoreId> {
     let running = sim.conductor().running_stores().into_iter();
     let stores = running.filter(|(id, _)| *id != StoreId::SCHEDULER);
@@ -59,7 +59,7 @@ pub(crate) fn leader(sim: &Sim, excluded: &[StoreId]) -> Option<StoreId> {
     leaders.max().map(|(_, id)| id)
 }
 
-/// The peer of a running store.
+/// Returns the state of the first peer on a running store.
 pub(crate) fn peer(sim: &Sim, id: StoreId) -> PeerView {
     let view = sim
         .node(id)
@@ -83,12 +83,12 @@ pub(crate) fn crash(sim: &mut Sim, store: StoreId) {
     act(sim, Action::Crash { store });
 }
 
-pub(crate) fn start(sim: &mut Sim, store: StoreId) {
+pub(crate) fn start_store(sim: &mut Sim, store: StoreId) {
     act(sim, Action::Start { store });
 }
 
-/// Sends an admin command to a store's peer of the selected region.
-pub(crate) fn admin(sim: &mut Sim, store: StoreId, command: AdminCommand) {
+/// Sends an admin command to a store's peer of the first region.
+pub(crate) fn send_admin_command(sim: &mut Sim, store: StoreId, command: AdminCommand) {
     let region = sim.conductor().region().id;
     let request = AdminRequest { region, command };
     act(sim, Action::Admin { store, request });
@@ -107,12 +107,12 @@ pub(crate) fn region_count(sim: &Sim, store: StoreId) -> usize {
 }
 
 /// Changes a setting of the running cluster.
-pub(crate) fn set(sim: &mut Sim, name: &str, value: u64) {
+pub(crate) fn change_setting(sim: &mut Sim, name: &str, value: u64) {
     let name = name.to_owned();
     act(sim, Action::Set { name, value });
 }
 
-/// Partitions these stores from all others.
+/// Partitions the `isolated` stores from all others.
 pub(crate) fn isolate(sim: &mut Sim, isolated: &[StoreId]) {
     let (left, right) = store_ids(sim)
         .into_iter()
@@ -147,7 +147,7 @@ pub(crate) fn frame(sim: &mut Sim) -> Frame {
 }
 
 /// Returns the state of an operation submitted by the web app's client.
-pub(crate) fn state(sim: &mut Sim, id: OperationId) -> OperationState {
+pub(crate) fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState {
     let operations = frame(sim).operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
     operation.expect("operation not in frame").state
@@ -155,12 +155,12 @@ pub(crate) fn state(sim: &mut Sim, id: OperationId) -> OperationState {
 
 /// Runs until an operation finishes, and asserts that it was acknowledged.
 pub(crate) fn wait_for_result(sim: &mut Sim, id: OperationId) -> CommandResult {
-    let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
+    let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
     assert!(
         sim.run_until_condition(20_000, settled),
         "{id} is still pending after 20 s"
     );
-    match state(sim, id) {
+    match operation_state(sim, id) {
         OperationState::Done { result, .. } => result,
         other => panic!("{id} ended as {other:?}"),
     }
@@ -172,12 +172,12 @@ pub(crate) fn write(sim: &mut Sim, key: &str, value: &str) {
     let mut failures = Vec::new();
     for _ in 0..10 {
         let id = submit(sim, put(key, value), None);
-        let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
+        let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
         assert!(
             sim.run_until_condition(20_000, settled),
             "{id} is still pending after 20 s"
         );
-        match state(sim, id) {
+        match operation_state(sim, id) {
             OperationState::Done { result, .. } => return assert_eq!(result, CommandResult::Put),
             other => failures.push(other),
         }
@@ -203,7 +203,7 @@ pub(crate) fn converge(sim: &mut Sim) {
     }
     act(sim, Action::Heal);
     for name in ["loss_permille", "duplicate_permille", "reorder_permille"] {
-        set(sim, name, 0);
+        change_setting(sim, name, 0);
     }
     for id in store_ids(sim) {
         // This fails harmlessly for stores that are already running.

@@ -18,8 +18,8 @@ use types::{
 use crate::{
     seek::playback,
     support::{
-        Sim, act, admin, cluster_with_leader, crash, frame, isolate, put, store_ids, submit,
-        wait_for_leader,
+        Sim, act, cluster_with_leader, crash, frame, isolate, put, send_admin_command, store_ids,
+        submit, wait_for_leader,
     },
 };
 
@@ -104,7 +104,7 @@ fn vote_is_traced_to_campaign_and_crash() {
 }
 
 #[test]
-fn missed_election_explains_missing_vote() {
+fn missing_vote_is_traced_to_missed_election() {
     for seed in 0..5 {
         let (mut sim, first) = cluster_with_leader(seed);
         let others = store_ids(&sim).into_iter().filter(|it| *it != first);
@@ -141,7 +141,8 @@ fn rejected_append_reports_missing_entry() {
         submit(&mut sim, put(key, "1"), None);
         sim.run_ms(200);
     }
-    // The next leader has to probe for the followers' log positions.
+    // Force an election, so that the new leader probes the lagging follower with an append that it
+    // must reject.
     crash(&mut sim, leader);
     act(&mut sim, Action::Heal);
     let refused = |fact: &FactFrame| {
@@ -209,7 +210,7 @@ fn rejected_vote_is_traced_to_campaign() {
                 })
             )
         };
-        admin(&mut sim, behind, AdminCommand::Campaign);
+        send_admin_command(&mut sim, behind, AdminCommand::Campaign);
         for _ in 0..2_000 {
             sim.run_ms(1);
             let facts = frame(&mut sim).facts;
@@ -229,8 +230,8 @@ fn rejected_vote_is_traced_to_campaign() {
     panic!("no vote was rejected");
 }
 
-/// A cluster of five stores with three replicas. Returns a store with a follower, and one without a
-/// replica.
+/// Creates a five-store cluster with three replicas. Returns the cluster, a store with a follower,
+/// and a store without a replica.
 fn three_replica_cluster() -> (Sim, StoreId, StoreId) {
     let mut config = SimulationConfig::without_faults(2);
     let settings = &mut config.cluster.settings;

@@ -10,7 +10,9 @@ use types::{
     workload::{LoadSample, Workload},
 };
 
-use crate::support::{act, check_replay, cluster_with_leader, converge, crash, frame, set};
+use crate::support::{
+    act, change_setting, check_replay, cluster_with_leader, converge, crash, frame,
+};
 
 fn write_only_workload() -> Workload {
     Workload {
@@ -33,8 +35,8 @@ fn load_samples_reflect_elections_and_latency() {
     assert!(calm[1..].iter().all(|sample| sample.done > 0), "{calm:?}");
     assert!(samples.iter().any(|sample| sample.done == 0), "{samples:?}");
     assert!(samples.last().is_some_and(|sample| sample.done > 10));
-    set(&mut sim, "latency_ms_max", 100);
-    set(&mut sim, "latency_ms_min", 100);
+    change_setting(&mut sim, "latency_ms_max", 100);
+    change_setting(&mut sim, "latency_ms_min", 100);
     sim.run_ms(3_000);
     let slow = frame(&mut sim).load.samples;
     assert!(slowest(&slow[slow.len() - 3..]) > slowest(&calm).map(|us| 2 * us));
@@ -42,7 +44,7 @@ fn load_samples_reflect_elections_and_latency() {
 }
 
 #[test]
-fn history_stays_decidable_after_quorum_loss() {
+fn linearizability_check_completes_after_quorum_loss() {
     let (mut sim, leader) = cluster_with_leader(4);
     let mixed = Workload {
         write_percent: 80,

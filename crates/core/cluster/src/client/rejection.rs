@@ -8,7 +8,8 @@ use types::{
 
 use super::{Client, ClientContext, has_session};
 
-/// The number of rejections per operation for which a leader hint is followed without backoff.
+/// How many times an operation follows a leader hint immediately. After this many rejections, the
+/// client backs off before each retry.
 const IMMEDIATE_HINT_RETRIES: u32 = 3;
 
 /// Why an attempt failed.
@@ -53,7 +54,7 @@ impl Client {
         );
         operation.is_undetermined |= is_undetermined;
         let may_take_effect = has_pending_attempt || operation.is_undetermined;
-        let is_final = is_final(&operation.frame.command, &rejection);
+        let is_non_retryable = is_non_retryable(&operation.frame.command, &rejection);
         match (&operation.frame.state, rejection) {
             (OperationState::Open, _) if is_undetermined && has_session(ctx) => {
                 self.send(id, ctx);
@@ -68,8 +69,8 @@ impl Client {
             (OperationState::Unknown { .. }, Rejection::ConnectionRefused) => {
                 self.finish(id, OperationState::NeverSent { at }, ctx);
             }
-            // The user chose the store, so let the user decide whether to retry. Later writes may
-            // have changed the key in the meantime.
+            // The user chose the store, so report the failure instead of retrying. An automatic
+            // retry could overwrite a value that was written in the meantime.
             (
                 OperationState::Open,
                 Rejection::Error(
@@ -78,7 +79,7 @@ impl Client {
             ) if operation.frame.via.is_some() && !may_take_effect => {
                 self.finish(id, OperationState::Failed { at, error }, ctx);
             }
-            (OperationState::Open, Rejection::Error(error)) if is_final => {
+            (OperationState::Open, Rejection::Error(error)) if is_non_retryable => {
                 let state = if may_take_effect {
                     OperationState::Unknown { since: at }
                 } else {
@@ -140,7 +141,7 @@ impl Client {
 }
 
 /// Whether the command itself caused the rejection, in which case every store would reject it.
-const fn is_final(command: &Command, rejection: &Rejection) -> bool {
+const fn is_non_retryable(command: &Command, rejection: &Rejection) -> bool {
     match rejection {
         Rejection::Error(ReplyError::ValueTooLong { .. }) => true,
         // The region was looked up by the batch's first key, so another key must be out of range.

@@ -43,8 +43,9 @@ impl Route {
         self.leader.unwrap_or(self.next_store)
     }
 
-    /// Inherits the target store from `before`, an older overlapping region, if that store has a
-    /// peer of this region. The cached leader is kept only if the region ID is the same.
+    /// Keeps sending requests to the same store as `before`, the replaced route of an overlapping
+    /// region, if that store has a peer of this region. The cached leader is kept only if the
+    /// region ID is the same.
     fn inherit_target(&mut self, before: &Self) {
         let has_peer = |store: &StoreId| self.region.peer_on(*store).is_some();
         let leader = before.leader.filter(has_peer);
@@ -73,7 +74,7 @@ impl Routes {
         routes
     }
 
-    /// The region that holds `key`.
+    /// Returns the cached route of the region that contains `key`.
     pub(crate) fn find(&self, key: &Bytes) -> Option<&Route> {
         let up_to = (Bound::Unbounded, Bound::Included(key));
         let (_, cached) = self.by_start.range::<Bytes, _>(up_to).next_back()?;
@@ -100,9 +101,9 @@ impl Routes {
         true
     }
 
-    /// Caches the regions in an `EpochNotMatch` error, which `from` sent as the leader of
-    /// `requested`. If the reported region is stale, `from` was deposed or is lagging, so the
-    /// client moves on to the next store.
+    /// Caches the `current` regions from an `EpochNotMatch` error. The store `from` sent the error
+    /// as the leader of the region `requested`. If its version of that region is older than the
+    /// cached one, the store is deposed or lagging, so the client moves on to the next store.
     pub(crate) fn on_epoch_not_match(
         &mut self,
         requested: RegionId,
@@ -122,7 +123,7 @@ impl Routes {
         }
     }
 
-    /// Whether no cached region that overlaps `region` is newer.
+    /// Whether `region` is at least as new as every cached region that overlaps it.
     pub(crate) fn is_current(&self, region: &Region) -> bool {
         let is_newer = |cached: &Route| {
             regions_overlap(&cached.region, region) && is_older(region, &cached.region)
@@ -157,7 +158,8 @@ impl Routes {
         }
     }
 
-    /// Selects the store after `store` for the next attempt, unless another leader is known.
+    /// Selects the store after `store`, in round-robin order, for the next attempt. Does nothing if
+    /// a different store is cached as the leader.
     pub(crate) fn try_next_store(&mut self, region: RegionId, store: StoreId) {
         let Some(cached) = self.get_mut(region) else {
             return;
@@ -249,7 +251,7 @@ mod tests {
 
     #[test]
     fn older_region_never_replaces_newer() {
-        // Region 1 is split at m, region 2 at t, and region 1 again at c.
+        // Region 1 splits at key "m", then region 2 at "t", and then region 1 again at "c".
         let reported = [
             region(1, "", "", 1),
             region(1, "", "m", 2),
@@ -295,7 +297,7 @@ mod tests {
         assert_eq!(targets(&routes), [2, 2]);
         routes.on_epoch_not_match(id, StoreId::new(2), &[region(1, "", "", 1)]);
         assert_eq!(targets(&routes), [3, 2]);
-        // A stale store other than the cached leader does not evict the leader.
+        // A stale reply from another store does not evict the cached leader.
         routes.set_leader(id, StoreId::new(3));
         routes.on_epoch_not_match(id, StoreId::new(1), &[region(1, "", "", 1)]);
         assert_eq!(targets(&routes), [3, 2]);

@@ -5,8 +5,9 @@
 //! timeout, which is long enough to elect another leader, the client therefore probes for the
 //! leader first.
 //!
-//! The client probes every store by key, because the key may have moved to a region and stores that
-//! are not in its cache. A search therefore needs neither a valid cache nor a scheduler.
+//! The client asks every store for the leader of the key rather than of a cached region, because
+//! the key may now belong to a region on other stores. A search therefore needs neither a valid
+//! cache nor a scheduler.
 
 use serde::Serialize;
 use types::{
@@ -22,7 +23,7 @@ use super::{
     routes::{Route, Routes},
 };
 use crate::{
-    network::draw_client_latency,
+    network::sample_client_latency,
     queue::{Event, after_ms},
 };
 
@@ -33,7 +34,8 @@ pub(super) struct LeaderSearch {
     pending: SortedSet<RequestId>,
     /// The leader that each store reported, or `None` if it has no known leader.
     reported_leaders: SortedMap<StoreId, Option<StoreId>>,
-    /// The stores that claim to lead, and their version of the key's region.
+    /// The stores that claim to be the leader, each with its version of the region that contains
+    /// the key.
     claims: SortedMap<StoreId, Region>,
 }
 
@@ -66,9 +68,9 @@ impl LeaderSearch {
         })
     }
 
-    /// Whether all stores have responded, or a majority of the region's peers agrees on the leader.
-    /// Stale peers can form such a majority, so a majority is not enough if a request to that
-    /// leader has timed out.
+    /// Whether the search can end: either all stores have responded, or a majority of the region's
+    /// peers agree on the leader. A majority is not enough if a request to that leader has timed
+    /// out, because the majority may consist of stale peers.
     fn is_decided(&self, routes: &Routes, route: Option<&Route>) -> bool {
         let has_majority = |(store, region): (StoreId, &Region)| {
             routes.is_current(region)
@@ -79,8 +81,8 @@ impl LeaderSearch {
     }
 }
 
-/// Whether `store` replied within the last election timeout, which is too recent for another leader
-/// to have been elected.
+/// Whether `store` replied within the last election timeout. If it was the leader then, another
+/// leader is unlikely to have been elected since.
 pub(super) fn has_replied_recently(
     last_reply_at: &SortedMap<StoreId, VirtualTime>,
     store: StoreId,
@@ -91,8 +93,8 @@ pub(super) fn has_replied_recently(
     last.is_some_and(|last| ctx.now.since(*last) < timeout)
 }
 
-/// Whether `error` suggests that the key is now in another region. This includes a region without a
-/// leader, which cannot report that it was split.
+/// Whether `error` suggests that the key is now in another region. `NotLeader` without a leader
+/// hint also counts, because a region without a leader cannot report that it was split.
 pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
     matches!(
         error,
@@ -121,7 +123,7 @@ impl Client {
             let request = Request {
                 id: RequestId {
                     client: self.id,
-                    seq: ctx.unique_number(self.requests),
+                    seq: ctx.unique_sequence_number(self.requests),
                 },
                 region: operation.region,
                 epoch: RegionEpoch::default(),
@@ -129,7 +131,7 @@ impl Client {
                 session: None,
             };
             operation.search.pending.insert(request.id);
-            let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
+            let due = after_ms(ctx.now, sample_client_latency(ctx.settings, ctx.rng));
             let request = Box::new(request);
             ctx.queue.push(due, Event::Request { store, request });
         }
@@ -212,7 +214,8 @@ impl Client {
         let route = self.routes.find(&key);
         if let Some((leader, region)) = search.best_claim(&self.routes, route) {
             self.routes.set_leader(region.id, leader);
-            // The search may have waited longer than an election timeout for unresponsive stores.
+            // Treat the leader as having just replied. The search may have waited longer than an
+            // election timeout for other stores, which would otherwise trigger another search.
             self.last_reply_at.insert(leader, ctx.now);
         } else if let Some((region, assumed_leader)) =
             route.map(|route| (route.region.id, route.target_store()))

@@ -149,7 +149,7 @@ fn follows_leader_hint_with_new_request_id() {
 }
 
 #[test]
-fn backs_off_and_tries_next_store_without_hint() {
+fn rejection_without_hint_backs_off_and_tries_next_store() {
     let mut fixture = Fixture::new();
     fixture.put(None);
     let (first, request) = fixture.next_request().expect("no request");
@@ -162,7 +162,8 @@ fn backs_off_and_tries_next_store_without_hint() {
 
 #[test]
 fn queries_scheduler_when_no_leader_is_known() {
-    // The region may have lost its quorum after the key moved to another one.
+    // The cached region may have no leader while the key already belongs to another region, so the
+    // client must ask the scheduler.
     let mut fixture = Fixture::new();
     fixture.settings.scheduler = true;
     fixture.put(None);
@@ -184,7 +185,7 @@ fn late_reply_resolves_unknown_outcome() {
 }
 
 #[test]
-fn late_rejection_turns_unknown_into_failure() {
+fn late_rejection_fails_operation_with_unknown_outcome() {
     let mut fixture = Fixture::new();
     let id = fixture.put(None);
     let (store, request) = fixture.next_request().expect("no request");
@@ -195,7 +196,7 @@ fn late_rejection_turns_unknown_into_failure() {
 }
 
 #[test]
-fn stale_command_is_retried() {
+fn stale_command_error_is_retried() {
     let mut fixture = Fixture::new();
     fixture.put(None);
     let (store, request) = fixture.next_request().expect("no request");
@@ -205,7 +206,7 @@ fn stale_command_is_retried() {
 }
 
 #[test]
-fn stale_command_is_not_retried_if_user_chose_store() {
+fn stale_command_error_is_not_retried_if_user_chose_store() {
     let mut fixture = Fixture::new();
     let id = fixture.put(Some(1));
     let (store, request) = fixture.next_request().expect("no request");
@@ -269,7 +270,7 @@ fn final_error_with_pending_attempt_leaves_outcome_unknown() {
 }
 
 #[test]
-fn refused_connections_end_as_never_sent() {
+fn operation_ends_as_never_sent_if_connections_are_refused() {
     let mut fixture = Fixture::new();
     let id = fixture.put(None);
     let mut tries = 0;
@@ -285,7 +286,7 @@ fn refused_connections_end_as_never_sent() {
 }
 
 #[test]
-fn not_leader_fails_operation_if_user_chose_store() {
+fn not_leader_error_fails_operation_if_user_chose_store() {
     let mut fixture = Fixture::new();
     let id = fixture.put(Some(2));
     let (store, request) = fixture.next_request().expect("no request");
@@ -306,7 +307,7 @@ fn duplicate_reply_is_ignored() {
 }
 
 /// The leader's response to a probe.
-fn leader_response() -> Result<CommandResult, ReplyError> {
+fn leader_probe_response() -> Result<CommandResult, ReplyError> {
     epoch_not_match(vec![region(1, "", "", 0)])
 }
 
@@ -332,7 +333,7 @@ fn new_client_probes_before_first_command() {
     // Store 1 does not respond, but two of three responses are enough.
     let started_at = fixture.now;
     fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
-    fixture.reply(StoreId::new(2), second, leader_response());
+    fixture.reply(StoreId::new(2), second, leader_probe_response());
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
@@ -355,7 +356,7 @@ fn late_probe_response_does_not_resend_command() {
     let id = fixture.put(None);
     // The scheduler is slow, so the client starts to probe.
     let [first, second, _] = fixture.take_probes();
-    fixture.reply(StoreId::new(1), first, leader_response());
+    fixture.reply(StoreId::new(1), first, leader_probe_response());
     let route = Some(types::scheduler::Route {
         region: region(1, "", "", 0),
         leader: Some(peer(1)),
@@ -372,8 +373,8 @@ fn search_prefers_leader_named_by_majority() {
     fixture.client.last_reply_at.clear();
     fixture.put(None);
     let [first, second, third] = fixture.take_probes();
-    fixture.reply(StoreId::new(1), first, leader_response());
-    fixture.reply(StoreId::new(2), second, leader_response());
+    fixture.reply(StoreId::new(1), first, leader_probe_response());
+    fixture.reply(StoreId::new(2), second, leader_probe_response());
     fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
     let (store, _) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
@@ -390,8 +391,8 @@ fn search_prefers_leader_that_did_not_time_out() {
             .on_timeout(RegionId::new(1), StoreId::new(timed_out));
         fixture.put(None);
         let [first, second, third] = fixture.take_probes();
-        fixture.reply(StoreId::new(1), first, leader_response());
-        fixture.reply(StoreId::new(2), second, leader_response());
+        fixture.reply(StoreId::new(1), first, leader_probe_response());
+        fixture.reply(StoreId::new(2), second, leader_probe_response());
         fixture.reply(StoreId::new(3), third, Err(not_leader(None)));
         let (store, _) = fixture.next_request().expect("no command");
         assert_eq!(store, StoreId::new(3 - timed_out));
@@ -407,7 +408,7 @@ fn circular_leader_hints_trigger_search() {
         fixture.reply(store, request, Err(not_leader(Some(3 - store.get()))));
     }
     let [_, _, third] = fixture.take_probes();
-    fixture.reply(StoreId::new(3), third, leader_response());
+    fixture.reply(StoreId::new(3), third, leader_probe_response());
     let (store, _) = fixture.next_request().expect("no command");
     assert_eq!(store, StoreId::new(3));
 }
@@ -529,7 +530,7 @@ fn split_triggers_immediate_retry_at_same_store() {
         let mut fixture = Fixture::new();
         fixture.put(None);
         let (first, request) = fixture.next_request().expect("no request");
-        // No store named store 2 as the leader. The client just tries the stores in turn.
+        // The rejection has no leader hint, so the client tries the next store, which is store 2.
         fixture.reply(first, request, Err(not_leader(None)));
         let (mut store, mut request) = fixture.next_request().expect("no request");
         for version in 1..10 {

@@ -30,7 +30,7 @@ impl Conductor {
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         let settings = self.check_action(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
-            self.record_output(store);
+            self.record_received_output(store);
         }
         self.record(ExternalInput::Act(action.clone()));
         match action {
@@ -40,19 +40,19 @@ impl Conductor {
                 self.close_round_if_complete();
             }
             Action::Start { store } => {
-                let due = self.draw_write_due();
+                let due = self.sample_write_completion_time();
                 self.start_store(store, due);
             }
             Action::Partition { groups } => self.network.set_partition(groups),
             Action::Heal => {
                 self.network.heal();
-                self.deliver_unclogged();
+                self.reschedule_link_messages();
             }
             Action::Set { .. } => {
                 let before = std::mem::replace(&mut self.settings, settings);
                 self.broadcast_options(&before);
             }
-            Action::Operator { request } => self.send_operator(request),
+            Action::Operator { request } => self.send_operator_request(request),
             Action::Block { ways } => self.network.set_blocked_links(ways),
             Action::Rule { store, name } => {
                 let due = ceil_ms(self.now);
@@ -64,8 +64,8 @@ impl Conductor {
                 id,
                 duplicate,
                 action,
-            } => self.handle_message((id, duplicate), action),
-            Action::Admin { store, request } => self.send_admin(store, request),
+            } => self.apply_message_action((id, duplicate), action),
+            Action::Admin { store, request } => self.send_admin_request(store, request),
             Action::Wipe { store, identity } => {
                 return Ok(ActionOutcome::StoreAssigned(
                     self.wipe_disk(store, identity),
@@ -129,8 +129,8 @@ impl Conductor {
             }
             Action::Heal | Action::Workload(None) => {}
             Action::Workload(Some(workload)) => check_workload(*workload)?,
-            Action::Operator { request } => self.check_operator(request)?,
-            Action::ForgetRoutes => self.check_scheduler()?,
+            Action::Operator { request } => self.check_operator_request(request)?,
+            Action::ForgetRoutes => self.check_scheduler_exists()?,
             Action::Block { ways } => {
                 for &(from, to) in ways {
                     self.require_slot(from)?;
@@ -142,8 +142,10 @@ impl Conductor {
                 id,
                 duplicate,
                 action,
-            } => self.check_message((*id, *duplicate), *action)?,
-            Action::Admin { store, request } => self.check_admin(*store, &request.command)?,
+            } => self.check_message_action((*id, *duplicate), *action)?,
+            Action::Admin { store, request } => {
+                self.check_admin_command(*store, &request.command)?
+            }
             Action::Submit { command, via } => {
                 check_command(command)?;
                 via.map_or(Ok(()), |store| self.require_slot(store).map(|_| ()))?;
@@ -191,7 +193,8 @@ impl Conductor {
         Ok(())
     }
 
-    /// Sends the new options to the stores or the scheduler, if they changed.
+    /// Sends the current options to each store, and to the scheduler, if its options differ from
+    /// those under the previous settings `before`.
     fn broadcast_options(&mut self, before: &Settings) {
         let current = self.settings;
         let for_stores = current.store_options() != before.store_options();
@@ -208,7 +211,7 @@ impl Conductor {
                 self.queue.push(due, Event::Options { store });
             }
         }
-        self.deliver_unclogged();
+        self.reschedule_link_messages();
     }
 
     /// The IDs of all stores, excluding the scheduler.
@@ -231,7 +234,7 @@ impl Conductor {
         Ok(settings)
     }
 
-    pub(super) fn check_scheduler(&self) -> Result<(), Misuse> {
+    pub(super) fn check_scheduler_exists(&self) -> Result<(), Misuse> {
         let scheduler = self.require_slot(StoreId::SCHEDULER);
         scheduler.map(drop).map_err(|_| Misuse::NoScheduler)
     }

@@ -15,11 +15,15 @@ use super::{Conductor, actions::check_length};
 use crate::queue::Event;
 
 impl Conductor {
-    pub(super) fn check_admin(&self, store: StoreId, command: &AdminCommand) -> Result<(), Misuse> {
+    pub(super) fn check_admin_command(
+        &self,
+        store: StoreId,
+        command: &AdminCommand,
+    ) -> Result<(), Misuse> {
         self.check_store(store)?;
-        self.check_membership_change(command.changes_members())?;
+        self.check_membership_change(command.is_membership_change())?;
         match command {
-            _ if command.supplies_new_ids() => Err(Misuse::NamesNewIds),
+            _ if command.has_new_ids() => Err(Misuse::NamesNewIds),
             AdminCommand::AddVoter { store } => self.check_store(*store),
             AdminCommand::ChangeVoters { voters } => {
                 voters
@@ -36,9 +40,9 @@ impl Conductor {
         }
     }
 
-    pub(super) fn check_operator(&self, request: &OperatorRequest) -> Result<(), Misuse> {
-        self.check_scheduler()?;
-        self.check_membership_change(request.changes_members())?;
+    pub(super) fn check_operator_request(&self, request: &OperatorRequest) -> Result<(), Misuse> {
+        self.check_scheduler_exists()?;
+        self.check_membership_change(request.is_membership_change())?;
         match request {
             OperatorRequest::Split { key: Some(key), .. } => check_length(key, MAX_KEY_BYTES),
             _ => Ok(()),
@@ -59,7 +63,7 @@ impl Conductor {
         Ok(())
     }
 
-    pub(super) fn send_admin(&mut self, store: StoreId, request: AdminRequest) {
+    pub(super) fn send_admin_request(&mut self, store: StoreId, request: AdminRequest) {
         let action = Action::Admin {
             store,
             request: request.clone(),
@@ -69,7 +73,7 @@ impl Conductor {
         self.push_with_client_latency(Event::Admin { id, store, request });
     }
 
-    pub(super) fn send_operator(&mut self, request: OperatorRequest) {
+    pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
         let action = Action::Operator {
             request: request.clone(),
         };
@@ -84,8 +88,9 @@ impl Conductor {
         });
     }
 
-    /// Fails a membership change whose peer ID request or response was lost.
-    pub(super) fn on_ids_lost(&mut self, change: &VoterChange, error: AdminError) {
+    /// Fails a membership change because the request for its new peer IDs, or the response, was
+    /// lost.
+    pub(super) fn on_peer_id_request_failed(&mut self, change: &VoterChange, error: AdminError) {
         self.on_admin_reply(AdminReply {
             request: change.request,
             state: AdminState::Failed(error),

@@ -1,4 +1,4 @@
-//! Builds the frames that the UI renders.
+//! Builds frames: the views of the cluster state that the UI renders.
 
 use types::{
     action::OperationId,
@@ -19,8 +19,8 @@ use crate::{
 };
 
 impl Conductor {
-    /// Returns the current cluster state and the facts since the previous frame. The driver fills
-    /// in the pace, which depends on real time.
+    /// Returns the current cluster state, with the facts reported since the previous frame. The
+    /// caller must fill in the `pace` field, because it depends on real time.
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
         let ids = self.slots.keys().copied();
@@ -45,7 +45,7 @@ impl Conductor {
             blocked: self.network.blocked_links(),
             links: self.network.link_overrides(),
             operations: self.newest_operations(),
-            logged: self.projection.newest_logged(),
+            logged: self.projection.logged_operations(),
             admin: self.admin.operations(self.now).collect(),
             load: self.meter.frame(self.now),
             facts,
@@ -55,12 +55,12 @@ impl Conductor {
                 broken: self.violation().map(Violation::summary),
                 ..Checks::default()
             },
-            arrived: self.projection.take_arrived(),
+            arrived: self.projection.take_arrived_messages(),
         }
     }
 
     /// Finds the UI client's operation that an unanswered request belongs to.
-    pub(crate) fn ui_operation(&self, request: RequestId) -> Option<OperationId> {
+    pub(crate) fn ui_operation_for_request(&self, request: RequestId) -> Option<OperationId> {
         let ui_client = self.clients.get(&request.client);
         let ui_client = ui_client.filter(|_| request.client == UI_CLIENT);
         ui_client?.unanswered.get(&request).copied()
@@ -75,7 +75,7 @@ impl Conductor {
     /// frame's capacity.
     #[must_use]
     pub fn is_frame_half_full(&self) -> bool {
-        self.projection.is_half_full()
+        self.projection.is_buffer_half_full()
     }
 
     /// Selects the region shown in frames. If `region` does not exist, frames show the first

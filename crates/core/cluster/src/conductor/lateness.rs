@@ -30,8 +30,8 @@ impl Conductor {
         self.close_round_if_complete();
     }
 
-    /// Accepts a late store's output and schedules it for the next whole millisecond. Returns
-    /// `false` if the store was not late.
+    /// Accepts the output of a store that [`Conductor::on_store_late`] marked as late, and
+    /// schedules it for the next whole millisecond. Returns `false` if no such output was expected.
     pub fn submit_late_output(&mut self, store: StoreId, output: Box<Output>) -> bool {
         let late = self.slots.get(&store).and_then(|slot| slot.late.as_ref());
         if late.is_none_or(|late| late.output_event.is_some()) {
@@ -159,7 +159,7 @@ impl Conductor {
     /// Reports that a store's process exited on its own, for example because it panicked.
     pub fn on_process_exit(&mut self, store: StoreId, stop: Stop) {
         if self.slots.get(&store).is_some_and(super::Slot::is_alive) {
-            self.record_output(store);
+            self.record_received_output(store);
             self.record(ExternalInput::Exited(store, stop.clone()));
             self.cancel_pending_output(store);
             self.on_stop(store, stop);
@@ -167,9 +167,9 @@ impl Conductor {
         }
     }
 
-    /// Records that the store has already responded in the open round. Call this before ending its
-    /// process.
-    pub(super) fn record_output(&mut self, store: StoreId) {
+    /// If the store has already responded in the open round, notes that in the recording and passes
+    /// the output to the invariant monitor. Call this before ending the store's process.
+    pub(super) fn record_received_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let pending = round.and_then(|round| round.pending.get(&store));
         let Some(pending) = pending else { return };

@@ -53,7 +53,8 @@ impl Conductor {
         }
     }
 
-    /// Ends a pause and returns the queued inputs. If the store is late, they stay queued.
+    /// Ends a pause and returns the inputs that were queued during it. If the store's last output
+    /// is still overdue, the inputs stay queued and none are returned.
     pub(super) fn end_pause(&mut self, store: StoreId) -> Vec<Delivered> {
         let slot = self.slot(store);
         let mut waiting = slot
@@ -84,20 +85,20 @@ impl Conductor {
         self.effects.push(HostEffect::Fill { store, full });
         let failed = self.slots[&store].write.filter(|write| write.fails);
         if let (Some(write), false) = (failed, full) {
-            let due = self.draw_write_due();
+            let due = self.sample_write_completion_time();
             let slot = self.slots.get_mut(&store).expect("unknown store");
             slot.write = None;
             slot.start_write(write.cycle, due, &mut self.queue);
         }
     }
 
-    pub(super) fn draw_write_due(&mut self) -> VirtualTime {
+    pub(super) fn sample_write_completion_time(&mut self) -> VirtualTime {
         let (min, max) = (self.settings.disk_ms_min, self.settings.disk_ms_max);
         after_ms(self.now, self.rng.between(min, max))
     }
 
-    /// Wipes a disk and restarts the store. The store keeps its clock and its side of a partition.
-    /// A full disk stays full.
+    /// Wipes a store's disk and restarts the store. Returns its ID, which is new if `identity` is
+    /// [`Identity::New`]. Injected faults persist: clock drift, a partition and a full disk.
     pub(super) fn wipe_disk(&mut self, store: StoreId, identity: Identity) -> StoreId {
         let replacement = match identity {
             Identity::Kept => store,
@@ -121,10 +122,10 @@ impl Conductor {
         };
         self.slots.insert(replacement, slot);
         self.network.rename_store(store, replacement);
-        self.deliver_unclogged();
+        self.reschedule_link_messages();
         self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
-        let due = self.draw_write_due();
+        let due = self.sample_write_completion_time();
         self.start_store(replacement, due);
         replacement
     }
@@ -148,7 +149,7 @@ impl Conductor {
         self.network.add_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });
-        let due = self.draw_write_due();
+        let due = self.sample_write_completion_time();
         self.start_store(store, due);
         store
     }
@@ -162,7 +163,7 @@ impl Conductor {
         self.slots.remove(&store);
         self.report_store_removal(store);
         self.network.remove_store(store);
-        self.deliver_unclogged();
+        self.reschedule_link_messages();
         self.projection.remove_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });

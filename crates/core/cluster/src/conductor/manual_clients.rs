@@ -40,8 +40,8 @@ pub(super) struct ClientLoss {
 }
 
 impl Conductor {
-    /// Drops `permille` thousandths of client requests and replies, like the unreliable network in
-    /// MIT 6.824. A hash of the request ID determines which are dropped.
+    /// Drops client requests and replies with a probability of `permille` / 1000, like the
+    /// unreliable network in MIT 6.824. A hash of the request ID determines which are dropped.
     pub fn set_client_loss(&mut self, permille: u64) {
         self.record(ExternalInput::Client(ClientInput::SetLoss(permille)));
         let lost = self.lost_client_messages();
@@ -122,7 +122,7 @@ impl Conductor {
         operation.expect("the client exists")
     }
 
-    /// Allows an operation to be sent to any store instead of only the one in `via`.
+    /// Allows the operation to be sent to any store, even if it was submitted for a specific one.
     pub fn allow_any_store(&mut self, client: ClientId, operation: OperationId) {
         let input = ClientInput::AllowAnyStore { client, operation };
         self.record(ExternalInput::Client(input));

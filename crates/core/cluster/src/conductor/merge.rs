@@ -17,7 +17,7 @@ use types::{
 
 use super::{Conductor, machines::wake_time};
 use crate::{
-    network::{Sent, draw_client_latency},
+    network::{Sent, sample_client_latency},
     queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
     slot::{ProcessState, Timer},
@@ -56,7 +56,7 @@ impl Conductor {
             let at = self.now;
             invariant_monitor.on_output(Moment { at, event }, store, &output);
         }
-        let crashes = is_alive && self.reaches_crash_moment(store, &output);
+        let crashes = is_alive && self.update_planned_crash(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
             self.send_message(message, OutputId { event, nth });
         }
@@ -74,10 +74,10 @@ impl Conductor {
         for fact in output.facts.drain(..) {
             self.admin.on_fact(store, &fact, self.now);
             if let FactBody::Proposed { request, at } = fact.body
-                && let Some(operation) = self.ui_operation(request)
+                && let Some(operation) = self.ui_operation_for_request(request)
             {
                 let region = fact.region;
-                self.projection.on_logged(LoggedOperation {
+                self.projection.on_operation_logged(LoggedOperation {
                     operation,
                     region,
                     at,
@@ -86,7 +86,7 @@ impl Conductor {
             self.projection.on_fact(store, &clock, self.now, fact);
         }
         if is_alive {
-            self.update_slot(store, event, &mut output);
+            self.apply_write_and_timer(store, event, &mut output);
         }
         if crashes && self.slots[&store].is_alive() {
             self.crash_as_planned(store);
@@ -94,8 +94,9 @@ impl Conductor {
         self.buffers.recycle_output(output);
     }
 
-    /// Starts an output's write and sets its timer, or ends the process if the store stopped.
-    fn update_slot(&mut self, store: StoreId, event: EventId, output: &mut Output) {
+    /// Starts the disk write and sets the timer that `output` requests. If the output reports that
+    /// the store stopped, ends the store's process instead.
+    fn apply_write_and_timer(&mut self, store: StoreId, event: EventId, output: &mut Output) {
         if let Some(stop) = output.stop.take() {
             self.on_stop(store, stop);
             return;
@@ -157,12 +158,12 @@ impl Conductor {
     }
 
     pub(super) fn push_with_client_latency(&mut self, event: Event) {
-        let latency = draw_client_latency(&self.settings, &mut self.rng);
+        let latency = sample_client_latency(&self.settings, &mut self.rng);
         self.queue.push(after_ms(self.now, latency), event);
     }
 
     fn start_write(&mut self, store: StoreId, write: &DiskWrite) {
-        let (cycle, due) = (write.cycle, self.draw_write_due());
+        let (cycle, due) = (write.cycle, self.sample_write_completion_time());
         self.counter.on_write(write, due.since(self.now));
         let slot = self.slots.get_mut(&store).expect("unknown store");
         slot.start_write(cycle, due, &mut self.queue);

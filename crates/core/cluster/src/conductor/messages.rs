@@ -43,12 +43,13 @@ impl Conductor {
                 self.network.hold_on_link(flight, self.now);
             }
         }
-        self.deliver_unclogged();
+        self.reschedule_link_messages();
     }
 
-    /// Delivers the messages of links that are no longer clogged. If a link with limited bandwidth
-    /// became faster, its queued messages arrive earlier.
-    pub(super) fn deliver_unclogged(&mut self) {
+    /// Updates delivery times after link settings change. Messages held on links that are no longer
+    /// clogged are scheduled for delivery. If a link's bandwidth increased, its queued messages
+    /// arrive earlier.
+    pub(super) fn reschedule_link_messages(&mut self) {
         for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
@@ -84,7 +85,7 @@ impl Conductor {
         self.network.find_held(key).or_else(in_flight)
     }
 
-    pub(super) fn check_message(
+    pub(super) fn check_message_action(
         &self,
         key: MessageKey,
         action: MessageAction,
@@ -110,8 +111,8 @@ impl Conductor {
         }
     }
 
-    /// Executes an action that [`Conductor::check_message`] has validated.
-    pub(super) fn handle_message(&mut self, key: MessageKey, action: MessageAction) {
+    /// Executes an action that [`Conductor::check_message_action`] has validated.
+    pub(super) fn apply_message_action(&mut self, key: MessageKey, action: MessageAction) {
         self.network.counts.by_hand += 1;
         if action == MessageAction::Double {
             if let Some(flight) = self.find_message(key) {

@@ -22,7 +22,8 @@ use crate::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct PlannedCrash {
     pub(crate) moment: CrashMoment,
-    /// The last entry of the append that is being watched. Cleared when that entry is committed.
+    /// The region and index of the last entry in the append that may trigger the crash. Cleared
+    /// when that entry is committed.
     uncommitted: Option<(RegionId, LogIndex)>,
     /// Whether the store crashes when its in-flight write becomes durable.
     is_writing: bool,
@@ -92,7 +93,7 @@ impl Conductor {
     }
 
     /// Updates the store's planned crash from this output. Returns whether the store crashes now.
-    pub(super) fn reaches_crash_moment(&mut self, store: StoreId, output: &Output) -> bool {
+    pub(super) fn update_planned_crash(&mut self, store: StoreId, output: &Output) -> bool {
         let slot = self.slot(store);
         if let Some(planned) = &mut slot.planned_crash {
             planned.observe(output);
@@ -101,7 +102,7 @@ impl Conductor {
     }
 
     /// Whether the write that has just become durable triggers the planned crash.
-    pub(super) fn write_reaches_crash_moment(&self, store: StoreId) -> bool {
+    pub(super) fn is_crash_due_after_write(&self, store: StoreId) -> bool {
         let planned = self.slots[&store].planned_crash;
         planned.is_some_and(|planned| planned.is_writing)
     }

@@ -1,5 +1,5 @@
-//! Runs rounds: dequeues all events due at one instant, delivers envelopes to the stores, and
-//! merges their outputs.
+//! Runs rounds. A round dequeues all events that are due at one instant, delivers the resulting
+//! inputs to the stores, and applies their outputs.
 
 use types::{
     action::CrashMoment,
@@ -16,7 +16,7 @@ use types::{
 
 use super::{Conductor, OpenRound, PendingOutput};
 use crate::{
-    network::draw_client_latency,
+    network::sample_client_latency,
     queue::{Event, Flight, Key, after_ms},
     recording::ExternalInput,
     round::{Delivery, Next, Round, StoreRequest},
@@ -39,7 +39,7 @@ impl Conductor {
         }
         match self.queue.first() {
             Some((key, _)) if key.due <= until => {
-                let last = self.queue.last_at(key.due).unwrap_or(key);
+                let last = self.queue.last_key_due_by(key.due).unwrap_or(key);
                 self.process_events(last)
             }
             first => {
@@ -100,8 +100,9 @@ impl Conductor {
             .collect()
     }
 
-    /// Processes the events up to `last`, which are all due at the same instant. The clock does not
-    /// advance if any of them needs a disk load or write that the host has not finished.
+    /// Processes the events up to `last`, which are all due at the same instant. If any of them
+    /// needs a disk load or write that the host has not finished, processes none and returns
+    /// [`Next::Held`].
     fn process_events(&mut self, last: Key) -> Next {
         let blockers = self.blockers_up_to(last);
         self.now = self.now.max(last.due);
@@ -129,7 +130,7 @@ impl Conductor {
 
     /// The disk loads and writes that the host must finish before the events up to `last` can run.
     fn blockers_up_to(&self, last: Key) -> Vec<PendingIo> {
-        let events = self.queue.up_to(last);
+        let events = self.queue.events_up_to(last);
         events.filter_map(|event| self.blocker_for(event)).collect()
     }
 
@@ -170,7 +171,7 @@ impl Conductor {
                     });
                     self.deliver_input(store, Input::Request(*request), pending_requests);
                 } else {
-                    let latency = draw_client_latency(&self.settings, &mut self.rng);
+                    let latency = sample_client_latency(&self.settings, &mut self.rng);
                     let request = request.id;
                     let refused = Event::Refused { store, request };
                     self.queue.push(after_ms(self.now, latency), refused);
@@ -193,7 +194,8 @@ impl Conductor {
             | Event::FromScheduler { .. }
             | Event::FindRoute { .. }
             | Event::Operator { .. } => self.handle_scheduler_event(event, pending_requests),
-            // A store that is down receives its injected bug when it restarts.
+            // Skip a store that is down. It receives the injected bug in its boot configuration
+            // when it restarts.
             Event::Rules { store } => {
                 if self.is_up(store) {
                     let rules = self.slots[&store].rules.clone();
@@ -223,7 +225,7 @@ impl Conductor {
         });
         self.slot(store).write = None;
         self.projection.on_durable(store, self.now);
-        if self.write_reaches_crash_moment(store) {
+        if self.is_crash_due_after_write(store) {
             pending_requests.remove(&store);
             self.crash_as_planned(store);
         } else {
@@ -258,7 +260,8 @@ impl Conductor {
                 let client = reply.id.client;
                 self.with_client(client, |client, ctx| client.on_route_reply(*reply, ctx));
             }
-            // Formatting the event here would add 10 KB to the web build.
+            // The panic message omits the event, because its `Debug` implementation would add 10 KB
+            // to the web build.
             _ => unreachable!("not a client event"),
         }
     }
@@ -268,7 +271,7 @@ impl Conductor {
         let scheduler = StoreId::SCHEDULER;
         match event {
             Event::ToScheduler { from, message } => {
-                if self.reaches_scheduler(from) {
+                if self.try_reach_scheduler(from) {
                     let message = *message;
                     self.deliver_input(
                         scheduler,
@@ -276,7 +279,7 @@ impl Conductor {
                         pending_requests,
                     );
                 } else if let ToScheduler::AskPeerIds(change) = &*message {
-                    self.on_ids_lost(change, AdminError::SchedulerUnavailable);
+                    self.on_peer_id_request_failed(change, AdminError::SchedulerUnavailable);
                 }
             }
             Event::FromScheduler { to, message } => {
@@ -293,16 +296,16 @@ impl Conductor {
                     AdminError::StoreDown(to)
                 };
                 if let FromScheduler::PeerIds { change, .. } = &*message {
-                    self.on_ids_lost(change, error);
+                    self.on_peer_id_request_failed(change, error);
                 }
             }
             Event::FindRoute { request } => {
-                if self.reaches_scheduler(scheduler) {
+                if self.try_reach_scheduler(scheduler) {
                     self.deliver_input(scheduler, Input::FindRoute(*request), pending_requests);
                 }
             }
             Event::Operator { id, request } => {
-                if self.reaches_scheduler(scheduler) {
+                if self.try_reach_scheduler(scheduler) {
                     if let Some(id) = id {
                         self.admin.mark_delivered(id, self.event);
                     }
@@ -316,9 +319,9 @@ impl Conductor {
         }
     }
 
-    /// Whether a message from `from` reaches the scheduler; counts it as lost otherwise. A
-    /// partition does not separate stores from the scheduler, as in TinyKV's tests.
-    fn reaches_scheduler(&mut self, from: StoreId) -> bool {
+    /// Returns whether a message from `from` can reach the scheduler, and counts the message as
+    /// lost if not. As in TinyKV's tests, a partition does not separate stores from the scheduler.
+    fn try_reach_scheduler(&mut self, from: StoreId) -> bool {
         let scheduler = StoreId::SCHEDULER;
         if self.network.is_blocked(from, scheduler) {
             self.counter.fault_counts.scheduler_unreached += 1;
@@ -369,7 +372,8 @@ impl Conductor {
         slot.is_some_and(|slot| slot.state == ProcessState::Up)
     }
 
-    /// Adds an input to the store's envelope, or queues it while the store is paused or late.
+    /// Adds an input to those that the store receives in this round. If the store is paused or its
+    /// last output is overdue, queues the input instead.
     fn deliver_input(
         &mut self,
         store: StoreId,
@@ -397,7 +401,8 @@ impl Conductor {
         }
     }
 
-    /// Merges a late store's output and delivers the inputs queued behind it.
+    /// Applies a store's overdue output, and then delivers the inputs that were queued in the
+    /// meantime.
     fn merge_late_output(
         &mut self,
         store: StoreId,

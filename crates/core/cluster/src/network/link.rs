@@ -24,13 +24,14 @@ use crate::{
     rng::Rng,
 };
 
-/// How long a reordered message is held back, in multiples of the maximum latency.
-const REORDER_FACTOR: (u64, u64) = (2, 5);
+/// The minimum and maximum extra delay of a reordered message, as multiples of the link's maximum
+/// latency.
+const REORDER_DELAY_FACTORS: (u64, u64) = (2, 5);
 /// The maximum queuing delay on a bandwidth-limited link, in milliseconds. Further messages are
 /// dropped, as in a buffer overflow.
 const MAX_BACKLOG_MS: u64 = 10_000;
 /// The maximum number of messages that a clogged link holds. Further messages are dropped.
-pub(super) const MAX_WAITING: usize = 1_024;
+pub(super) const MAX_HELD_MESSAGES: usize = 1_024;
 /// The size of a message without entries or a snapshot, in bytes.
 const MESSAGE_BYTES: u64 = 24;
 /// The per-packet overhead, in bytes.
@@ -42,15 +43,16 @@ const ENTRY_BYTES: u64 = 32;
 const HEARTBEAT_SHARE: u64 = 8;
 /// The number of heartbeats that each region may send per minimum election timeout, even if they
 /// exceed [`HEARTBEAT_SHARE`].
-const MIN_HEARTBEATS: u64 = 2;
+const MIN_HEARTBEATS_PER_TIMEOUT: u64 = 2;
 
-/// The latency at every fifth percentile, in thousandths of the latency range, interpolated
-/// linearly. For example, 90% of messages fall within the lowest 30% of the range.
+/// The long-tail latency distribution: the latency at every fifth percentile, in thousandths of the
+/// latency range. Values in between are interpolated linearly. For example, 90% of messages fall
+/// within the lowest 30% of the range.
 const LONG_TAIL_PERCENTILES: [u64; 21] = [
     0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
 ];
-/// The resolution of random latency draws.
-const DRAW_RANGE: u64 = 1_000_000;
+/// The exclusive upper bound of the random values from which long-tail latencies are computed.
+const SAMPLE_RANGE: u64 = 1_000_000;
 
 /// The lanes of a link. Messages keep their order only within a lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,7 +110,8 @@ struct Lane {
     free_at: VirtualTime,
 }
 
-/// The latest batch of heartbeats or heartbeat responses on a link, with one per region.
+/// The latest batch of heartbeats or heartbeat responses on a link. A batch has one message per
+/// region.
 #[derive(Debug, Clone, Default, Serialize)]
 struct HeartbeatRound {
     since: VirtualTime,
@@ -119,7 +122,7 @@ struct HeartbeatRound {
 }
 
 impl HeartbeatRound {
-    /// Whether a heartbeat may be sent now. Starts the next round if it is due.
+    /// Returns whether a heartbeat may be sent now. Starts the next batch if it is due.
     fn try_admit(&mut self, now: VirtualTime, settings: &Settings) -> bool {
         if now >= self.next {
             (self.since, self.duration_us) = (now, 0);
@@ -127,14 +130,14 @@ impl HeartbeatRound {
         now.since(self.since) < settings.tick_ms * settings.heartbeat_ticks * US_PER_MS
     }
 
-    /// Adds a heartbeat that takes `duration_us` microseconds to send. Postpones the next round if
+    /// Adds a heartbeat that takes `duration_us` microseconds to send. Postpones the next batch if
     /// heartbeats use too much bandwidth.
     fn add_heartbeat(&mut self, duration_us: u64, is_busy: bool, settings: &Settings) {
         self.duration_us += duration_us;
         let tick = settings.tick_ms * US_PER_MS;
         let mut pause = self.duration_us.max(tick * settings.heartbeat_ticks);
         if is_busy {
-            let longest = tick * settings.election_ticks / MIN_HEARTBEATS;
+            let longest = tick * settings.election_ticks / MIN_HEARTBEATS_PER_TIMEOUT;
             pause = pause.max(longest.min(HEARTBEAT_SHARE * self.duration_us));
         }
         self.next = self.since.plus(pause);
@@ -177,8 +180,9 @@ impl Link {
         self.ordinary.free_at > now || self.chunks.free_at > now
     }
 
-    /// Reserves bandwidth for a message and returns when its last byte is sent. Returns `None` if
-    /// the message is dropped: the backlog is too long, or heartbeats exceed their share.
+    /// Reserves bandwidth for a message and returns the time at which its last byte is sent.
+    /// Returns `None` if the message is dropped because the backlog is too long or because
+    /// heartbeats exceed their share of the bandwidth.
     pub(super) fn reserve_bandwidth(
         &mut self,
         message: &StoreMessage,
@@ -239,8 +243,9 @@ impl Link {
         message_size(&message.body) - shared
     }
 
-    /// The arrival time of a message: `due`, or later if it would overtake another in its lane.
-    pub(super) fn due_in_order(
+    /// Records and returns a message's arrival time. This is `due`, unless the message must be
+    /// delayed so that it does not overtake an earlier one in its lane.
+    pub(super) fn reserve_arrival_time(
         &mut self,
         lane: LaneKind,
         kind: MessageKind,
@@ -292,8 +297,8 @@ impl Link {
         released
     }
 
-    /// Whether the link is faster than when its queued messages were scheduled.
-    pub(super) fn is_faster(&self, plan: &LinkPlan, now: VirtualTime) -> bool {
+    /// Whether the link's bandwidth has increased since its queued messages were scheduled.
+    pub(super) fn has_bandwidth_increased(&self, plan: &LinkPlan, now: VirtualTime) -> bool {
         let is_raised = plan.bytes_per_ms == 0 || plan.bytes_per_ms > self.limit;
         let free_at = self.ordinary.free_at.max(self.chunks.free_at);
         self.limit > 0 && is_raised && free_at > now
@@ -347,35 +352,37 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
     PACKET_BYTES + MESSAGE_BYTES + content
 }
 
-/// Draws a random latency in milliseconds. Both distributions consume one random value.
-pub(super) fn draw_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rng) -> u64 {
+/// Returns a random latency in milliseconds. Either `shape` consumes exactly one random value, so
+/// changing the shape does not affect later random values.
+pub(super) fn sample_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rng) -> u64 {
     match shape {
         LatencyShape::Uniform => rng.between(min, max),
         LatencyShape::LongTail => {
-            let share = u128::from(long_tail(rng.below(DRAW_RANGE)));
+            let share = u128::from(long_tail_quantile(rng.below(SAMPLE_RANGE)));
             let range = u128::from(max - min + 1);
-            let offset = range * share / u128::from(DRAW_RANGE);
+            let offset = range * share / u128::from(SAMPLE_RANGE);
             min + u64::try_from(offset).expect("offset is within the range")
         }
     }
 }
 
 /// Maps a uniformly distributed value to a long-tailed distribution. The input and the result are
-/// both below [`DRAW_RANGE`].
-fn long_tail(draw: u64) -> u64 {
+/// both below [`SAMPLE_RANGE`].
+fn long_tail_quantile(draw: u64) -> u64 {
     let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
-    let (part, rest) = (draw / (DRAW_RANGE / parts), draw % (DRAW_RANGE / parts));
+    let (part, rest) = (draw / (SAMPLE_RANGE / parts), draw % (SAMPLE_RANGE / parts));
     let at = |part: u64| LONG_TAIL_PERCENTILES[usize::try_from(part).expect("index fits in usize")];
     let (below, above) = (at(part), at(part + 1));
-    below * (DRAW_RANGE / 1_000) + (above - below) * rest * parts / 1_000
+    below * (SAMPLE_RANGE / 1_000) + (above - below) * rest * parts / 1_000
 }
 
-/// Draws the latency of one copy of a message in milliseconds, and whether it is reordered.
-pub(super) fn draw_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
+/// Returns a random delay in milliseconds for one copy of a message, and whether that copy is
+/// reordered.
+pub(super) fn sample_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let longest = plan.latency_ms_max;
-    let latency = draw_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
+    let latency = sample_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
     let is_reordered = rng.chance(plan.reorder_permille);
-    let (min_factor, max_factor) = REORDER_FACTOR;
+    let (min_factor, max_factor) = REORDER_DELAY_FACTORS;
     let extra = rng.between(min_factor * longest, max_factor * longest);
     if is_reordered {
         (latency + extra, true)
@@ -391,7 +398,7 @@ mod tests {
     #[test]
     fn long_tail_matches_percentiles() {
         let mut rng = Rng::new(&5_u64);
-        let mut draw = || draw_latency(10, 1_009, LatencyShape::LongTail, &mut rng);
+        let mut draw = || sample_latency(10, 1_009, LatencyShape::LongTail, &mut rng);
         let mut drawn: Vec<u64> = (0..10_000).map(|_| draw()).collect();
         drawn.sort_unstable();
         let at = |permille: usize| drawn[permille * 10];
@@ -403,11 +410,11 @@ mod tests {
 
     #[test]
     fn long_tail_stays_in_range() {
-        assert_eq!(long_tail(0), 0);
-        assert!(long_tail(DRAW_RANGE - 1) < DRAW_RANGE);
+        assert_eq!(long_tail_quantile(0), 0);
+        assert!(long_tail_quantile(SAMPLE_RANGE - 1) < SAMPLE_RANGE);
         let mut rng = Rng::new(&5_u64);
         for _ in 0..100 {
-            assert_eq!(draw_latency(7, 7, LatencyShape::LongTail, &mut rng), 7);
+            assert_eq!(sample_latency(7, 7, LatencyShape::LongTail, &mut rng), 7);
         }
     }
 }

@@ -31,7 +31,7 @@ fn message(from: u64, to: u64) -> StoreMessage {
     }
 }
 
-fn id(nth: u32) -> OutputId {
+fn output_id(nth: u32) -> OutputId {
     OutputId {
         event: EventId { segment: 1, seq: 1 },
         nth,
@@ -39,11 +39,11 @@ fn id(nth: u32) -> OutputId {
 }
 
 /// Sends `count` messages from S1 to S2 at the same instant.
-fn send_many(settings: &Settings, count: u32) -> Vec<Sent> {
+fn send_messages(settings: &Settings, count: u32) -> Vec<Sent> {
     let (mut network, mut rng) = (Network::default(), Rng::new(&3_u64));
     let mut send = |nth| {
         let now = VirtualTime::new(1_234);
-        network.send(message(1, 2), id(nth), now, settings, &mut rng)
+        network.send(message(1, 2), output_id(nth), now, settings, &mut rng)
     };
     (0..count).map(&mut send).collect()
 }
@@ -57,8 +57,8 @@ fn arrival_times(sent: &[Sent]) -> Vec<VirtualTime> {
 }
 
 #[test]
-fn link_preserves_order() {
-    let due = arrival_times(&send_many(&Settings::default(), 100));
+fn link_delivers_messages_in_order() {
+    let due = arrival_times(&send_messages(&Settings::default(), 100));
     assert_eq!(due.len(), 100);
     assert!(due.is_sorted());
     assert!(due.iter().all(|due| (12_000..=27_000).contains(&due.get())));
@@ -70,7 +70,7 @@ fn reordered_message_is_overtaken() {
         reorder_permille: 300,
         ..Settings::default()
     };
-    assert!(!arrival_times(&send_many(&settings, 100)).is_sorted());
+    assert!(!arrival_times(&send_messages(&settings, 100)).is_sorted());
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn loss_and_duplication_match_configured_rates() {
         duplicate_permille: 500,
         ..Settings::default()
     };
-    let sent = send_many(&settings, 1_000);
+    let sent = send_messages(&settings, 1_000);
     let is_lost = |sent: &&Sent| matches!(sent, Sent::Lost(_, LossReason::Random));
     let is_doubled = |sent: &&Sent| matches!(sent, Sent::InFlight(_, Some(_)));
     let lost = sent.iter().filter(is_lost).count();
@@ -98,7 +98,7 @@ fn partition_drops_only_cross_group_messages() {
     let mut send = |network: &mut Network, from, to| {
         network.send(
             message(from, to),
-            id(0),
+            output_id(0),
             now,
             &Settings::default(),
             &mut rng,
@@ -123,7 +123,7 @@ fn blocking_link_affects_only_one_direction() {
     assert!(!network.is_cut(StoreId::new(1), StoreId::new(2)));
 }
 
-/// An append of one entry with `bytes` of data.
+/// Builds an append message with one entry that has `bytes` bytes of data.
 fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
     let mut append = message(from, to);
     let PeerMessage::Raft(inner) = &mut append.body else {
@@ -143,7 +143,8 @@ fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
     append
 }
 
-/// An append without entries. It is short, but keeps its order with other appends.
+/// Builds an append message without entries. Although it is short, it does not overtake other
+/// appends.
 fn empty_append() -> StoreMessage {
     let mut empty = append(1, 2, 0);
     let PeerMessage::Raft(inner) = &mut empty.body else {
@@ -204,10 +205,10 @@ impl Fixture {
         self.sent += 1;
         let (now, settings) = (VirtualTime::new(at_ms * 1_000), Settings::default());
         self.network
-            .send(message, id(self.sent), now, &settings, &mut self.rng)
+            .send(message, output_id(self.sent), now, &settings, &mut self.rng)
     }
 
-    fn due_ms(&mut self, message: StoreMessage, at_ms: u64) -> u64 {
+    fn send_and_get_arrival_ms(&mut self, message: StoreMessage, at_ms: u64) -> u64 {
         match self.send(message, at_ms) {
             Sent::InFlight(flight, _) => flight.frame.due.get() / 1_000,
             Sent::Waiting => panic!("message is held by a clogged link"),
@@ -226,7 +227,7 @@ impl Fixture {
 #[test]
 fn link_plan_overrides_only_its_link() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.latency_ms_min = 10));
-    assert_eq!(fixture.due_ms(message(1, 2), 0), 10);
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 0), 10);
     let mut lossy = Fixture::new(fixed_latency_plan(|plan| plan.loss_permille = 1_000));
     let lost = lossy.send(message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Random)));
@@ -254,8 +255,8 @@ fn link_override_is_counted_only_if_it_changes_outcome() {
         }
         for nth in 0..100 {
             let now = VirtualTime::ZERO;
-            network.send(message(1, 2), id(nth), now, &settings, &mut rng);
-            network.send(message(2, 1), id(nth), now, &settings, &mut rng);
+            network.send(message(1, 2), output_id(nth), now, &settings, &mut rng);
+            network.send(message(2, 1), output_id(nth), now, &settings, &mut rng);
         }
         network.counts.own_plan
     };
@@ -275,18 +276,18 @@ fn bandwidth_limit_spaces_messages_by_size() {
     // Each append has 64 bytes of message and packet overhead, 32 bytes of entry overhead and 104
     // bytes of data. Sending these 200 bytes takes 20 ms.
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
-    let due = [0, 0, 5, 100].map(|at| fixture.due_ms(append(1, 2, 104), at));
+    let due = [0, 0, 5, 100].map(|at| fixture.send_and_get_arrival_ms(append(1, 2, 104), at));
     // Queued messages share a packet, and so save its 40 bytes of overhead.
     assert_eq!(due, [30, 46, 62, 130]);
     assert_eq!(fixture.network.counts.queued, 4);
     assert_eq!(
-        fixture.due_ms(empty_append(), 100),
+        fixture.send_and_get_arrival_ms(empty_append(), 100),
         133,
         "an empty append should take 3 ms"
     );
     let mut free = Fixture::new(fixed_latency_plan(|_| {}));
     assert_eq!(
-        [0, 0].map(|at| free.due_ms(append(1, 2, 104), at)),
+        [0, 0].map(|at| free.send_and_get_arrival_ms(append(1, 2, 104), at)),
         [10, 10]
     );
 }
@@ -313,21 +314,24 @@ fn full_backlog_drops_messages() {
 fn heartbeat_overtakes_long_message() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes 1 ms, or less if it shares a packet.
-    assert_eq!(fixture.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
-    assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
-    assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(append(1, 2, 64_000 - 96), 0),
+        1_010
+    );
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 100), 111);
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 100), 111);
     // The two heartbeats delay the next append.
-    assert_eq!(fixture.due_ms(empty_append(), 100), 1_012);
-    assert_eq!(fixture.due_ms(message(1, 2), 1_100), 1_111);
+    assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 100), 1_012);
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 1_100), 1_111);
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
-    assert_eq!(fixture.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(fixture.due_ms(message(1, 2), 50), 61);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 110);
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 50), 61);
 }
 
 #[test]
 fn heartbeats_are_throttled_on_busy_link() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 5));
-    assert_eq!(fixture.due_ms(chunk(20_000), 0), 4_010);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(20_000), 0), 4_010);
     let mut arrived = vec![Vec::new(); 12];
     for at in (0..3_000).step_by(100) {
         for (region, arrived) in (1..).zip(&mut arrived) {
@@ -345,7 +349,7 @@ fn heartbeats_are_throttled_on_busy_link() {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
     }
-    let next = fixture.due_ms(chunk(64), 3_000);
+    let next = fixture.send_and_get_arrival_ms(chunk(64), 3_000);
     assert!((4_600..4_700).contains(&next), "{next}");
 }
 
@@ -378,7 +382,7 @@ fn bandwidth_increase_reschedules_queued_messages() {
         let due = flights.iter().map(|flight| flight.frame.due.get() / 1_000);
         assert_eq!(due.collect::<Vec<_>>(), expected);
         assert_eq!(fixture.network.faster_links(now, &settings), []);
-        let next = fixture.due_ms(append(1, 2, 104), 50);
+        let next = fixture.send_and_get_arrival_ms(append(1, 2, 104), 50);
         assert_eq!(next, if limit == 0 { 60 } else { 98 });
     }
 }
@@ -397,7 +401,7 @@ fn clogged_link_releases_messages_in_order() {
         [(1, 105), (2, 105), (3, 110)]
     );
     assert_eq!(fixture.network.held_messages().count(), 0);
-    assert_eq!(fixture.due_ms(message(1, 2), 106), 116);
+    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 106), 116);
 }
 
 #[test]
@@ -414,22 +418,22 @@ fn unclogged_link_respects_bandwidth_limit() {
         fixture.release_unclogged(200),
         [(1, 200), (2, 220), (3, 240)]
     );
-    assert_eq!(fixture.due_ms(append(1, 2, 104), 200), 266);
+    assert_eq!(fixture.send_and_get_arrival_ms(append(1, 2, 104), 200), 266);
 }
 
 #[test]
 fn clogged_link_drops_messages_over_limit() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
-    for _ in 0..MAX_WAITING {
+    for _ in 0..MAX_HELD_MESSAGES {
         assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
     }
     let lost = fixture.send(message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert_eq!(fixture.network.counts.clogged, MAX_WAITING as u64);
+    assert_eq!(fixture.network.counts.clogged, MAX_HELD_MESSAGES as u64);
 }
 
 #[test]
-fn renamed_store_keeps_links_and_releases_messages() {
+fn store_rename_keeps_link_settings_and_releases_held_messages() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
     fixture
@@ -444,7 +448,7 @@ fn renamed_store_keeps_links_and_releases_messages() {
 }
 
 #[test]
-fn latency_shape_does_not_affect_other_draws() {
+fn latency_shape_does_not_change_which_messages_are_lost() {
     let lost = |shape| {
         let mut fixture = Fixture::new(fixed_latency_plan(|plan| {
             plan.latency_ms_max = 500;
@@ -458,27 +462,27 @@ fn latency_shape_does_not_affect_other_draws() {
 }
 
 #[test]
-fn append_delays_chunks_it_overtakes() {
+fn append_overtakes_and_delays_snapshot_chunks() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms to send, and each empty append takes 1 ms.
-    assert_eq!(fixture.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(fixture.due_ms(chunk(6_400), 0), 210);
-    assert_eq!(fixture.due_ms(chunk(6_400), 0), 309);
-    assert_eq!(fixture.due_ms(empty_append(), 50), 61);
-    assert_eq!(fixture.due_ms(empty_append(), 60), 71);
-    assert_eq!(fixture.due_ms(empty_append(), 150), 161);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 110);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 210);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 309);
+    assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 50), 61);
+    assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 60), 71);
+    assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 150), 161);
     // The appends delay the next chunk by 3 ms.
-    assert_eq!(fixture.due_ms(chunk(6_400), 150), 412);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 150), 412);
 }
 
 #[test]
-fn lanes_are_ordered_independently() {
+fn snapshot_chunks_and_other_messages_are_ordered_separately() {
     let plan = fixed_latency_plan(|plan| (plan.latency_ms_min, plan.latency_ms_max) = (1, 200));
     let mut fixture = Fixture::new(plan);
     let (mut ordinary, mut chunks) = (Vec::new(), Vec::new());
     for _ in 0..20 {
-        chunks.push(fixture.due_ms(chunk(640), 0));
-        ordinary.push(fixture.due_ms(message(1, 2), 0));
+        chunks.push(fixture.send_and_get_arrival_ms(chunk(640), 0));
+        ordinary.push(fixture.send_and_get_arrival_ms(message(1, 2), 0));
     }
     assert!(ordinary.is_sorted() && chunks.is_sorted());
     assert!(

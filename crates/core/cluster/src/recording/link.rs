@@ -44,7 +44,8 @@ impl Recording {
         bytes
     }
 
-    /// Appends actions to the end of the run. They must be valid at that point.
+    /// Appends actions to the end of the recording. They must be valid in the final state of the
+    /// cluster.
     #[must_use]
     pub fn append_actions(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
@@ -65,8 +66,8 @@ impl Recording {
         Self::decode(&Self::unpack(bytes, MAX_CHUNK_BYTES)?)
     }
 
-    /// Decompresses a link into chunks of at most `limit` bytes in total. Bytes that are not a link
-    /// are returned unchanged.
+    /// Decompresses a recording in the share link format into chunks of at most `limit` bytes in
+    /// total. Input in any other format is returned unchanged.
     pub fn unpack(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, RecordingError> {
         let Some(packed) = bytes.strip_prefix(&MAGIC) else {
             return Ok(Cow::Borrowed(bytes));

@@ -33,7 +33,7 @@ pub struct Continued<N: Node> {
     pub conductor: Conductor,
     /// The stores and disks. Late outputs and pending loads are queued as reports.
     pub host: MemoryHost<N>,
-    /// The chunks of the segments before this one. The conductor has the rest of the recording.
+    /// The encoded chunks of all earlier segments. The conductor has the rest of the recording.
     pub earlier: Vec<u8>,
 }
 
@@ -47,11 +47,12 @@ impl<N: Node> Continuation<N> {
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
         let mut segment = recording.segments.pop().expect("empty recording");
         check_engine(&segment)?;
-        // Compare only the run hash: comparing each store's output removes it from the recorder.
+        // Verify only the final run hash. Comparing output hashes would drain the recorder, whose
+        // records the continued run needs.
         segment.truncate_output_hashes(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.enable_invariant_checks();
-        conductor.record_ui_client();
+        conductor.enable_ui_client_history();
         conductor.take_initial_effects();
         Ok(Self {
             earlier: recording,
@@ -88,7 +89,7 @@ impl<N: Node> Continuation<N> {
         (self.current.conductor.now(), self.segment.end.now)
     }
 
-    /// The time of the user's next action, except for reads and writes of keys.
+    /// The time of the next recorded user action, ignoring key-value operations.
     #[must_use]
     pub fn next_action_at(&self) -> Option<VirtualTime> {
         let next = self.segment.inputs[self.cursor.inputs..].iter();
@@ -99,7 +100,8 @@ impl<N: Node> Continuation<N> {
         next.next().map(|event| event.at.now)
     }
 
-    /// Returns the frame for the current instant, including everything since the previous frame.
+    /// Returns the UI state at the current time, including the facts and messages since the
+    /// previous call.
     pub fn frame(&mut self) -> Frame {
         self.current.conductor.frame()
     }

@@ -38,8 +38,8 @@ const MAX_KEYFRAMES: usize = 24;
 const KEYFRAME_INTERVAL_US: u64 = 500_000;
 /// The virtual time between keyframes while the seek target is far away, in microseconds.
 const FAR_KEYFRAME_INTERVAL_US: u64 = 5_000_000;
-/// The distance from the current position, in microseconds, at which the eviction policy tolerates
-/// twice as large a gap between keyframes.
+/// Controls how quickly keyframes become sparser away from the current position. At this distance,
+/// in microseconds, the gap between keyframes may be twice as large as at the current position.
 const NEAR_DISTANCE_US: u64 = 10_000_000;
 /// A keyframe's memory overhead excluding its disks, expressed as a number of disk rows.
 const KEYFRAME_OVERHEAD_ROWS: u64 = 500;
@@ -52,7 +52,8 @@ pub enum Goal {
     /// The end of the round that contains `event`.
     Event {
         event: EventId,
-        /// If set, the clock then advances to this instant, replaying user actions but no events.
+        /// If set, the clock advances to this time after the round. User actions up to that time
+        /// are replayed, but no further events.
         now: Option<VirtualTime>,
     },
     /// The previous round of events.
@@ -193,7 +194,7 @@ impl<N: Node> Playback<N> {
         (begin.unwrap_or_default(), end.unwrap_or_default())
     }
 
-    /// The user's actions, oldest first.
+    /// The recorded user actions, oldest first.
     #[must_use]
     pub fn actions(&self) -> Vec<TimelineItem> {
         let segments = self.recording.segments.iter();
@@ -215,7 +216,7 @@ impl<N: Node> Playback<N> {
         actions.collect()
     }
 
-    /// The last segment that has begun by `now`, or the first segment if none has.
+    /// The index of the last segment that starts at or before `now`, or 0 if there is none.
     fn segment_at(&self, now: VirtualTime) -> usize {
         let segments = self.recording.segments.iter();
         let begun = segments.take_while(|segment| segment.saved.now <= now);
@@ -285,7 +286,7 @@ impl<N: Node> Playback<N> {
         match earlier.max_by_key(|(cursor, _)| **cursor) {
             Some((cursor, keyframe)) => (*cursor, keyframe.clone()),
             None => {
-                let first = Keyframe::first(&self.recording.segments[segment]);
+                let first = Keyframe::at_segment_start(&self.recording.segments[segment]);
                 (Cursor::beginning(segment), first)
             }
         }
@@ -299,7 +300,8 @@ impl<N: Node> Playback<N> {
         let begin = replayer.conductor.now();
         let max_interval = FAR_KEYFRAME_INTERVAL_US
             .max(until.remaining_us(segment, &replayer) / MAX_KEYFRAMES as u64);
-        // The time of the last keyframe. The starting point may already have one.
+        // The time of the most recent keyframe, or `None` if the starting position does not have
+        // one yet.
         let mut last_keyframe_at = self.keyframes.contains_key(&cursor).then_some(begin);
         while !until.is_reached(&replayer.conductor) {
             let now = replayer.conductor.now();
@@ -317,12 +319,12 @@ impl<N: Node> Playback<N> {
                 replayer
                     .machines
                     .values_mut()
-                    .for_each(Machine::shrink_copies);
+                    .for_each(Machine::optimize_for_cloning);
                 let keyframe = Keyframe::capture(&replayer, segment);
                 insert_keyframe(&mut self.keyframes, cursor, keyframe);
                 last_keyframe_at = Some(now);
             }
-            if !replayer.replay_next(segment, &mut cursor, until.time())? {
+            if !replayer.replay_next(segment, &mut cursor, until.time_limit())? {
                 break;
             }
         }
@@ -340,7 +342,8 @@ impl<N: Node> Playback<N> {
         self.current.as_ref().map(|(_, keyframe)| keyframe)
     }
 
-    /// The hashes at the current position, which match those of the recorded run.
+    /// The run hash and state hashes at the current position. They equal the hashes that the
+    /// recorded run had at that point.
     #[must_use]
     pub fn hashes(&self) -> Option<SegmentEnd> {
         let Keyframe {
@@ -353,7 +356,7 @@ impl<N: Node> Playback<N> {
         }))
     }
 
-    /// The frame at the current position, showing `region` if it exists at that point.
+    /// The UI state at the current position, showing `region` if it exists at that point.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
         let (_, current) = self.current.as_mut()?;
         if let Some(region) = region {
@@ -379,7 +382,8 @@ impl<N: Node> Playback<N> {
         let current = self.cursor();
         // A reload restarts every store, so earlier segments contain no causes.
         let segment = &self.recording.segments[current.segment];
-        let mut replayer = Keyframe::<N>::first(segment).into_replayer(segment, &self.setup);
+        let mut replayer =
+            Keyframe::<N>::at_segment_start(segment).into_replayer(segment, &self.setup);
         let mut cursor = Cursor::beginning(current.segment);
         // Include the last round and its outputs.
         while cursor < current || replayer.conductor.is_round_open() {
@@ -390,7 +394,8 @@ impl<N: Node> Playback<N> {
             for fact in replayer.conductor.take_facts() {
                 match topic {
                     WhyTopic::Entry(..) | WhyTopic::Operation(_) => {
-                        let operation_of = |request| replayer.conductor.ui_operation(request);
+                        let operation_of =
+                            |request| replayer.conductor.ui_operation_for_request(request);
                         entries.on_fact(fact, operation_of);
                     }
                     _ => history.on_fact(fact),
@@ -481,8 +486,8 @@ fn insert_keyframe<N: Node>(
     keyframes.insert(cursor, keyframe);
     while keyframes.len() > MAX_KEYFRAMES {
         let costs: Vec<Cost> = keyframes.values().map(Keyframe::cost).collect();
-        let victim =
-            pick_eviction(&costs, current).and_then(|nth| keyframes.keys().nth(nth).copied());
+        let victim = pick_keyframe_to_evict(&costs, current)
+            .and_then(|nth| keyframes.keys().nth(nth).copied());
         let Some(victim) = victim else {
             return;
         };
@@ -501,9 +506,10 @@ struct Cost {
 /// Picks the keyframe to evict: the one whose removal leaves the smallest gap relative to its
 /// distance from `current`. The first and last keyframes are never evicted.
 ///
-/// Large keyframes are evicted sooner, because distant keyframes share no entries. This favors the
-/// small ones taken just after a compaction.
-fn pick_eviction(keyframes: &[Cost], current: u64) -> Option<usize> {
+/// Large keyframes are evicted sooner, because keyframes that are far apart share no log entries,
+/// so each takes its full size in memory. This tends to keep the small keyframes taken just after a
+/// log compaction.
+fn pick_keyframe_to_evict(keyframes: &[Cost], current: u64) -> Option<usize> {
     let victim = keyframes.windows(3).enumerate().min_by_key(|(_, window)| {
         let gap = u128::from(window[2].us.saturating_sub(window[0].us));
         let distance = u128::from(
@@ -548,7 +554,7 @@ impl Target {
         }
     }
 
-    const fn time(self) -> VirtualTime {
+    const fn time_limit(self) -> VirtualTime {
         match self {
             Self::Time(now) => now,
             Self::Event(..) | Self::End => MAX_INSTANT,
@@ -558,7 +564,7 @@ impl Target {
 
 impl<N: Node> Keyframe<N> {
     /// The beginning of a segment.
-    fn first(segment: &Segment) -> Self {
+    fn at_segment_start(segment: &Segment) -> Self {
         Self::new(initial_conductor(segment))
     }
 
@@ -657,8 +663,8 @@ impl<N: Node> Replayer<'_, N> {
         } else {
             let limit = next.map_or(segment.end.now, |next| next.at.now);
             match self.conductor.next(limit.min(until)) {
-                Next::Round(round) => self.dispatch(&round)?,
-                Next::Held(pending) => self.finish_writes(&pending)?,
+                Next::Round(round) => self.dispatch_round(&round)?,
+                Next::Held(pending) => self.complete_pending_writes(&pending)?,
                 Next::Idle { .. } if limit > until => return Ok(false),
                 Next::Idle { .. } => return Err(self.missed_position_error(segment.end.seq, false)),
             }
@@ -667,8 +673,8 @@ impl<N: Node> Replayer<'_, N> {
         Ok(true)
     }
 
-    /// Advances the clock to `now` without another event, and replays the user's actions up to
-    /// then.
+    /// Advances the clock to `now` and replays the user actions up to that time, without processing
+    /// any further events.
     fn advance_clock(
         &mut self,
         segment: &Segment,
@@ -692,7 +698,7 @@ impl<N: Node> Replayer<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cost, FAR_KEYFRAME_INTERVAL_US, MAX_KEYFRAMES, pick_eviction};
+    use super::{Cost, FAR_KEYFRAME_INTERVAL_US, MAX_KEYFRAMES, pick_keyframe_to_evict};
 
     /// Adds a keyframe time with the same eviction policy as [`super::insert_keyframe`].
     fn insert_keyframe(times: &mut Vec<u64>, now: u64) {
@@ -701,7 +707,7 @@ mod tests {
         }
         while times.len() > MAX_KEYFRAMES {
             let costs: Vec<Cost> = times.iter().map(|&us| Cost { us, rows: 0 }).collect();
-            times.remove(pick_eviction(&costs, now).expect("no keyframe to evict"));
+            times.remove(pick_keyframe_to_evict(&costs, now).expect("no keyframe to evict"));
         }
     }
 

@@ -77,7 +77,7 @@ impl Causes {
         if is_reason
             && fact
                 .fact
-                .scope_region()
+                .affected_region()
                 .is_none_or(|target| target == self.region)
         {
             self.happenings.push(TimelineItem::Fact(Box::new(fact)));
@@ -89,8 +89,8 @@ impl Causes {
             .push(TimelineItem::Act { at, event, action });
     }
 
-    /// Builds the causal chain as of `frame`, oldest first. If the question is about an event, that
-    /// event is the last link.
+    /// Builds the causal chain as of `frame`, oldest first. If the question is about an event, the
+    /// chain ends with that event.
     pub(super) fn into_chain(mut self, topic: WhyTopic, frame: &Frame) -> Vec<TimelineItem> {
         let find_store = |store| frame.stores.iter().find(|item| item.id == store);
         let mut links = Vec::new();
@@ -99,7 +99,7 @@ impl Causes {
                 let is_down =
                     find_store(store).is_some_and(|store| store.life == ProcessStatus::Crashed);
                 let planned = self.find_planned_crash(0, self.happenings.len(), store);
-                let (stop, planned) = (self.find_stop(store), planned.filter(|_| is_down));
+                let (stop, planned) = (self.find_stop_action(store), planned.filter(|_| is_down));
                 if let Some(crash) = planned.filter(|_| planned > stop) {
                     self.add_planned_crash(crash, store, &mut links);
                 } else if let Some(stop) = stop {
@@ -108,7 +108,7 @@ impl Causes {
                     self.explain_role(store, &mut links);
                 } else {
                     let is_member = frame.region.peer_on(store).is_some();
-                    self.explain_absence(store, is_member, &mut links);
+                    self.explain_missing_replica(store, is_member, &mut links);
                 }
             }
             WhyTopic::Vote(store) => {
@@ -183,7 +183,7 @@ impl Causes {
     }
 
     /// Finds the action that stopped or paused a store, if the store is still not running.
-    fn find_stop(&self, store: StoreId) -> Option<usize> {
+    fn find_stop_action(&self, store: StoreId) -> Option<usize> {
         let last = self.role_changes().rfind(|change| change.store == store);
         let from = last.map_or(0, |change| change.nth);
         let stops = |action: &Action| match action {
@@ -231,17 +231,17 @@ impl Causes {
         };
         links.push(now.nth);
         match now.role {
-            Role::Leader => self.add_votes(now, links),
+            Role::Leader => self.add_winning_votes(now, links),
             Role::Candidate | Role::PreCandidate => {
                 self.add_candidate_rejections(now, links);
                 self.add_campaign(now, links);
             }
-            Role::Follower => self.add_leader(now.term, links),
+            Role::Follower => self.add_leader_of_term(now.term, links),
         }
     }
 
     /// Explains a follower's role by adding the term's leader and its campaign.
-    fn add_leader(&self, term: Term, links: &mut Vec<usize>) {
+    fn add_leader_of_term(&self, term: Term, links: &mut Vec<usize>) {
         let leads = |change: &RoleChange| change.role == Role::Leader && change.term == term;
         if let Some(leader) = self.role_changes().rfind(leads) {
             links.push(leader.nth);
@@ -250,7 +250,7 @@ impl Causes {
     }
 
     /// Adds the votes that elected a leader and the cause of its campaign.
-    fn add_votes(&self, leader: RoleChange, links: &mut Vec<usize>) {
+    fn add_winning_votes(&self, leader: RoleChange, links: &mut Vec<usize>) {
         let begin = self.add_campaign(leader, links);
         for nth in (begin..leader.nth).rev() {
             let TimelineItem::Fact(fact) = &self.happenings[nth] else {
@@ -276,7 +276,8 @@ impl Causes {
         self.add_rejections(candidate.nth, candidate.term, None, links);
     }
 
-    /// Adds the last two vote rejections in a term, optionally only those from the store `by`.
+    /// Adds the last two vote rejections in `term` at or after index `from`. If `by` is set, only
+    /// rejections by that store count.
     fn add_rejections(&self, from: usize, term: Term, by: Option<StoreId>, links: &mut Vec<usize>) {
         let after = self.happenings.iter().enumerate().skip(from);
         let rejections = after.filter(|(_, happening)| match happening {
@@ -292,8 +293,8 @@ impl Causes {
         links.extend(rejections.map(|(nth, _)| nth).rev().take(2));
     }
 
-    /// Adds the campaign that led to a role, and the action or crash that made the previous leader
-    /// unreachable. Returns the index of the campaign.
+    /// Adds the campaign that led to the role change `now`, and the action or crash that made the
+    /// previous leader unreachable. Returns the index of the campaign.
     fn add_campaign(&self, now: RoleChange, links: &mut Vec<usize>) -> usize {
         let campaigns = |change: &RoleChange| {
             change.store == now.store
@@ -348,7 +349,7 @@ impl Causes {
                 .find(enters_term)
                 .map(|change| change.nth),
         );
-        self.add_leader(term, links);
+        self.add_leader_of_term(term, links);
         self.add_rejections(0, term, Some(store), links);
     }
 
@@ -391,7 +392,9 @@ impl Causes {
         let own = || last(&|change| change.store == fact.store);
         let leader = || last(&|change| change.role == Role::Leader);
         let reason = match &fact.fact.body {
-            FactBody::PeerRemoved { .. } => return self.explain_absence(fact.store, false, links),
+            FactBody::PeerRemoved { .. } => {
+                return self.explain_missing_replica(fact.store, false, links);
+            }
             FactBody::Raft(RaftFact::AppendRefused { reason, .. }) => match reason {
                 AppendRefusal::StaleTerm { .. } => own(),
                 AppendRefusal::Mismatch { .. } => leader(),
@@ -416,7 +419,7 @@ impl Causes {
                 }
             },
             _ => own().inspect(|now| match now.role {
-                Role::Leader => self.add_votes(*now, links),
+                Role::Leader => self.add_winning_votes(*now, links),
                 _ => _ = self.add_campaign(*now, links),
             }),
         };
@@ -426,7 +429,7 @@ impl Causes {
     /// Explains why a store has no replica of the region by adding the membership change and the
     /// user action that requested it. If the store is a member, the leader may be unable to reach
     /// it, so this also looks for a partition.
-    fn explain_absence(&self, store: StoreId, is_member: bool, links: &mut Vec<usize>) {
+    fn explain_missing_replica(&self, store: StoreId, is_member: bool, links: &mut Vec<usize>) {
         let end = self.happenings.len();
         let facts = self.happenings.iter().enumerate();
         let versions = facts.filter_map(|(nth, happening)| match happening {
@@ -444,7 +447,7 @@ impl Causes {
         let change = versions.next().map(|(nth, _)| nth);
         links.extend(change);
         let requests_change =
-            |action: &Action| changes_members(action, self.region, store, is_member);
+            |action: &Action| is_membership_change_for(action, self.region, store, is_member);
         links.extend(self.find_action(0, change.unwrap_or(end), requests_change));
         let is_removal = |happening: &TimelineItem| match happening {
             TimelineItem::Fact(fact) => {
@@ -458,13 +461,16 @@ impl Causes {
         }
     }
 
-    /// The action that partitioned a store from others, if the network was not healed since.
+    /// Finds the last action that partitioned the network or blocked one of the store's links,
+    /// unless the network has been healed since.
     fn find_partition(&self, store: StoreId) -> Option<usize> {
         let end = self.happenings.len();
         let heal = self.find_action(0, end, |action| matches!(action, Action::Heal));
         let opened = |way: (StoreId, StoreId)| {
             self.find_action(0, end, |action| match action {
-                Action::Link { from, to, plan } => (*from, *to) == way && !is_closed(plan.as_ref()),
+                Action::Link { from, to, plan } => {
+                    (*from, *to) == way && !is_link_closed(plan.as_ref())
+                }
                 _ => false,
             })
         };
@@ -474,7 +480,7 @@ impl Causes {
                 Action::Block { ways } => ways.iter().any(|way| way.0 == store || way.1 == store),
                 Action::Link { from, to, plan } => {
                     (*from == store || *to == store)
-                        && is_closed(plan.as_ref())
+                        && is_link_closed(plan.as_ref())
                         && Some(*nth) > opened((*from, *to))
                 }
                 _ => false,
@@ -486,8 +492,8 @@ impl Causes {
     }
 }
 
-/// Whether `happening` is a fact of `store` that can be explained. The fact must be caused by
-/// `event`, or have waited for it.
+/// Whether `happening` is a fact that `store` reported and that supports a *Why?* question. The
+/// fact must have been caused by `event` or delayed until `event`.
 fn is_explainable_fact(happening: &TimelineItem, store: StoreId, event: EventId) -> bool {
     let TimelineItem::Fact(fact) = happening else {
         return false;
@@ -498,7 +504,12 @@ fn is_explainable_fact(happening: &TimelineItem, store: StoreId, event: EventId)
 
 /// Whether the action adds or removes a replica on the store. `has_peer` indicates whether the
 /// store currently has one.
-fn changes_members(action: &Action, region: RegionId, store: StoreId, has_peer: bool) -> bool {
+fn is_membership_change_for(
+    action: &Action,
+    region: RegionId,
+    store: StoreId,
+    has_peer: bool,
+) -> bool {
     match action {
         Action::Operator { request } => match request {
             OperatorRequest::AddPeer {
@@ -527,15 +538,15 @@ fn changes_members(action: &Action, region: RegionId, store: StoreId, has_peer: 
     }
 }
 
-/// Whether a link's own settings prevent it from delivering anything.
-fn is_closed(plan: Option<&LinkPlan>) -> bool {
+/// Whether `plan` overrides a network link's settings so that the link delivers no messages.
+fn is_link_closed(plan: Option<&LinkPlan>) -> bool {
     plan.is_some_and(LinkPlan::is_closed)
 }
 
 /// Whether the action may have prevented the store's messages from being delivered.
 fn may_isolate(action: &Action, store: StoreId) -> bool {
     match action {
-        Action::Link { from, plan, .. } => *from == store && is_closed(plan.as_ref()),
+        Action::Link { from, plan, .. } => *from == store && is_link_closed(plan.as_ref()),
         Action::Partition { groups } => groups.len() > 1,
         Action::Block { ways } => ways.iter().any(|(from, _)| *from == store),
         _ => action.stalled_store() == Some(store),

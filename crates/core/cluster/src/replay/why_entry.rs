@@ -24,7 +24,7 @@ pub(super) struct EntryHistory {
     /// The leader that appended the entry.
     proposer: Option<StoreId>,
     links: Vec<TimelineItem>,
-    /// The stores for which `links` already has a commit of the entry.
+    /// The stores whose commit of the entry is already recorded in `links`.
     committed: SortedSet<StoreId>,
     /// The most recent election win, which explains the new leader's no-op entry.
     election_win: Option<Box<FactFrame>>,
@@ -32,13 +32,16 @@ pub(super) struct EntryHistory {
 }
 
 impl EntryHistory {
-    /// Creates an empty history for a question asked at `frame`.
+    /// Creates an empty history for `topic`. `frame` is the cluster state at the time of the
+    /// question.
     pub(super) fn new(region: RegionId, topic: WhyTopic, frame: &Frame) -> Self {
         let entry = match topic {
             WhyTopic::Entry(target, index) => {
                 let store = frame.stores.iter().find(|store| store.id == target);
                 let mut entries = store.iter().flat_map(|store| &store.entries);
-                entries.find(|entry| entry.index == index).map(position)
+                entries
+                    .find(|entry| entry.index == index)
+                    .map(entry_position)
             }
             _ => None,
         };
@@ -74,7 +77,7 @@ impl EntryHistory {
         let store = fact.store;
         let is_link = match &fact.fact.body {
             FactBody::Proposed { request, at } => {
-                let is_match = self.is_proposal(*request, *at, operation_of);
+                let is_match = self.track_proposal(*request, *at, operation_of);
                 if is_match {
                     self.proposer = Some(store);
                 }
@@ -87,7 +90,7 @@ impl EntryHistory {
                 return;
             }
             FactBody::Raft(RaftFact::Appended { entries, .. }) => {
-                let is_match = |entry: &&EntryBrief| Some(position(entry)) == self.entry;
+                let is_match = |entry: &&EntryBrief| Some(entry_position(entry)) == self.entry;
                 let entry = entries.iter().find(is_match);
                 let election_win = self.election_win.take_if(|election_win| {
                     election_win.store == store
@@ -120,7 +123,9 @@ impl EntryHistory {
         }
     }
 
-    fn is_proposal(
+    /// Returns `true` if the proposal of `request` at position `at` is the subject of the question.
+    /// For a question about an operation, also starts tracking the entry at that position.
+    fn track_proposal(
         &mut self,
         request: RequestId,
         at: LogPosition,
@@ -153,7 +158,8 @@ impl EntryHistory {
             links.extend(self.submissions.iter().find(is_match).cloned());
         }
         if !self.entry.is_some_and(|entry| is_committed(frame, entry)) {
-            // Drop the commit facts, because they refer to a different entry at the same index.
+            // The entry is not committed, so any commit facts refer to a different entry at the
+            // same index.
             self.links.retain(|link| !is_commit(link));
         }
         let capacity = MAX_CHAIN_LENGTH - links.len();
@@ -163,7 +169,7 @@ impl EntryHistory {
     }
 }
 
-const fn position(entry: &EntryBrief) -> LogPosition {
+const fn entry_position(entry: &EntryBrief) -> LogPosition {
     LogPosition {
         index: entry.index,
         term: entry.term,
@@ -182,7 +188,10 @@ fn is_commit(link: &TimelineItem) -> bool {
 /// Whether any store has committed this entry.
 fn is_committed(frame: &Frame, entry: LogPosition) -> bool {
     frame.stores.iter().any(|store| {
-        let has_entry = store.entries.iter().any(|item| position(item) == entry);
+        let has_entry = store
+            .entries
+            .iter()
+            .any(|item| entry_position(item) == entry);
         store.commit >= entry.index && (has_entry || store.truncated.index >= entry.index)
     })
 }

@@ -17,7 +17,7 @@ impl EventLog {
         Self(is_enabled.then(Vec::new))
     }
 
-    /// The events since the last call.
+    /// Takes the events collected since the last call.
     pub(super) fn take(&mut self) -> Vec<Observed> {
         self.0.as_mut().map(std::mem::take).unwrap_or_default()
     }
@@ -39,7 +39,7 @@ impl EventLog {
         }
     }
 
-    /// Adds the events of a write that became durable.
+    /// Records the host events for a write that became durable.
     pub(super) fn on_write(&mut self, moment: Moment, store: StoreId, write: &DiskWrite) {
         if self.0.is_some() {
             for change in disk_changes(write) {

@@ -81,12 +81,14 @@ pub struct HostCounts {
     /// Crashes that lost an in-flight write.
     pub open_writes_lost: u64,
     pub late_outputs: u64,
-    /// Late writes of entries, a vote or a snapshot.
+    /// Delayed disk writes that contain entries, a vote or a snapshot.
     pub late_disks: u64,
     pub late_loads: u64,
-    /// Random or [`CrashPoint`] crashes while the round was waiting for the store's output.
+    /// Crashes injected at random or at a [`CrashPoint`] while the round was waiting for the
+    /// store's output.
     pub crashes_unanswered: u64,
-    /// Random or crash point crashes while the round was not waiting for the store's output.
+    /// Crashes injected at random or at a [`CrashPoint`] while the round was not waiting for the
+    /// store's output.
     pub crashes_answered: u64,
     /// Crashes that lost a write of log entries.
     pub entries_lost: u64,
@@ -134,7 +136,7 @@ enum LateKind {
     Start,
 }
 
-/// The maximum delay of a late event, in host steps.
+/// The maximum delay of a late event, measured in [`SimulatedHost::steps`].
 const MAX_LATE_STEPS: u64 = 40;
 
 /// Whether the round notifies the store that a write is durable.
@@ -177,8 +179,8 @@ pub(super) struct SimulatedHost<N: Node> {
     setup: N::Setup,
     rng: Rng,
     machines: SortedMap<StoreId, Machine<N>>,
-    /// Starting stores whose disks are not loaded yet, and whether the conductor needs the full
-    /// image.
+    /// The starting stores whose disks are not loaded yet. The value is `true` if the conductor
+    /// needs the full disk image.
     loading: SortedMap<StoreId, bool>,
     late: Vec<LateEvent>,
     /// Stores that do not respond until [`SimulatedHost::set_stuck`] clears the flag.
@@ -191,7 +193,7 @@ pub(super) struct SimulatedHost<N: Node> {
     unwritable: SortedSet<StoreId>,
     /// Stores whose newest durable write contains entries, a vote or a snapshot.
     wrote_raft_state: SortedSet<StoreId>,
-    /// Counts the calls of [`SimulatedHost::deliver_late`].
+    /// Counts the calls of [`SimulatedHost::deliver_late_events`].
     steps: u64,
     #[serde(skip)]
     event_log: EventLog,
@@ -200,7 +202,8 @@ pub(super) struct SimulatedHost<N: Node> {
     /// Stores whose last reported role is leader.
     #[serde(skip)]
     leading: SortedSet<StoreId>,
-    /// The cause of the crash in progress. It only selects the counter in `counts`.
+    /// The cause of the crash in progress. Used only to decide which counter in `counts` to
+    /// increment.
     #[serde(skip)]
     crash_cause: CrashCause,
 }
@@ -269,13 +272,13 @@ impl<N: Node> SimulatedHost<N> {
 
     /// Runs the next round due at or before `until`. Returns `false` if there is none.
     pub(super) fn advance(&mut self, conductor: &mut Conductor, until: VirtualTime) -> bool {
-        self.deliver_late(conductor, false);
+        self.deliver_late_events(conductor, false);
         match conductor.next(until) {
             Next::Round(round) => self.run_round(conductor, round),
-            Next::Held(pending) => self.resolve_pending(conductor, &pending),
-            // Late events are scheduled in steps rather than time. An idle cluster takes no steps,
-            // so deliver them now.
-            Next::Idle { .. } if !self.deliver_late(conductor, true) => return false,
+            Next::Held(pending) => self.resolve_pending_io(conductor, &pending),
+            // Delays are measured in host steps rather than virtual time. An idle cluster takes no
+            // steps, so deliver all delayed events now.
+            Next::Idle { .. } if !self.deliver_late_events(conductor, true) => return false,
             Next::Idle { .. } => {}
         }
         self.execute_effects(conductor);
@@ -291,7 +294,7 @@ impl<N: Node> SimulatedHost<N> {
                     self.execute_effects(conductor);
                     return;
                 }
-                Next::Held(pending) => self.resolve_pending(conductor, &pending),
+                Next::Held(pending) => self.resolve_pending_io(conductor, &pending),
                 Next::Idle { .. } => return,
             }
             self.execute_effects(conductor);
@@ -408,7 +411,7 @@ impl<N: Node> SimulatedHost<N> {
         let mut late = Vec::new();
         // An event in this round may have stopped a store.
         self.execute_effects(conductor);
-        let random_crash = self.draw_crash(&round);
+        let random_crash = self.pick_random_crash(&round);
         for delivery in &round.deliveries {
             let store = delivery.store;
             let output = self.call_store(conductor, delivery);
@@ -421,7 +424,7 @@ impl<N: Node> SimulatedHost<N> {
                 self.crash_store(conductor, store, CrashCause::Random);
                 continue;
             }
-            let crashes = self.reaches_crash_point(&round, store, &output);
+            let crashes = self.trigger_crash_point_on_output(&round, store, &output);
             conductor.submit_output(store, output);
             if crashes {
                 self.crash_store(conductor, store, CrashCause::CrashPoint);
@@ -444,8 +447,14 @@ impl<N: Node> SimulatedHost<N> {
         conductor.recycle_round(round);
     }
 
-    /// Whether this output triggers the store's crash point.
-    fn reaches_crash_point(&mut self, round: &Round, store: StoreId, output: &Output) -> bool {
+    /// Returns `true` if `output` triggers the store's crash point. In that case, also clears the
+    /// crash point and counts the crash.
+    fn trigger_crash_point_on_output(
+        &mut self,
+        round: &Round,
+        store: StoreId,
+        output: &Output,
+    ) -> bool {
         let write = output.write.as_deref();
         let is_reached = match self.crash_points.get(&store) {
             Some(CrashPoint::BeforeWrite) => write.is_some_and(has_raft_state),
@@ -471,8 +480,9 @@ impl<N: Node> SimulatedHost<N> {
         is_reached
     }
 
-    /// Whether completing the in-flight write triggers the store's crash point.
-    fn write_reaches_crash_point(&mut self, store: StoreId) -> bool {
+    /// Returns `true` if completing the in-flight write triggers the store's crash point. In that
+    /// case, also clears the crash point and counts the crash.
+    fn trigger_crash_point_on_write(&mut self, store: StoreId) -> bool {
         let open = self.machines.get(&store).and_then(Machine::next_write);
         let counts = &mut self.counts;
         let count = match (self.crash_points.get(&store), open) {
@@ -489,8 +499,9 @@ impl<N: Node> SimulatedHost<N> {
         true
     }
 
-    /// Randomly picks a store to crash during this round, if any, and whether it responds first.
-    fn draw_crash(&mut self, round: &Round) -> Option<(StoreId, bool)> {
+    /// Randomly picks a store to crash during this round, if any. The flag is `true` if the store
+    /// submits its output before it crashes.
+    fn pick_random_crash(&mut self, round: &Round) -> Option<(StoreId, bool)> {
         let permille = self.config.crashes_permille;
         let mut chosen = None;
         for delivery in &round.deliveries {
@@ -520,7 +531,10 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call_store(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let (buffer, crashes_at_vote) = (conductor.take_buffer(), conductor.crashes_at_vote(store));
+        let (buffer, crashes_at_vote) = (
+            conductor.take_output_buffer(),
+            conductor.crashes_at_vote(store),
+        );
         let (log, moment) = (&mut self.event_log, conductor.moment());
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
@@ -534,9 +548,9 @@ impl<N: Node> SimulatedHost<N> {
         }
         let machine = self.machines.get_mut(&store).expect("unknown store");
         let output = if self.config.catch_panics {
-            machine.call_catching_panic(&delivery.request, &self.setup, buffer)
+            machine.handle_catching_panic(&delivery.request, &self.setup, buffer)
         } else {
-            machine.call(&delivery.request, &self.setup, buffer)
+            machine.handle_and_queue_write(&delivery.request, &self.setup, buffer)
         };
         if let Some(write) = &output.write
             && self.full.contains(&store)
@@ -575,7 +589,7 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     /// Completes or delays each write, load and output that the clock is waiting for.
-    fn resolve_pending(&mut self, conductor: &mut Conductor, pending: &[PendingIo]) {
+    fn resolve_pending_io(&mut self, conductor: &mut Conductor, pending: &[PendingIo]) {
         for pending in pending {
             match *pending {
                 PendingIo::Disk { store, cycle } => {
@@ -602,14 +616,14 @@ impl<N: Node> SimulatedHost<N> {
                         !self.late.is_empty(),
                         "round is waiting, but no output is delayed"
                     );
-                    self.deliver_late(conductor, true);
+                    self.deliver_late_events(conductor, true);
                 }
             }
         }
     }
 
     fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
-        let crashes = self.write_reaches_crash_point(store);
+        let crashes = self.trigger_crash_point_on_write(store);
         let (log, moment) = (&mut self.event_log, conductor.moment());
         let machine = self.machines.get_mut(&store).expect("unknown store");
         if machine.next_write().is_some_and(has_raft_state) {
@@ -648,7 +662,7 @@ impl<N: Node> SimulatedHost<N> {
 
     /// Delivers the late events that are due, or all of them if `all` is set. Returns whether there
     /// were any. A stuck store's output is still withheld.
-    fn deliver_late(&mut self, conductor: &mut Conductor, all: bool) -> bool {
+    fn deliver_late_events(&mut self, conductor: &mut Conductor, all: bool) -> bool {
         self.steps += 1;
         let step = self.steps;
         let stuck = &self.stuck;

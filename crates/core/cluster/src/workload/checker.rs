@@ -18,7 +18,7 @@ use types::{
 use super::{HistoryEvent, convert};
 
 /// The number of completed operations retained for display in a verdict.
-const COMPLETED_RETAINED: usize = 1_024;
+const MAX_RETAINED_OPERATIONS: usize = 1_024;
 
 /// An incremental linearizability checker. Scans are ignored, because the checker handles each key
 /// separately.
@@ -30,13 +30,13 @@ pub struct HistoryChecker {
     /// The most recently completed operations, in completion order, each with its
     /// [`OpenOperation::numbers`].
     completed: VecDeque<(Range<u64>, HistoryOp)>,
-    /// The next unused operation number in the checker.
+    /// The next unused operation ID in the linearizability checker.
     next: u64,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct OpenOperation {
-    /// The operation's numbers in the checker, one per key.
+    /// The IDs of this operation in the linearizability checker, one for each key that it accesses.
     numbers: Range<u64>,
     placed: HistoryOp,
     is_abandoned: bool,
@@ -83,7 +83,7 @@ impl HistoryChecker {
         if self.next == first {
             return;
         }
-        self.evict_old(client, operation);
+        self.evict_abandoned_operations(client, operation);
         let placed = HistoryOp {
             client,
             operation,
@@ -98,9 +98,10 @@ impl HistoryChecker {
         self.open.insert((client, operation), open);
     }
 
-    /// Drops timed-out operations that are so much older than `newest` that the client no longer
-    /// tracks them and ignores their replies. They stay open in the checker.
-    fn evict_old(&mut self, client: ClientId, newest: OperationId) {
+    /// Drops timed-out operations that are far older than `newest`. The client no longer tracks
+    /// them, so no reply will be reported. The linearizability checker still treats them as
+    /// pending.
+    fn evict_abandoned_operations(&mut self, client: ClientId, newest: OperationId) {
         let shown = MAX_FRAME_OPERATIONS as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));
         let old = (client, OperationId::ZERO)..=(client, oldest);
@@ -139,7 +140,7 @@ impl HistoryChecker {
         }
         placed.result = Some(result.clone());
         self.completed.push_back((numbers, placed));
-        if self.completed.len() > COMPLETED_RETAINED {
+        if self.completed.len() > MAX_RETAINED_OPERATIONS {
             self.completed.pop_front();
         }
     }

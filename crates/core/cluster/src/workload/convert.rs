@@ -210,7 +210,7 @@ fn change_action(change: &Change) -> KeyAction {
     (encode_key(change.cf, &change.key), action)
 }
 
-/// Converts a single-key command.
+/// Converts a single-key command and its result into the checker's action.
 fn single_key_action(
     command: &Command,
     response: Option<&CommandResult>,
@@ -265,8 +265,9 @@ struct CheckerClients {
 }
 
 impl CheckerClients {
-    /// Returns a client that was free before `invoked`. If it became free at exactly this time, the
-    /// order of the two events is unknown, so it counts as busy.
+    /// Assigns an operation to a checker client that was idle before `invoked`, and returns that
+    /// client. A client that became idle exactly at `invoked` counts as busy, because the order of
+    /// the two events is unknown.
     fn assign(&mut self, client: ClientId, invoked: u64, returned: Option<u64>) -> u64 {
         let clients = self.by_client.entry(client).or_default();
         // An operation with an unknown result is open until the end.

@@ -18,7 +18,7 @@ use crate::rng::Rng;
 /// The maximum number of open operations per client in the user's workload. Higher concurrency
 /// would keep the linearizability checker from reaching a verdict.
 const MAX_OPEN_OPERATIONS: u32 = 3;
-/// The maximum scan limit, in pairs.
+/// The maximum number of key-value pairs that a generated scan requests.
 const MAX_SCAN_PAIRS: u64 = 8;
 /// The maximum number of changes in a batch.
 const MAX_BATCH_CHANGES: u64 = 4;
@@ -27,7 +27,7 @@ const MAX_CACHED_KEYS: usize = 64;
 /// The maximum size of a cached value, in bytes.
 const MAX_CACHED_VALUE_BYTES: usize = 1_024;
 /// The weight of the first key under Zipf's law. The n-th key has this weight divided by n.
-const ZIPF_WEIGHT: u64 = 1_000_000;
+const ZIPF_FIRST_KEY_WEIGHT: u64 = 1_000_000;
 
 /// The key distribution, shared by all clients of a workload.
 #[derive(Debug, Clone)]
@@ -45,7 +45,7 @@ impl KeyTable {
             KeyChoice::Uniform => Self::Uniform(keys),
             KeyChoice::Zipf => {
                 let weights = (1..=keys).scan(0, |sum, nth| {
-                    *sum += ZIPF_WEIGHT / nth;
+                    *sum += ZIPF_FIRST_KEY_WEIGHT / nth;
                     Some(*sum)
                 });
                 Self::Weights(weights.collect())
@@ -53,7 +53,7 @@ impl KeyTable {
         }
     }
 
-    fn draw(&self, rng: &mut Rng) -> u64 {
+    fn sample(&self, rng: &mut Rng) -> u64 {
         match self {
             Self::Uniform(keys) => rng.below(*keys),
             Self::Weights(sums) => {
@@ -132,29 +132,30 @@ impl OperationGenerator {
         self.plan.until = Some(VirtualTime::ZERO);
     }
 
-    /// Draws the delay before the next operation, in milliseconds.
-    pub(crate) fn draw_think_time(&mut self) -> u64 {
+    /// Picks a random delay before the next operation, in milliseconds.
+    pub(crate) fn next_think_time_ms(&mut self) -> u64 {
         self.rng.between(1, u64::from(self.plan.think_ms_max))
     }
 
-    /// Whether the client has stopped starting operations.
+    /// Whether the workload has ended for this client, so that it starts no new operations.
     pub(crate) fn is_done(&self, now: VirtualTime) -> bool {
         self.plan.until.is_some_and(|until| now >= until)
     }
 
     /// The maximum number of open operations, or `None` for a closed-loop client.
-    pub(crate) const fn max_open(&self) -> Option<u32> {
+    pub(crate) const fn max_open_operations(&self) -> Option<u32> {
         match self.plan.client_loop {
             ClientLoop::Closed => None,
             ClientLoop::Open { open_max } => Some(open_max),
         }
     }
 
-    /// Draws the next command. Written values include the client and event IDs, so they are unique.
-    pub(crate) fn draw_command(&mut self, client: ClientId, event: EventId) -> Command {
-        let key = self.draw_key();
+    /// Generates a random command. Written values include the client and event IDs, so they are
+    /// unique.
+    pub(crate) fn generate_command(&mut self, client: ClientId, event: EventId) -> Command {
+        let key = self.random_key();
         let mut left = self.rng.below(1_000);
-        // Pick a command type by subtracting each share from the drawn number in turn.
+        // Pick a command type by subtracting each share from the random number in turn.
         let mut picks = |permille: u32| {
             let share = u64::from(permille);
             let hit = left < share;
@@ -165,10 +166,10 @@ impl OperationGenerator {
         if picks(self.plan.put_permille) {
             let size = self.value_bytes.unwrap_or(0) as usize;
             let value = Bytes::from(format!("{:.<size$}", format!("{client}@{event}")));
-            let cf = self.draw_family();
+            let cf = self.random_column_family();
             Command::Put { cf, key, value }
         } else if picks(self.plan.delete_permille) {
-            let cf = self.draw_family();
+            let cf = self.random_column_family();
             Command::Delete { cf, key }
         } else if picks(self.plan.append_permille) {
             let value = Bytes::from(format!("+{client}@{event}"));
@@ -176,7 +177,7 @@ impl OperationGenerator {
         } else if picks(self.plan.scan_permille) {
             let limit = self.rng.between(1, MAX_SCAN_PAIRS);
             Command::Scan {
-                cf: self.draw_family(),
+                cf: self.random_column_family(),
                 start: key,
                 end: Bytes::new(),
                 limit: u32::try_from(limit).expect("limit fits"),
@@ -188,19 +189,19 @@ impl OperationGenerator {
                 key,
             }
         } else if picks(self.plan.batch_permille) {
-            self.draw_batch(key, &format!("{client}@{event}"))
+            self.generate_batch(key, &format!("{client}@{event}"))
         } else {
-            let cf = self.draw_family();
+            let cf = self.random_column_family();
             Command::Get { cf, key }
         }
     }
 
-    fn draw_key(&mut self) -> Bytes {
-        let key = self.keys.draw(&mut self.rng);
+    fn random_key(&mut self) -> Bytes {
+        let key = self.keys.sample(&mut self.rng);
         Bytes::from(format!("k{key:03}"))
     }
 
-    fn draw_family(&mut self) -> ColumnFamily {
+    fn random_column_family(&mut self) -> ColumnFamily {
         let permille = u64::from(self.plan.family_permille);
         if permille == 0 || !self.rng.chance(permille) {
             ColumnFamily::Default
@@ -211,17 +212,17 @@ impl OperationGenerator {
         }
     }
 
-    /// Draws a batch. Each change reuses the previous key half of the time, so some batches stay
-    /// within one region and others do not.
-    fn draw_batch(&mut self, mut key: Bytes, name: &str) -> Command {
+    /// Generates a random batch. Each change reuses the previous key half of the time, so some
+    /// batches stay within one region and others do not.
+    fn generate_batch(&mut self, mut key: Bytes, name: &str) -> Command {
         let mut changes = Vec::new();
         for nth in 0..self.rng.between(1, MAX_BATCH_CHANGES) {
             if nth > 0 && self.rng.chance(500) {
-                key = self.draw_key();
+                key = self.random_key();
             }
             let is_put = !self.rng.chance(250);
             changes.push(Change {
-                cf: self.draw_family(),
+                cf: self.random_column_family(),
                 key: key.clone(),
                 value: is_put.then(|| format!("{name}.{nth}").into()),
             });

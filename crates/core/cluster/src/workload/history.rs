@@ -10,7 +10,7 @@ pub const MAX_HISTORY_LENGTH: usize = 1 << 18;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HistoryEvent {
-    /// The operation was sent for the first time.
+    /// The client sent the operation for the first time.
     Invoked {
         client: ClientId,
         operation: OperationId,

@@ -20,20 +20,20 @@ pub(crate) struct LoadMeter {
 impl LoadMeter {
     /// Records that a workload started or stopped.
     pub(crate) fn set_workload(&mut self, now: VirtualTime, workload: Option<Workload>) {
-        self.advance(now);
+        self.close_elapsed_samples(now);
         self.running = workload;
     }
 
     /// Records an acknowledged operation.
     pub(crate) fn record(&mut self, now: VirtualTime, latency_us: u64) {
-        self.advance(now);
+        self.close_elapsed_samples(now);
         self.done += 1;
         self.open.done += 1;
         self.open.latency_us += latency_us;
     }
 
     pub(crate) fn frame(&mut self, now: VirtualTime) -> LoadFrame {
-        self.advance(now);
+        self.close_elapsed_samples(now);
         LoadFrame {
             running: self.running,
             done: self.done,
@@ -43,7 +43,7 @@ impl LoadMeter {
 
     /// Closes the samples that have ended by `now`. A sample with no acknowledged operation is kept
     /// only while a workload runs.
-    fn advance(&mut self, now: VirtualTime) {
+    fn close_elapsed_samples(&mut self, now: VirtualTime) {
         let current = now.get() / SAMPLE_INTERVAL_US;
         while self.open.number < current && (self.running.is_some() || self.open.done > 0) {
             let sample = std::mem::take(&mut self.open);

@@ -48,8 +48,8 @@ pub struct WorkloadPlan {
     pub scan_permille: u32,
     /// The share of operations that are compare-and-sets, in thousandths.
     pub compare_and_set_permille: u32,
-    /// The share of operations that are batches, in thousandths. Operations that no share covers
-    /// are gets.
+    /// The share of operations that are batches, in thousandths. All operations left over after the
+    /// configured shares are gets.
     pub batch_permille: u32,
     /// The share of keys in the `lock` or `write` column family, in thousandths. Appends and
     /// compare-and-sets always use the default column family.

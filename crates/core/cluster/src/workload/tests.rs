@@ -22,7 +22,7 @@ fn new_generator(plan: WorkloadPlan) -> OperationGenerator {
 fn generate_commands(plan: WorkloadPlan) -> Vec<Command> {
     let mut generator = new_generator(plan);
     let event = |seq| EventId { segment: 1, seq };
-    let draw = |seq| generator.draw_command(ClientId::new(2), event(seq));
+    let draw = |seq| generator.generate_command(ClientId::new(2), event(seq));
     (1..=1_000).map(draw).collect()
 }
 
@@ -117,7 +117,8 @@ fn key_frequencies_match_distribution() {
         ["k000", "k001", "k049"].map(|key| counts.get(key.as_bytes()).copied().unwrap_or(0))
     };
     let [first, second, last] = counts_of(KeyChoice::Zipf);
-    // The sum of 1/n for 50 keys is 4.499, so the first key expects 1000 / 4.499 = 222 draws.
+    // The sum of 1/n for 50 keys is 4.499, so the first key should be chosen about 1000 / 4.499 =
+    // 222 times.
     assert!((190..260).contains(&first), "{first} of 1000");
     assert!((90..135).contains(&second), "{second} of 1000");
     assert!(last < 15, "{last} of 1000");
@@ -151,7 +152,7 @@ fn compare_and_set_expects_last_seen_value() {
     let mut seq = 0;
     let mut next = |generator: &mut OperationGenerator| {
         seq += 1;
-        generator.draw_command(ClientId::new(2), EventId { segment: 1, seq })
+        generator.generate_command(ClientId::new(2), EventId { segment: 1, seq })
     };
     let expected = |command: &Command| match command {
         Command::CompareAndSet { expected, .. } => expected.clone(),

@@ -144,7 +144,7 @@ fn merging_batches_preserves_state_hash() {
     assert_eq!(log.batches.len(), 5);
 }
 
-/// An operation on a log.
+/// An operation that the property test applies to both the log and the model.
 #[derive(Debug, Clone)]
 enum Change {
     Push(u64),

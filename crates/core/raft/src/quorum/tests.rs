@@ -37,7 +37,8 @@ fn is_quorum_naive(conf_state: &ConfState, peers: &[PeerId]) -> bool {
         .all(|voters| 2 * voters.iter().filter(|id| peers.contains(id)).count() > voters.len())
 }
 
-/// The highest index that some quorum has. Tries all subsets of peers.
+/// Reference implementation: the highest index that any quorum has replicated, found by trying all
+/// subsets of peers.
 fn joint_quorum_index_naive(
     conf_state: &ConfState,
     matched: &BTreeMap<PeerId, LogIndex>,

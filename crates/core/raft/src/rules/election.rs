@@ -5,11 +5,11 @@ use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, Vot
 
 use crate::quorum::VoteResult;
 
-/// Whether to respond to a message from an earlier term, which informs the sender of the newer
+/// Whether to respond to a message from an earlier term, so that its sender learns the current
 /// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm";
 /// pitfall X7).
 #[must_use]
-pub fn responds_to_stale(kind: MessageKind) -> bool {
+pub fn should_respond_to_stale_message(kind: MessageKind) -> bool {
     !kind.is_response()
 }
 
@@ -17,21 +17,21 @@ pub fn responds_to_stale(kind: MessageKind) -> bool {
 /// clears the vote. Within a term, role changes never clear it (paper, section 5.2: at most one
 /// vote per term; pitfall X5).
 #[must_use]
-pub fn vote_in_term(own: HardState, term: Term) -> Option<PeerId> {
+pub fn vote_after_entering_term(own: HardState, term: Term) -> Option<PeerId> {
     if term == own.term { own.vote } else { None }
 }
 
 /// The input of [`may_campaign`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CampaignCheck {
-    /// Whether the peer is in either voter set.
+    /// Whether the peer is in the incoming or the outgoing voter set.
     pub is_voter: bool,
     pub role: Role,
     /// Whether a committed membership change has not been applied locally yet.
     pub has_unapplied_change: bool,
     /// Whether a received snapshot has not been applied yet.
     pub has_unapplied_snapshot: bool,
-    /// Whether a leader's lease may still depend on this peer not voting.
+    /// Whether this peer must still withhold its vote to protect the leader's lease.
     pub in_lease: bool,
 }
 
@@ -55,13 +55,13 @@ pub fn may_campaign(check: &CampaignCheck) -> bool {
 pub struct VoteLeaseCheck {
     /// Whether the election is part of a leadership transfer.
     pub transfer: bool,
-    /// Whether leaders step down without a quorum. If they do not, ignoring vote requests could
-    /// protect a leader that can no longer commit.
+    /// Whether check quorum is enabled, so that a leader steps down when it loses contact with a
+    /// quorum. Without it, ignoring vote requests could protect a leader that can no longer commit.
     pub check_quorum: bool,
     pub knows_leader: bool,
     /// Whether the leader contacted this peer within the minimum election timeout. Always true on
     /// the leader itself.
-    pub is_leader_fresh: bool,
+    pub has_recent_leader_contact: bool,
     /// Whether this peer must still withhold its vote to protect the leader's lease, according to
     /// the local clock.
     pub is_lease_granted: bool,
@@ -72,7 +72,7 @@ pub struct VoteLeaseCheck {
 /// unsafe (section 6.4.1).
 #[must_use]
 pub fn in_lease(check: &VoteLeaseCheck) -> bool {
-    let by_ticks = check.check_quorum && check.knows_leader && check.is_leader_fresh;
+    let by_ticks = check.check_quorum && check.knows_leader && check.has_recent_leader_contact;
     !check.transfer && (by_ticks || check.is_lease_granted)
 }
 
@@ -87,8 +87,8 @@ pub struct PreVoteRequest {
     pub vote: VoteRequest,
 }
 
-/// Whether this peer would vote for the candidate (thesis, section 9.6). For a later term, the
-/// current vote and leader are ignored.
+/// Decides whether this peer would vote for the candidate (thesis, section 9.6). If the request is
+/// for a later term, this peer's current vote and known leader are ignored.
 #[must_use]
 pub fn decide_pre_vote(request: &PreVoteRequest) -> VoteVerdict {
     if request.term > request.own_term {
@@ -117,15 +117,15 @@ pub struct VoteRequest {
     pub candidate_last: LogPosition,
     /// The candidate that this peer voted for in this term, if any.
     pub vote: Option<PeerId>,
-    /// The known leader of this term.
+    /// The leader of the current term, if known.
     pub leader: Option<PeerId>,
     /// The last entry in the local log.
     pub own_last: LogPosition,
 }
 
-/// Whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate per term,
-/// and only if the candidate's log is at least as up to date as its own. A duplicate request is
-/// granted again.
+/// Decides whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate
+/// per term, and only if the candidate's log is at least as up to date as its own. A duplicate
+/// request is granted again.
 #[must_use]
 pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
     match (request.vote, request.leader) {
@@ -146,21 +146,22 @@ pub fn is_up_to_date(candidate: LogPosition, own: LogPosition) -> bool {
 /// Whether a vote request resets the election timer. Only a granted vote does (paper, section 5.2).
 /// Otherwise a candidate that cannot win could keep other peers from campaigning (pitfall X6).
 #[must_use]
-pub fn vote_resets_timer(verdict: VoteVerdict) -> bool {
+pub fn should_reset_election_timer(verdict: VoteVerdict) -> bool {
     verdict == VoteVerdict::Granted
 }
 
 /// Whether a candidate's own vote counts. It must be persisted first, or the peer could crash and
 /// then vote for another candidate in the same term.
 #[must_use]
-pub fn own_vote_counts(current: HardState, durable: HardState) -> bool {
+pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
     durable.term == current.term && durable.vote == current.vote
 }
 
-/// Whether a vote cast in `vote_term` counts. A vote from an earlier term does not, because the
-/// voter may since have voted for another candidate (paper, section 5.2; pitfall X26).
+/// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
+/// term does not, because the voter may since have voted for another candidate (paper, section 5.2;
+/// pitfall X26).
 #[must_use]
-pub fn vote_counts(vote_term: Term, own: Term) -> bool {
+pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
     vote_term == own
 }
 

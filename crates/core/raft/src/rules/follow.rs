@@ -27,7 +27,8 @@ pub enum PrevVerdict {
     Conflict { own: Term },
 }
 
-/// Whether this peer's log contains `prev` (paper, figure 2, AppendEntries, rule 2).
+/// Checks whether this peer's log contains the entry `prev`, which precedes the entries of an
+/// append (paper, figure 2, AppendEntries, rule 2).
 #[must_use]
 pub fn check_prev(check: &PrevCheck) -> PrevVerdict {
     match check.own_term {
@@ -38,7 +39,7 @@ pub fn check_prev(check: &PrevCheck) -> PrevVerdict {
     }
 }
 
-/// The input of [`splice`].
+/// The input of [`decide_splice`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SpliceCheck {
     /// The index of the first received entry.
@@ -50,7 +51,7 @@ pub struct SpliceCheck {
     pub own_last: LogIndex,
 }
 
-/// What to do with received entries.
+/// How a follower merges the entries of an append into its log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Splice {
     /// The log already contains all received entries.
@@ -66,7 +67,7 @@ pub enum Splice {
 /// entries 1 to 9, and a delayed append with entries 4 to 6 arrives. Deleting 7 to 9 would lose
 /// acknowledged entries (pitfall X4).
 #[must_use]
-pub fn splice(check: &SpliceCheck) -> Splice {
+pub fn decide_splice(check: &SpliceCheck) -> Splice {
     match check.conflict {
         Some(from) => Splice::Replace { from },
         None if check.end > check.own_last => Splice::Append {
@@ -76,16 +77,17 @@ pub fn splice(check: &SpliceCheck) -> Splice {
     }
 }
 
-/// The index up to which a follower acknowledges an append: the last entry of the message. Its own
-/// log may be longer, with entries that the leader does not have (pitfall X2).
+/// Returns the index that a follower acknowledges for an append, which is the last index in the
+/// message. The follower's log may be longer, but the extra entries may differ from the leader's
+/// (pitfall X2).
 #[must_use]
 pub fn acked_index(message_end: LogIndex, _last: LogIndex) -> LogIndex {
     message_end
 }
 
-/// The follower's commit index after an append: the leader's, but at most the last entry of the
-/// message (paper, figure 2, AppendEntries, rule 5). Later entries of this peer's log may differ
-/// from the leader's (pitfall X3).
+/// Returns the follower's commit index after an append: the leader's commit index, capped at the
+/// last index in the message (paper, figure 2, AppendEntries, rule 5). Later entries in the
+/// follower's log may differ from the leader's (pitfall X3).
 #[must_use]
 pub fn follower_commit(
     leader_commit: LogIndex,
@@ -117,8 +119,8 @@ pub enum SnapshotVerdict {
 }
 
 /// Decides whether a follower installs a snapshot (paper, section 7; etcd: `restore`). Installing
-/// one deletes the whole log (pitfall S0-4). Entries after the snapshot's end cannot be kept: they
-/// follow an entry that differs from the snapshot's last one.
+/// one deletes the whole log (pitfall S0-4). Even entries beyond the snapshot's last index are
+/// deleted, because the log conflicts with the snapshot at that index.
 #[must_use]
 pub fn decide_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {
     if check.last.index <= check.commit {

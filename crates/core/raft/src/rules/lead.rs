@@ -4,29 +4,30 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
-/// Whether a peer that led `leader_term` may still send entries now that its term is `own`. Only
-/// the leader of the current term may send entries (paper, section 5.2; pitfall X27).
+/// Whether a peer that was the leader in `leader_term` may still send entries when its current term
+/// is `own`. Only the leader of the current term may send entries (paper, section 5.2; pitfall
+/// X27).
 #[must_use]
 pub fn may_send_entries(leader_term: Term, own: Term) -> bool {
     leader_term == own
 }
 
-/// The input of [`next_after_rejection`].
+/// The input of [`next_index_after_rejection`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rejection {
     pub matched: LogIndex,
     /// The `prev` index of the rejected append.
     pub refused: LogIndex,
-    /// The last index at which the logs can still match. It is before `refused`, and neither its
-    /// index nor its term exceeds the follower's hint.
+    /// The highest index at which the leader's and the follower's logs may still match. It is lower
+    /// than `refused`, and the entry there has no higher index or term than the follower's hint.
     pub possible_match: LogIndex,
 }
 
 /// Returns the next index to send after a rejected append: the one after `possible_match`. This
 /// skips whole terms instead of backing up one entry at a time (paper, end of section 5.3). The
-/// result is always above the match index and never higher than before.
+/// result is always above the match index and never exceeds the previous next index.
 #[must_use]
-pub fn next_after_rejection(rejection: &Rejection) -> LogIndex {
+pub fn next_index_after_rejection(rejection: &Rejection) -> LogIndex {
     let floor = rejection.matched.next();
     let ceiling = rejection.refused.max(floor);
     rejection.possible_match.next().clamp(floor, ceiling)
@@ -39,7 +40,7 @@ pub fn leader_match_index(durable: LogIndex, _last: LogIndex) -> LogIndex {
     durable
 }
 
-/// The input of [`leader_commit`].
+/// The input of [`decide_commit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CommitCheck {
     /// The highest index that a quorum has persisted.
@@ -50,24 +51,25 @@ pub struct CommitCheck {
     pub commit: LogIndex,
 }
 
-/// Whether the commit index advances. See [`leader_commit`].
+/// Whether the commit index advances. See [`decide_commit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommitVerdict {
     Advance {
         to: LogIndex,
     },
     Unchanged,
-    /// The entry has an earlier term. Although a quorum has it, a later leader could still
-    /// overwrite it (paper, figure 8).
+    /// The entry that a quorum has persisted is from an earlier term. It cannot be committed yet,
+    /// because a later leader could still overwrite it (paper, figure 8).
     OldTerm {
         term: Term,
     },
 }
 
-/// Whether the leader can advance its commit index. A leader counts replicas only for entries from
-/// its own term; earlier entries are committed indirectly (paper, section 5.4.2; pitfall X1).
+/// Decides whether the leader can advance its commit index. A leader counts replicas only for
+/// entries from its own term; earlier entries are committed indirectly (paper, section 5.4.2;
+/// pitfall X1).
 #[must_use]
-pub fn leader_commit(check: &CommitCheck) -> CommitVerdict {
+pub fn decide_commit(check: &CommitCheck) -> CommitVerdict {
     match check.reached_term {
         Some(_) if check.reached <= check.commit => CommitVerdict::Unchanged,
         Some(term) if term == check.term => CommitVerdict::Advance { to: check.reached },
@@ -84,7 +86,7 @@ pub fn heartbeat_commit(matched: LogIndex, commit: LogIndex) -> LogIndex {
     matched.min(commit)
 }
 
-/// The input of [`needs_repair`].
+/// The input of [`needs_retransmission`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RepairCheck {
     pub matched: LogIndex,
@@ -99,12 +101,12 @@ pub struct RepairCheck {
 /// Whether a heartbeat response shows that an append or its response was lost, in which case the
 /// leader sends another append (pitfall X25).
 #[must_use]
-pub fn needs_repair(check: &RepairCheck) -> bool {
+pub fn needs_retransmission(check: &RepairCheck) -> bool {
     check.matched < check.last || check.follower_commit < check.commit
 }
 
-/// Whether the leader accepts proposals. It rejects them during a leadership transfer, or the
-/// transferee might never catch up (thesis, section 3.10).
+/// Whether the leader accepts proposals. It rejects them during a leadership transfer, because
+/// otherwise the transferee might never catch up (thesis, section 3.10).
 #[must_use]
 pub fn may_propose(transferee: Option<PeerId>) -> bool {
     transferee.is_none()
@@ -117,8 +119,8 @@ pub fn may_send_timeout_now(matched: LogIndex, last: LogIndex) -> bool {
     matched == last
 }
 
-/// Whether to cancel a leadership transfer. It must end after an election timeout (thesis, section
-/// 3.10), or the group would never accept a proposal again (pitfall X13).
+/// Whether to abort a leadership transfer. A transfer must end after an election timeout (thesis,
+/// section 3.10). Otherwise a stuck transfer would block proposals forever (pitfall X13).
 #[must_use]
 pub fn should_abort_transfer(timeout_passed: bool) -> bool {
     timeout_passed

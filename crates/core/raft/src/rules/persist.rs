@@ -1,8 +1,9 @@
-//! Durability (paper, figure 2: "updated on stable storage before responding to RPCs").
+//! Rules for when state must be persisted (paper, figure 2: "updated on stable storage before
+//! responding to RPCs").
 
 use types::raft::{HardState, LogIndex, MessageKind};
 
-/// The input of [`release`]: a message to be sent.
+/// The input of [`decide_release`]: a message to be sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PersistCheck {
     pub kind: MessageKind,
@@ -14,7 +15,7 @@ pub struct PersistCheck {
     pub durable: HardState,
 }
 
-/// When a message may be sent. See [`release`].
+/// When a message may be sent. See [`decide_release`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
     /// Send immediately, without waiting for the Ready to be persisted.
@@ -23,11 +24,12 @@ pub enum Release {
     AfterPersist,
 }
 
-/// Whether a message must wait for the disk write. Vote requests, granted votes and append
-/// acknowledgments always wait, and rejections wait if the term or vote is not persisted yet.
-/// Otherwise the peer could contradict them after a crash. All other messages are sent immediately.
+/// Decides whether a message must wait for the disk write. Vote requests, granted votes and append
+/// acknowledgments always wait. Rejections wait if the term or vote is not persisted yet. Without
+/// the wait, the peer could contradict these messages after a crash. All other messages are sent
+/// immediately.
 #[must_use]
-pub fn release(check: &PersistCheck) -> Release {
+pub fn decide_release(check: &PersistCheck) -> Release {
     let state_is_durable =
         check.durable.term == check.current.term && check.durable.vote == check.current.vote;
     match check.kind {
@@ -69,16 +71,16 @@ pub fn durable_index(written: LogIndex, intact: LogIndex) -> LogIndex {
     written.min(intact)
 }
 
-/// The last entry that may be applied: it must be committed, and on this peer's disk (invariant
-/// R10).
+/// Returns the highest index that may be applied. An entry must be both committed and persisted
+/// locally before it is applied (invariant R10).
 #[must_use]
 pub fn max_apply_index(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)
 }
 
-/// The last index to record as passed to the host for applying. `last_returned` is the last
-/// committed entry in the Ready. The commit index may be higher because a Ready is limited in size,
-/// and using it would skip the entries in between (pitfall X9).
+/// Returns the new `applying` index, which marks the last entry passed to the host for applying. It
+/// is `last_returned`, the last committed entry in the Ready. The commit index may be higher
+/// because a Ready is limited in size, so using it instead would skip entries (pitfall X9).
 #[must_use]
 pub fn applying_index(last_returned: LogIndex, _commit: LogIndex) -> LogIndex {
     last_returned

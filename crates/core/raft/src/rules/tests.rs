@@ -32,29 +32,32 @@ fn higher_last_term_beats_longer_log() {
 #[test]
 fn vote_is_cleared_only_by_a_new_term() {
     let own = hard_state(4, 2, 0);
-    assert_eq!(vote_in_term(own, Term::new(4)), Some(PeerId::new(2)));
-    assert_eq!(vote_in_term(own, Term::new(5)), None);
+    assert_eq!(
+        vote_after_entering_term(own, Term::new(4)),
+        Some(PeerId::new(2))
+    );
+    assert_eq!(vote_after_entering_term(own, Term::new(5)), None);
 }
 
 #[test]
-fn votes_and_appends_require_current_term() {
+fn stale_term_cannot_count_votes_or_send_entries() {
     let (older, own) = (Term::new(3), Term::new(4));
-    assert!(vote_counts(own, own) && !vote_counts(older, own));
+    assert!(is_vote_current(own, own) && !is_vote_current(older, own));
     assert!(may_send_entries(own, own) && !may_send_entries(older, own));
 }
 
 #[test]
 fn own_vote_counts_once_term_and_vote_are_persisted() {
     let current = hard_state(4, 1, 9);
-    assert!(own_vote_counts(current, hard_state(4, 1, 0)));
-    assert!(!own_vote_counts(current, hard_state(3, 1, 0)));
-    assert!(!own_vote_counts(current, hard_state(4, 2, 0)));
+    assert!(is_own_vote_durable(current, hard_state(4, 1, 0)));
+    assert!(!is_own_vote_durable(current, hard_state(3, 1, 0)));
+    assert!(!is_own_vote_durable(current, hard_state(4, 2, 0)));
 }
 
 #[test]
-fn only_current_term_entries_commit_by_counting() {
+fn only_current_term_entries_commit_by_replica_count() {
     let check = |reached, term| {
-        leader_commit(&CommitCheck {
+        decide_commit(&CommitCheck {
             reached: log_index(reached),
             reached_term: Some(Term::new(term)),
             term: Term::new(3),
@@ -73,7 +76,7 @@ fn next_index_after_rejection_stays_in_bounds() {
     for matched in 0..6 {
         for refused in 0..9 {
             for possible_match in 0..9 {
-                let next = next_after_rejection(&Rejection {
+                let next = next_index_after_rejection(&Rejection {
                     matched: log_index(matched),
                     refused: log_index(refused),
                     possible_match: log_index(possible_match),
@@ -89,9 +92,9 @@ fn next_index_after_rejection_stays_in_bounds() {
 }
 
 #[test]
-fn splice_replaces_only_from_first_conflict() {
+fn log_is_truncated_only_from_first_conflict() {
     let check = |first, end, conflict: Option<u64>| {
-        splice(&SpliceCheck {
+        decide_splice(&SpliceCheck {
             first: log_index(first),
             end: log_index(end),
             conflict: conflict.map(log_index),
@@ -130,7 +133,7 @@ fn messages_that_depend_on_disk_state_are_delayed() {
         } else {
             hard_state(3, 1, 0)
         };
-        let verdict = release(&PersistCheck {
+        let verdict = decide_release(&PersistCheck {
             kind,
             accepts,
             current,

@@ -91,7 +91,7 @@ fn old_term_entries_commit_with_current_term_entry() {
 }
 
 #[test]
-fn only_current_term_entries_commit_by_counting() {
+fn only_current_term_entries_commit_by_replica_count() {
     for (acknowledged, expected) in [(1, 0), (2, 0), (3, 3)] {
         let mut node = new_node(1, 3, restored_log(&[1, 2]));
         elect_leader(&mut node);
@@ -123,7 +123,7 @@ fn figure_8_old_term_entry_can_be_overwritten() {
     }
     group.member(1).node.campaign();
     group.process_readys(1);
-    // All votes arrive, but only the entry of term 2 is replicated.
+    // All votes are delivered, but only the entry from term 2 is replicated.
     group.isolate(5);
     while let Some(mut message) = group.in_transit.pop_front() {
         if let MessageBody::Append { entries, .. } = &mut message.body {

@@ -332,7 +332,7 @@ fn non_member_responds_but_never_campaigns() {
 }
 
 #[test]
-fn isolated_candidate_rejoins_in_leader_term() {
+fn isolated_candidate_adopts_leader_term_on_rejoin() {
     for by_append in [false, true] {
         let mut group = Group::new(3);
         group.isolate(3);
@@ -461,7 +461,7 @@ fn isolated_candidate_concedes_and_catches_up() {
 }
 
 #[test]
-fn new_leader_overwrites_uncommitted_newer_entry() {
+fn new_leader_overwrites_uncommitted_higher_term_entry() {
     // Peer 3 led term 2 with the votes of 4 and 5. Its log has an entry from that term that no
     // other peer has.
     let mut group = Group::from_logs(&[&[1], &[1], &[2], &[], &[]]);

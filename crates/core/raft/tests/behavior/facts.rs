@@ -10,7 +10,7 @@ use types::raft::{
 use crate::group::{
     Group, RawNode, append, append_matched, config, drain_all, elect_leader, entry, hard_state,
     heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
-    restored_log, start_with, term,
+    restored_log, start_instrumented, term,
 };
 
 fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
@@ -278,7 +278,7 @@ fn equal_logs_have_equal_prefix_hashes() {
 }
 
 #[test]
-fn prefix_hash_continues_from_truncated_hash() {
+fn prefix_hash_is_unchanged_by_compaction() {
     let whole = new_node(1, 3, restored_log(&[1, 1, 2]));
     let behind = Restored {
         hard_state: hard_state(2, 0, 2),
@@ -294,7 +294,7 @@ fn prefix_hash_continues_from_truncated_hash() {
 
 #[test]
 fn uninstrumented_peer_reports_no_facts() {
-    let mut node = start_with(config(1, 1), Restored::default(), Uninstrumented);
+    let mut node = start_instrumented(config(1, 1), Restored::default(), Uninstrumented);
     node.campaign();
     node.propose(Bytes::new())
         .expect_err("a candidate accepted a proposal");

@@ -18,10 +18,10 @@ pub(crate) fn new_node(id: u64, peers: u64, restored: Restored) -> RawNode {
 }
 
 pub(crate) fn start(config: Config, restored: Restored) -> RawNode {
-    start_with(config, restored, Instrumented::TRACED)
+    start_instrumented(config, restored, Instrumented::TRACED)
 }
 
-pub(crate) fn start_with<O: Instrumentation>(
+pub(crate) fn start_instrumented<O: Instrumentation>(
     config: Config,
     restored: Restored,
     instrumentation: O,
@@ -37,7 +37,8 @@ pub(crate) fn drain_all<O: Instrumentation>(
     (taken.messages, taken.committed, taken.facts)
 }
 
-/// Elects a peer in a group of three as leader of its next term, using peer 2's vote.
+/// Makes `node` campaign and win the election with the vote of peer 2. The group must have three
+/// voters.
 pub(crate) fn elect_leader<O: Instrumentation>(node: &mut raft::RawNode<O>) {
     elect(node, &[2]);
 }
@@ -47,13 +48,14 @@ impl Group {
         Self::with_rules(peers, &raft::CORRECT)
     }
 
-    /// A group whose peers use `rules`.
+    /// Creates a group whose peers use the given Raft rules, which may include an injected bug.
     pub(crate) fn with_rules(peers: u64, rules: &'static Rules) -> Self {
         let starts = (1..=peers).map(|id| (config(id, peers), Restored::default()));
         Self::instrumented(starts.collect(), Instrumented { rules, trace: true })
     }
 
-    /// A group in which each peer starts with a log of the given terms.
+    /// Creates a group with one peer per element of `logs`. Each element lists the terms of that
+    /// peer's log entries.
     pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
         let start =

@@ -16,7 +16,7 @@ use crate::group::{
 };
 
 /// A follower in term 3 with entries of terms 1, 1 and 3. The first two are committed.
-fn follower() -> RawNode {
+fn follower_in_term_3() -> RawNode {
     let state = Restored {
         hard_state: hard_state(3, 0, 2),
         ..restored_log(&[1, 1, 3])
@@ -26,8 +26,8 @@ fn follower() -> RawNode {
     node
 }
 
-fn leader() -> RawNode {
-    let mut node = follower();
+fn elected_leader() -> RawNode {
+    let mut node = follower_in_term_3();
     elect_leader(&mut node);
     drain_messages(&mut node);
     node
@@ -59,7 +59,7 @@ fn append_conflicting_with_commit_is_rejected() {
             0,
         ),
     ] {
-        let error = expect_rejected(&mut follower(), message(2, 1, 4, body));
+        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 4, body));
         assert!(
             matches!(error, StepError::CommittedOverwritten { .. }),
             "{error}"
@@ -69,21 +69,21 @@ fn append_conflicting_with_commit_is_rejected() {
 
 #[test]
 fn append_may_overwrite_uncommitted_entries() {
-    let mut node = follower();
+    let mut node = follower_in_term_3();
     let body = append(position(2, 1), vec![entry(3, 4)], 0);
     node.step(message(2, 1, 4, body)).expect("step failed");
 }
 
 #[test]
 fn heartbeat_commit_beyond_log_is_rejected() {
-    let error = expect_rejected(&mut follower(), message(2, 1, 3, heartbeat(4)));
+    let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 3, heartbeat(4)));
     assert!(matches!(error, StepError::CommitBeyondLog { .. }));
 }
 
 #[test]
 fn second_leader_in_same_term_is_rejected() {
     for body in [append(position(0, 0), vec![], 0), heartbeat(0)] {
-        let mut node = leader();
+        let mut node = elected_leader();
         let error = expect_rejected(&mut node, message(2, 1, 4, body));
         assert!(matches!(error, StepError::RivalLeader { .. }));
         assert_eq!(node.role(), Role::Leader);
@@ -92,7 +92,7 @@ fn second_leader_in_same_term_is_rejected() {
 
 #[test]
 fn ack_beyond_leader_log_is_rejected() {
-    let error = expect_rejected(&mut leader(), message(2, 1, 4, append_matched(5)));
+    let error = expect_rejected(&mut elected_leader(), message(2, 1, 4, append_matched(5)));
     assert!(matches!(error, StepError::MatchBeyondLog { .. }));
 }
 
@@ -105,7 +105,7 @@ fn non_contiguous_entries_are_rejected() {
         append(position(3, 3), vec![entry(4, 4), entry(5, 3)], 0),
         append(position(3, 3), vec![entry(4, 9)], 0),
     ] {
-        let error = expect_rejected(&mut follower(), message(2, 1, 8, body));
+        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 8, body));
         assert!(matches!(error, StepError::BrokenEntries { .. }), "{error}");
     }
 }
@@ -125,7 +125,7 @@ fn out_of_range_terms_and_indexes_are_rejected() {
         (4, heartbeat(huge)),
         (0, heartbeat(0)),
     ] {
-        let error = expect_rejected(&mut follower(), message(2, 1, term_num, body));
+        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, term_num, body));
         assert!(matches!(error, StepError::OutOfRange { .. }), "{error}");
     }
 }
@@ -133,7 +133,10 @@ fn out_of_range_terms_and_indexes_are_rejected() {
 #[test]
 fn misaddressed_messages_are_rejected() {
     for (from, to) in [(2, 3), (1, 1), (0, 1)] {
-        let error = expect_rejected(&mut follower(), message(from, to, 4, heartbeat(0)));
+        let error = expect_rejected(
+            &mut follower_in_term_3(),
+            message(from, to, 4, heartbeat(0)),
+        );
         assert!(matches!(error, StepError::Misaddressed { .. }));
     }
 }
@@ -141,19 +144,19 @@ fn misaddressed_messages_are_rejected() {
 #[test]
 fn non_member_can_send_requests_but_not_responses() {
     let error = expect_rejected(
-        &mut follower(),
+        &mut follower_in_term_3(),
         message(9, 1, 4, request_vote_response(true)),
     );
     assert!(matches!(error, StepError::UnknownPeer { .. }));
-    let mut node = follower();
+    let mut node = follower_in_term_3();
     node.step(message(9, 1, 4, heartbeat(0)))
         .expect("step failed");
     assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
 #[test]
-fn max_accepted_term_leaves_room_for_elections() {
-    let mut node = follower();
+fn campaign_at_max_accepted_term_does_not_overflow() {
+    let mut node = follower_in_term_3();
     node.step(message(2, 1, MAX_TERM_OR_INDEX, heartbeat(0)))
         .expect("step failed");
     for _ in 0..3 {
@@ -347,7 +350,7 @@ proptest! {
     fn arbitrary_messages_preserve_invariants(
         inputs in prop::collection::vec(any_input(), 1..200),
     ) {
-        let mut node = follower();
+        let mut node = follower_in_term_3();
         let mut taken = 0;
         let mut pending_snapshot = None;
         for input in inputs {

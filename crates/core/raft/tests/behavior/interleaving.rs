@@ -87,7 +87,8 @@ impl History {
     }
 }
 
-/// When an entry is first known to be committed, a majority of disks must have it (invariant R6).
+/// Checks that a majority of peers have persisted the given entry. This must hold as soon as the
+/// entry is committed (invariant R6).
 fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks
@@ -208,7 +209,7 @@ fn checks_detect_durability_bugs() {
         ..CORRECT
     };
     static RELEASE: Rules = Rules {
-        release: |_| Release::Immediate,
+        decide_release: |_| Release::Immediate,
         ..CORRECT
     };
     static LATE_WRITE: Rules = Rules {
@@ -217,7 +218,7 @@ fn checks_detect_durability_bugs() {
     };
     for (name, rules) in [
         ("leader_match_index", &LEADER_MATCH),
-        ("release", &RELEASE),
+        ("decide_release", &RELEASE),
         ("durable_index", &LATE_WRITE),
     ] {
         let runs = runs_until_failure(rules);

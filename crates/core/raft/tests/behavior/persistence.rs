@@ -248,7 +248,7 @@ fn commit_only_ready_needs_no_disk_write() {
 }
 
 #[test]
-fn persisting_a_ready_covers_earlier_ones() {
+fn persisting_a_ready_marks_earlier_readys_persisted() {
     let mut node = new_follower();
     elect_leader(&mut node);
     let first = take_ready(&mut node);
@@ -274,7 +274,7 @@ fn applied_panics_if_entry_was_not_in_a_ready() {
 }
 
 #[test]
-fn late_write_does_not_mark_newer_entries_durable() {
+fn stale_write_does_not_mark_replacement_entries_durable() {
     let mut node = new_node(1, 3, restored_log(&[1]));
     drain_messages(&mut node);
     step(

@@ -557,12 +557,12 @@ fn heartbeat_delivers_missed_commit_index() {
 
 #[test]
 fn heartbeat_response_triggers_commit_index_resend() {
-    // In TinyKV, a heartbeat may also carry no commit index at all.
-    static BARE_HEARTBEATS: Rules = Rules {
+    // In TinyKV, a heartbeat is allowed to omit the commit index.
+    static HEARTBEATS_WITHOUT_COMMIT: Rules = Rules {
         heartbeat_commit: |_, _| LogIndex::ZERO,
         ..CORRECT
     };
-    let mut group = group_with_lost_commit(&BARE_HEARTBEATS);
+    let mut group = group_with_lost_commit(&HEARTBEATS_WITHOUT_COMMIT);
     group.send_heartbeats(1);
     assert_eq!(group.commit_indexes(), [2, 2, 2]);
 }

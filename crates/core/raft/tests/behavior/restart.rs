@@ -7,7 +7,8 @@ use types::raft::{Entry, HardState, LogIndex, Message, Role};
 
 use crate::group::{
     Group, config, drain_all, elect_leader, entries, entry, hard_state, heartbeat, index, message,
-    new_node, peer, position, request_vote, request_vote_response, restored_log, start_with, term,
+    new_node, peer, position, request_vote, request_vote_response, restored_log,
+    start_instrumented, term,
 };
 
 #[test]
@@ -30,7 +31,7 @@ fn first_ready_returns_unapplied_committed_entries() {
             applied: index(applied),
             ..restored_log(&[1, 1, 1])
         };
-        let mut node = start_with(config(1, 1), state, Uninstrumented);
+        let mut node = start_instrumented(config(1, 1), state, Uninstrumented);
         let committed = node.ready().map(|ready| {
             assert!(ready.entries.is_empty() && ready.hard_state.is_none());
             assert!(ready.messages.is_empty() && ready.messages_after_persist.is_empty());
@@ -140,7 +141,7 @@ fn same_seed_and_inputs_give_same_state() {
 
 /// Elects a peer and proposes an entry. Returns the peer, its messages and its applied entries.
 fn run_as_leader<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, Vec<Entry>) {
-    let mut node = start_with(config(1, 3), restored_log(&[1]), instrumentation);
+    let mut node = start_instrumented(config(1, 3), restored_log(&[1]), instrumentation);
     elect_leader(&mut node);
     node.propose(Bytes::from_static(b"word"))
         .expect("propose failed");

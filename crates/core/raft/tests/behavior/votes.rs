@@ -5,7 +5,7 @@ use types::raft::{LogPosition, Role};
 
 use crate::group::{
     RawNode, config, drain_all, drain_messages, elect_leader, entries, hard_state, heartbeat,
-    message, new_node, peer, position, request_vote, request_vote_response, start_with,
+    message, new_node, peer, position, request_vote, request_vote_response, start_instrumented,
 };
 
 fn new_voter(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
@@ -88,7 +88,7 @@ fn candidate_with_empty_or_stale_log_is_rejected() {
 }
 
 #[test]
-fn candidate_and_leader_reject_same_term_votes() {
+fn candidate_and_leader_reject_same_term_vote_requests() {
     let mut candidate = new_voter(0, 0, &[]);
     candidate.campaign();
     drain_messages(&mut candidate);
@@ -102,7 +102,7 @@ fn candidate_and_leader_reject_same_term_votes() {
 }
 
 #[test]
-fn vote_is_rejected_if_term_has_leader() {
+fn vote_request_is_rejected_if_term_has_leader() {
     let mut node = new_voter(1, 0, &[]);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
@@ -155,14 +155,14 @@ fn only_first_response_from_voter_counts() {
 #[test]
 fn custom_rule_takes_effect_at_startup() {
     static NO_WAIT: Rules = Rules {
-        own_vote_counts: |_, _| true,
+        is_own_vote_durable: |_, _| true,
         ..CORRECT
     };
     let instrumentation = Instrumented {
         rules: &NO_WAIT,
         trace: false,
     };
-    let mut node = start_with(config(1, 1), Restored::default(), instrumentation);
+    let mut node = start_instrumented(config(1, 1), Restored::default(), instrumentation);
     node.campaign();
     assert_eq!(
         node.role(),

@@ -109,8 +109,8 @@ fn candidate_start_new_election_requests_votes() {
     assert_campaigns_in_term_2(candidate_in_term(1));
 }
 
-/// Returns the candidate's role after responses from peers 2, 3 and so on. `None` means no
-/// response.
+/// Returns a candidate's role after it receives the given vote responses, starting with the one
+/// from peer 2. `None` means that the peer does not respond.
 fn role_after_votes(count: u64, responses: &[Option<bool>]) -> Role {
     let mut node = new_node(1, count, Restored::default());
     node.campaign();
@@ -254,7 +254,7 @@ fn count_timeout_collisions(make: impl Fn(&mut RawNode)) -> u64 {
 }
 
 /// Makes the peer a candidate and then a follower of peer 6, which is not in the group.
-fn reset_follower(node: &mut RawNode) {
+fn make_follower_of_non_member(node: &mut RawNode) {
     make_candidate(node);
     let next = node.term().get() + 1;
     step(node, 6, next, heartbeat(0));
@@ -262,7 +262,7 @@ fn reset_follower(node: &mut RawNode) {
 
 #[test]
 fn followers_election_timeout_nonconflict_in_most_rounds() {
-    let conflicts = count_timeout_collisions(reset_follower);
+    let conflicts = count_timeout_collisions(make_follower_of_non_member);
     assert!(
         conflicts * 10 <= TIMEOUT_SAMPLES * 3,
         "{conflicts} of {TIMEOUT_SAMPLES}"
@@ -339,7 +339,7 @@ fn network_with_stale_candidate() -> Network {
     network.campaign(2);
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
-    network.time_out(3);
+    network.tick_until_election(3);
     network.settle();
     assert_eq!(network.node(3).role(), Role::Candidate);
     assert!(network.node(3).term() < network.node(1).term());
@@ -377,7 +377,7 @@ fn disruptive_follower_deposes_leader() {
     // The vote requests are dropped, so the leader sees the higher term only in the response to its
     // heartbeat.
     network.drop_messages_of_kind(MessageKind::RequestVote);
-    network.time_out(3);
+    network.tick_until_election(3);
     network.settle();
     assert_eq!(
         network.roles(),

@@ -143,7 +143,7 @@ fn follower_check_msg_append_requires_matching_prev() {
         let response = append_matched(accepted.index.get());
         assert_eq!(check(accepted), [message(1, 2, 2, response)]);
     }
-    // The hint is the last local entry whose term does not exceed that of the rejected `prev`.
+    // The rejection hint is the follower's last entry whose term is at most the term of `prev`.
     let conflict = append_rejected(2, position(1, 1));
     assert_eq!(check(position(2, 1)), [message(1, 2, 2, conflict)]);
     let missing = append_rejected(3, position(2, 2));
@@ -152,8 +152,8 @@ fn follower_check_msg_append_requires_matching_prev() {
 
 #[test]
 fn follower_append_entries_replaces_only_conflicts() {
-    // The course sends entries from terms 3 and 4 in a message of term 2. No leader can do that,
-    // and the peer would reject it (`StepError::BrokenEntries`), so this message has term 4.
+    // The TinyKV test sends entries from terms 3 and 4 in a message with term 2. No leader can do
+    // that, and the peer would reject it (`StepError::BrokenEntries`), so this message has term 4.
     let row = |at: u64, term_num: u64| {
         crate::harness::command(at, term_num, &format!("new {term_num}.{at}"))
     };

@@ -24,7 +24,7 @@ fn restore_snapshot_replaces_log_and_membership() {
     assert_eq!(node.log().term(index(11)), Some(term(11)));
     assert_eq!(node.voters(), peers(&[1, 2, 3]));
     assert_eq!(node.commit(), index(11));
-    // In the course, a received snapshot is applied at once. Here the host must report it as
+    // In TinyKV, a received snapshot is applied immediately. Here the host must report it as
     // applied.
     assert_eq!(node.applied_index(), index(0));
     let response = message(1, 2, 11, append_matched(11));
@@ -61,7 +61,7 @@ fn provide_snap_sends_one_snapshot() {
     let mut node = leader_with_compacted_log();
     node.propose("some data".into()).expect("propose failed");
     let taken = drain_readys(&mut node);
-    // In the course, Raft reads the snapshot from its storage. Here it asks the host for one.
+    // In TinyKV, Raft reads the snapshot from its storage. Here it requests one from the host.
     assert_eq!(taken.messages, []);
     assert_eq!(taken.snapshots_wanted, [peer(2)]);
     let at_11 = snapshot(position(11, 11), &[1, 2]);
@@ -86,7 +86,7 @@ fn restore_from_snap_msg_sets_leader() {
 
 #[test]
 fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
-    // The course restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
+    // The TinyKV test restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
     // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
     let mut node = new_node(3, 3, Restored::default());
     step(&mut node, 2, 2, snapshot_body(position(11, 1), &[2, 3, 4]));

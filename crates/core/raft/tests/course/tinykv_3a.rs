@@ -133,7 +133,7 @@ fn leader_transfer_to_up_to_date_node_and_back() {
     let mut network = network_led_by_1(3);
     network.transfer_leader(1, 2);
     assert_leader(&network, 2);
-    // The course sends this proposal to peer 1, which drops it because it is no longer leader.
+    // The TinyKV test sends this proposal to peer 1, which drops it because it is no longer leader.
     let to_1 = network.node_mut(1).propose("some data".into());
     let leader = Some(peer(2));
     assert_eq!(to_1, Err(ProposeError::NotLeader { leader }));

@@ -27,14 +27,14 @@ fn check_quorum_network(count: u64) -> Network {
     Network::with_config(count, with_check_quorum)
 }
 
-fn leader() -> RawNode {
+fn elected_leader() -> RawNode {
     let mut node = check_quorum_node(1, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
 /// Returns peer 2 as a follower in term 1 that has just received a heartbeat from peer 1.
-fn follower() -> RawNode {
+fn follower_with_active_leader() -> RawNode {
     let mut node = check_quorum_node(2, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
     drain_messages(&mut node);
@@ -43,7 +43,7 @@ fn follower() -> RawNode {
 
 #[test]
 fn isolated_leader_steps_down_within_two_timeouts() {
-    let mut node = leader();
+    let mut node = elected_leader();
     for _ in 0..ELECTION_TICKS {
         assert_eq!(node.role(), Role::Leader);
         node.advance_ticks(1);
@@ -62,7 +62,7 @@ fn isolated_leader_steps_down_within_two_timeouts() {
 
 #[test]
 fn leader_with_active_majority_stays_leader() {
-    let mut node = leader();
+    let mut node = elected_leader();
     for _ in 0..5 * ELECTION_TICKS {
         step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         node.advance_ticks(1);
@@ -79,7 +79,7 @@ fn any_response_marks_follower_active() {
         crate::harness::append_rejected(9, position(1, 1)),
     ];
     for response in responses {
-        let mut node = leader();
+        let mut node = elected_leader();
         node.advance_ticks(ELECTION_TICKS);
         step(&mut node, 3, 1, response);
         node.advance_ticks(ELECTION_TICKS);
@@ -152,7 +152,7 @@ fn partitioned_leader_steps_down_and_rejects_proposals() {
 
 #[test]
 fn vote_request_is_ignored_while_leader_is_active() {
-    let mut node = follower();
+    let mut node = follower_with_active_leader();
     assert!(
         node.timer().timeout() > ELECTION_TICKS,
         "timeout must exceed the minimum"
@@ -171,7 +171,7 @@ fn vote_request_is_ignored_while_leader_is_active() {
 }
 
 #[test]
-fn same_term_vote_is_rejected_while_leader_is_active() {
+fn same_term_vote_request_is_rejected_while_leader_is_active() {
     for body in [
         request_vote(position(9, 1)),
         MessageBody::PreVote {
@@ -179,7 +179,7 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
             commit: position(0, 0),
         },
     ] {
-        let mut node = follower();
+        let mut node = follower_with_active_leader();
         step(&mut node, 3, 1, body);
         let responses = drain_messages(&mut node);
         let is_rejected = matches!(
@@ -197,7 +197,7 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
 
 #[test]
 fn follower_ignores_vote_requests_while_heartbeats_arrive() {
-    let mut node = follower();
+    let mut node = follower_with_active_leader();
     for _ in 0..3 {
         node.advance_ticks(ELECTION_TICKS - 1);
         step(&mut node, 1, 1, heartbeat(0));
@@ -210,7 +210,7 @@ fn follower_ignores_vote_requests_while_heartbeats_arrive() {
 
 #[test]
 fn leader_ignores_vote_requests() {
-    let mut node = leader();
+    let mut node = elected_leader();
     step(&mut node, 3, 7, request_vote(position(9, 6)));
     assert_eq!(drain_messages(&mut node), []);
     assert_eq!((node.role(), node.term()), (Role::Leader, term(1)));
@@ -218,7 +218,7 @@ fn leader_ignores_vote_requests() {
 
 #[test]
 fn transfer_vote_request_is_not_ignored() {
-    let mut node = follower();
+    let mut node = follower_with_active_leader();
     let body = MessageBody::RequestVote {
         last: position(0, 0),
         transfer: true,
@@ -254,7 +254,7 @@ fn vote_is_not_withheld_without_check_quorum() {
 }
 
 #[test]
-fn candidate_wins_after_leader_times_out() {
+fn candidate_wins_once_voters_lose_contact_with_leader() {
     let mut network = check_quorum_network(3);
     network.campaign(1);
     network.campaign(3);
@@ -278,7 +278,7 @@ fn stuck_higher_term_candidate_can_rejoin() {
     network.campaign(1);
     network.isolate(3);
     for _ in 0..3 {
-        network.time_out(3);
+        network.tick_until_election(3);
         network.settle();
     }
     let stuck = network.node(3).term();
@@ -342,7 +342,7 @@ mod forget_leader {
 
     #[test]
     fn forget_leader_allows_voting_immediately() {
-        let mut node = follower();
+        let mut node = follower_with_active_leader();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
         step(&mut node, 3, 2, request_vote(position(0, 0)));
@@ -367,8 +367,8 @@ mod forget_leader {
     }
 
     #[test]
-    fn heartbeat_restores_forgotten_leader() {
-        let mut node = follower();
+    fn heartbeat_restores_leader_after_forget_leader() {
+        let mut node = follower_with_active_leader();
         node.forget_leader();
         step(&mut node, 1, 1, heartbeat(0));
         assert_eq!(node.leader(), Some(peer(1)));
@@ -376,7 +376,7 @@ mod forget_leader {
 
     #[test]
     fn forget_leader_has_no_effect_on_leader() {
-        let mut node = leader();
+        let mut node = elected_leader();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Leader, Some(peer(1))));
         assert!(!node.has_ready());
@@ -384,7 +384,7 @@ mod forget_leader {
 
     #[test]
     fn read_index_fails_with_no_leader() {
-        let mut node = follower();
+        let mut node = follower_with_active_leader();
         node.forget_leader();
         assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
     }

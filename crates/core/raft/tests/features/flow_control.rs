@@ -37,7 +37,7 @@ fn propose(node: &mut RawNode, bytes: usize) -> Result<(), ProposeError> {
 }
 
 /// The indexes of the entries in each append.
-fn append_entry_indexes(messages: &[Message]) -> Vec<Vec<u64>> {
+fn entry_indexes_per_append(messages: &[Message]) -> Vec<Vec<u64>> {
     let indexes = |message: &Message| match &message.body {
         MessageBody::Append { entries, .. } => {
             Some(entries.iter().map(|entry| entry.index.get()).collect())
@@ -48,14 +48,15 @@ fn append_entry_indexes(messages: &[Message]) -> Vec<Vec<u64>> {
 }
 
 fn drain_appends(node: &mut RawNode) -> Vec<Vec<u64>> {
-    append_entry_indexes(&drain_messages(node))
+    entry_indexes_per_append(&drain_messages(node))
 }
 
 fn follower_progress(node: &RawNode) -> Progress {
     node.progress().next().expect("no progress").clone()
 }
 
-/// Makes `count` proposals of `bytes` each, and takes the messages after each one.
+/// Makes `count` proposals of `bytes` bytes each, and drains the messages after each proposal.
+/// Returns the entry indexes of each append that was sent.
 fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u64>> {
     let mut all = Vec::new();
     for _ in 0..count {
@@ -306,7 +307,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn proposal_over_limit_is_rejected() {
+    fn proposal_over_uncommitted_limit_is_rejected() {
         let mut node = leader_at_uncommitted_limit();
         let result = propose(&mut node, 1);
         assert_eq!(
@@ -320,7 +321,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn empty_proposal_is_accepted_at_limit() {
+    fn empty_proposal_is_accepted_at_uncommitted_limit() {
         let mut node = leader_at_uncommitted_limit();
         propose(&mut node, 0).expect("propose failed");
     }
@@ -336,7 +337,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn oversized_proposal_is_accepted_if_log_is_committed() {
+    fn oversized_proposal_is_accepted_if_nothing_is_uncommitted() {
         let mut node = leader_with_limits(SMALL_LIMITS);
         propose(&mut node, 1_000).expect("propose failed");
         assert!(propose(&mut node, 1).is_err());
@@ -346,7 +347,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn conf_change_is_accepted_at_limit() {
+    fn conf_change_is_accepted_at_uncommitted_limit() {
         let mut node = leader_at_uncommitted_limit();
         node.propose_conf_change(&crate::harness::add_voter(3))
             .expect("propose failed");

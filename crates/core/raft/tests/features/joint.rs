@@ -1,5 +1,5 @@
-//! Membership changes: single steps and joint configurations (paper, section 6; thesis, chapter 4).
-//! They take effect when they are applied, as in etcd and TinyKV.
+//! Tests for simple and joint membership changes (paper, section 6; thesis, chapter 4). A change
+//! takes effect when it is applied, as in etcd and TinyKV.
 
 use raft::progress::Progress;
 use raft::{ConfChangeError, Config, ProposeError, RawNode, Restored};
@@ -63,7 +63,7 @@ mod simple_change {
     use super::*;
 
     #[test]
-    fn change_takes_effect_when_applied() {
+    fn conf_change_takes_effect_when_applied() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         propose_change(&mut node, &add_voter(4)).expect("propose failed");
@@ -77,7 +77,7 @@ mod simple_change {
     }
 
     #[test]
-    fn change_commits_under_old_membership() {
+    fn conf_change_commits_under_old_membership() {
         let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
         propose_change(&mut node, &add_voter(2)).expect("propose failed");
@@ -151,7 +151,7 @@ mod simple_change {
     }
 
     #[test]
-    fn skipped_conf_change_does_not_block_next_change() {
+    fn conf_change_ignored_by_host_does_not_block_next_change() {
         let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
         propose_change(&mut node, &add_voter(2)).expect("propose failed");
@@ -165,7 +165,7 @@ mod simple_change {
     }
 
     #[test]
-    fn change_for_peer_zero_is_ignored() {
+    fn conf_change_for_peer_id_zero_is_ignored() {
         let mut node = new_node(1, 3, Restored::default());
         for step in [add_voter(0), add_learner(0), remove_member(0)] {
             let after = node.apply_conf_change(&step).expect("apply failed");
@@ -186,14 +186,14 @@ mod simple_change {
     }
 
     #[test]
-    fn non_leader_rejects_change() {
+    fn non_leader_rejects_conf_change() {
         let mut node = new_node(1, 3, Restored::default());
         let result = propose_change(&mut node, &add_voter(4));
         assert_eq!(result, Err(ProposeError::NotLeader { leader: None }));
     }
 
     #[test]
-    fn change_is_rejected_during_transfer() {
+    fn conf_change_is_rejected_during_leader_transfer() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.isolate(2);
@@ -405,8 +405,8 @@ mod joint_consensus {
     fn next_leader_completes_auto_leave() {
         let mut network = network_with_two_spare_peers();
         network.isolate(5);
-        // The followers see the change committed, but the leader fails before sending the entry
-        // that leaves the joint configuration.
+        // The followers learn that the change is committed, but the leader fails before sending the
+        // entry that leaves the joint configuration.
         let node = network.node_mut(1);
         propose_change(node, &replace_two_voters(Transition::JointImplicit))
             .expect("propose failed");
@@ -529,7 +529,8 @@ mod campaigning {
         assert_eq!(network.node(1).role(), Role::Leader);
     }
 
-    /// Returns a candidate with a membership change at index 1 that it has not yet seen committed.
+    /// Returns a candidate whose log has a membership change at index 1. The candidate does not
+    /// know that the change is committed.
     fn candidate_with_conf_change(pre_vote: bool) -> RawNode {
         let change = types::raft::Entry {
             kind: EntryKind::ConfChange,
@@ -553,7 +554,7 @@ mod campaigning {
     }
 
     #[test]
-    fn pre_candidate_steps_down_on_committed_change() {
+    fn pre_candidate_steps_down_on_learning_of_committed_conf_change() {
         let mut node = candidate_with_conf_change(true);
         assert_eq!(node.role(), Role::PreCandidate);
         let no = MessageBody::PreVoteResponse {
@@ -569,7 +570,7 @@ mod campaigning {
     }
 
     #[test]
-    fn granted_vote_counts_despite_newer_commit() {
+    fn granted_vote_counts_even_if_voter_has_higher_commit_index() {
         let commit = position(1, 1);
         let granted = true;
         let mut node = candidate_with_conf_change(true);
@@ -618,7 +619,7 @@ mod entry_quorum {
     use super::*;
 
     #[test]
-    fn entry_quorum_lists_voters_by_match_index() {
+    fn entry_quorum_lists_voters_that_persisted_entry() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         node.propose("some data".into()).expect("propose failed");

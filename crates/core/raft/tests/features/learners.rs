@@ -57,7 +57,7 @@ fn learner_ack_does_not_count_toward_commit() {
 }
 
 #[test]
-fn single_voter_commits_without_learners() {
+fn single_voter_commits_without_learner_acks() {
     let mut node = new_node(1, 1, restored_with_learners(&[1], &[2, 3, 4]));
     elect_and_commit(&mut node, &[]);
     node.propose("some data".into()).expect("propose failed");
@@ -78,7 +78,7 @@ fn learner_never_campaigns() {
 }
 
 #[test]
-fn candidate_ignores_learners() {
+fn candidate_neither_requests_nor_counts_learner_votes() {
     let mut node = new_node(1, 1, restored_with_learners(&[1, 2, 3], &[4, 5]));
     node.campaign();
     let recipients: Vec<_> = drain_messages(&mut node)

@@ -31,7 +31,7 @@ fn node_with_lease(id: u64) -> RawNode {
 }
 
 /// Returns the leader of term 1, with an unacknowledged first heartbeat round sent at `sent_us`.
-fn leader_with_round_at(sent_us: u64) -> RawNode {
+fn leader_with_heartbeat_sent_at(sent_us: u64) -> RawNode {
     let mut node = node_with_lease(1);
     elect_and_commit(&mut node, &[2, 3]);
     node.set_clock(sent_us);
@@ -61,8 +61,8 @@ fn responds_to_vote_request(node: &mut RawNode, term_num: u64) -> bool {
 }
 
 #[test]
-fn lease_starts_when_round_is_sent() {
-    let mut node = leader_with_round_at(5_000_000);
+fn lease_starts_at_heartbeat_send_time() {
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     node.set_clock(5_400_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.lease_until_us(), Some(5_000_000 + LEASE.duration_us));
@@ -70,7 +70,7 @@ fn lease_starts_when_round_is_sent() {
 
 #[test]
 fn read_within_lease_sends_no_messages() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.set_clock(5_949_999);
     node.read_index(ReadId(7)).expect("read failed");
@@ -80,8 +80,8 @@ fn read_within_lease_sends_no_messages() {
 }
 
 #[test]
-fn read_after_lease_expiry_waits_for_round() {
-    let mut node = leader_with_round_at(5_000_000);
+fn read_after_lease_expiry_waits_for_heartbeat_round() {
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(try_lease_read_at(&mut node, 5_949_999, 1));
     assert!(!try_lease_read_at(&mut node, 5_950_000, 2));
@@ -110,7 +110,7 @@ fn lease_uses_latest_round_acked_by_quorum() {
 
 #[test]
 fn late_response_does_not_shorten_lease() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
     drain_messages(&mut node);
@@ -170,7 +170,7 @@ fn follower_ignores_pre_vote_during_lease() {
 }
 
 #[test]
-fn stale_heartbeat_does_not_extend_follower_lease() {
+fn stale_heartbeat_does_not_extend_vote_refusal_period() {
     let mut node = node_with_lease(2);
     step(&mut node, 1, 4, heartbeat_with_round(0, 1));
     drain_messages(&mut node);
@@ -228,7 +228,7 @@ fn forget_leader_does_not_violate_lease() {
 
 #[test]
 fn clock_never_moves_backward() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(!try_lease_read_at(&mut node, 6_000_000, 1));
     assert!(
@@ -239,7 +239,7 @@ fn clock_never_moves_backward() {
 
 #[test]
 fn transfer_disables_lease_for_rest_of_term() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(try_lease_read_at(&mut node, 5_100_000, 1));
     node.transfer_leader(peer(2)).expect("transfer failed");
@@ -263,7 +263,7 @@ fn transfer_disables_lease_for_rest_of_term() {
 
 #[test]
 fn lease_is_kept_while_transferee_catches_up() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.propose("3 does not have this".into())
         .expect("propose failed");
@@ -294,7 +294,7 @@ fn transfer_election_bypasses_lease() {
 
 #[test]
 fn membership_change_suspends_lease_until_next_round() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
     drain_messages(&mut node);
@@ -315,7 +315,7 @@ fn membership_change_suspends_lease_until_next_round() {
 
 #[test]
 fn lease_does_not_carry_over_to_next_term() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
     step(&mut node, 3, 2, request_vote(position(9, 1)));
@@ -346,7 +346,7 @@ fn single_voter_gets_lease_without_responses() {
 
 #[test]
 fn oldest_unacked_rounds_are_dropped() {
-    let mut node = leader_with_round_at(5_000_000);
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
     for round in 2..200 {
         node.set_clock(5_000_000 + round);
         node.advance_ticks(1);

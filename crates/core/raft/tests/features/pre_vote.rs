@@ -52,7 +52,7 @@ fn pre_candidate_does_not_increment_term() {
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(2)));
     assert_eq!(node.hard_state().vote, None);
     let ready = node.ready().expect("no Ready");
-    // A pre-vote request is not binding, so it needs no disk write.
+    // A pre-vote request changes neither the term nor the vote, so it needs no disk write.
     assert!(!ready.must_persist());
     assert_eq!(ready.hard_state, None);
     assert_eq!(
@@ -65,7 +65,7 @@ fn pre_candidate_does_not_increment_term() {
 }
 
 #[test]
-fn granted_pre_vote_is_not_binding() {
+fn granting_pre_vote_leaves_term_and_vote_unchanged() {
     let mut voter = pre_vote_node(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
     // Two candidates request a pre-vote for the same term, and both are granted.
     for candidate in [2, 3] {
@@ -204,7 +204,7 @@ fn isolated_peer_does_not_increment_term() {
     network.campaign(1);
     network.isolate(3);
     for _ in 0..20 {
-        network.time_out(3);
+        network.tick_until_election(3);
         network.settle();
     }
     assert_eq!(network.terms(), [1; 3]);
@@ -216,7 +216,7 @@ fn rejoining_peer_with_shorter_log_does_not_disrupt() {
     network.campaign(1);
     network.isolate(3);
     network.propose(1, "it misses this");
-    network.time_out(3);
+    network.tick_until_election(3);
     network.settle();
     network.heal();
     network.campaign(3);
@@ -238,7 +238,7 @@ fn rejoining_peer_does_not_disrupt_with_check_quorum() {
     network.campaign(1);
     network.isolate(3);
     for _ in 0..5 {
-        network.time_out(3);
+        network.tick_until_election(3);
         network.settle();
     }
     network.heal();
@@ -281,7 +281,7 @@ fn network_with_high_term_peer() -> Network {
 }
 
 #[test]
-fn lower_term_peer_with_better_log_wins_on_retry() {
+fn lower_term_peer_with_longer_log_wins_second_campaign() {
     let mut network = network_with_high_term_peer();
     network.isolate(1);
     // Peer 2 needs the vote of peer 3. But its pre-vote request is for term 2, and peer 3 is

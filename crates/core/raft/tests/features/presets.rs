@@ -100,7 +100,7 @@ mod tinykv {
     }
 
     #[test]
-    fn isolated_leader_stays_leader() {
+    fn isolated_leader_stays_leader_without_check_quorum() {
         let mut network = network_with_preset(Preset::TinyKv);
         network.campaign(1);
         network.isolate(1);
@@ -174,7 +174,8 @@ mod mit6824 {
         assert_eq!(network.count_sent(MessageKind::Heartbeat), 0);
     }
 
-    /// The limits come from the MIT 6.824 tests `TestCount2B` and `TestRPCBytes2B`.
+    /// The limits on RPC count and size come from the MIT 6.824 tests `TestCount2B` and
+    /// `TestRPCBytes2B`.
     #[test]
     fn rpc_count_stays_within_course_limits() {
         let mut network = network_with_preset(Preset::Mit6824);

@@ -201,15 +201,15 @@ impl<O: Instrumentation> RandomFaults<O> {
             3 => conf_change(Transition::JointExplicit, &[first, second]),
             _ => conf_change(Transition::Auto, &[first, second]),
         };
-        if self.has_voters_after(id, &proposed) {
+        if self.has_voters_after_change(id, &proposed) {
             let _ = self.network.node_mut(id).propose_conf_change(&proposed);
         }
         self.network.process_readys(id);
     }
 
-    /// Whether the change leaves at least one voter. A single step could remove the last one, which
-    /// would delete the group.
-    fn has_voters_after(&self, id: u64, change: &ConfChange) -> bool {
+    /// Whether the group would still have a voter even if every step of `change` removed one.
+    /// Removing the last voter would destroy the group.
+    fn has_voters_after_change(&self, id: u64, change: &ConfChange) -> bool {
         let voters = self.network.node(id).conf_state().voters.len();
         voters > change.changes.len()
     }
@@ -228,7 +228,8 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     fn compact_log(&mut self, id: u64) {
         let node = self.network.node(id);
-        // While a snapshot is being written, the entries that it covers are no longer in the log.
+        // Skip compaction while a snapshot is being written, because the entries that it covers are
+        // no longer in the log.
         if node.applied_index() <= node.log().persisted() {
             self.network.compact(id);
         }
@@ -281,7 +282,7 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     /// Ends all faults and checks that the group converges on one leader's log and accepts a
     /// command.
-    fn end_faults(&mut self) {
+    fn heal_and_assert_convergence(&mut self) {
         self.network.heal();
         for id in 1..=PEER_COUNT {
             self.network.member(id).is_slow = false;
@@ -372,7 +373,7 @@ fn run_seeds_instrumented(
         for _ in 0..STEPS_PER_RUN {
             run.step();
         }
-        run.end_faults();
+        run.heal_and_assert_convergence();
         totals.commits += run.network.commit_indexes().into_iter().max().unwrap_or(0);
         totals.terms += run.network.terms().into_iter().max().unwrap_or(0);
         totals.reads += run.confirmed_reads;
@@ -424,15 +425,16 @@ fn lease_reads_are_never_stale() {
     ));
 }
 
-/// Checks that the same runs fail when a bug is injected, so that passing is meaningful.
+/// Checks that the random fault tests fail when a bug is injected, which shows that they can detect
+/// such bugs.
 mod injected_bugs {
     use raft::rules::{PersistCheck, Release};
     use raft::{CORRECT, Instrumented, Rules};
 
     use super::*;
 
-    /// Runs seeds starting at `first`, which is known to expose the bug. If that seed stops
-    /// exposing it, the following seeds are tried.
+    /// Runs the random fault test with the buggy `rules`, starting at seed `first`, which is known
+    /// to expose the bug. Later seeds are tried in case that one no longer does.
     fn run_seeds_with_rules(
         first: u64,
         rules: &'static Rules,
@@ -481,7 +483,7 @@ mod injected_bugs {
     #[should_panic]
     fn detects_messages_sent_before_persisting() {
         static RULES: Rules = Rules {
-            release: |_: &PersistCheck| Release::Immediate,
+            decide_release: |_: &PersistCheck| Release::Immediate,
             ..CORRECT
         };
         run_seeds_with_rules(0, &RULES, Preset::TinyKv, |config| config);

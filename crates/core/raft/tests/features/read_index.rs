@@ -11,7 +11,7 @@ use crate::harness::{
     start, step,
 };
 
-fn leader() -> RawNode {
+fn elected_leader() -> RawNode {
     let mut node = new_node(1, 3, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
@@ -21,7 +21,7 @@ fn request_read(node: &mut RawNode, id: u64) {
     node.read_index(ReadId(id)).expect("read failed");
 }
 
-fn network() -> Network {
+fn network_with_leader() -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "some data");
@@ -30,7 +30,7 @@ fn network() -> Network {
 
 #[test]
 fn read_waits_for_heartbeat_round() {
-    let mut node = leader();
+    let mut node = elected_leader();
     request_read(&mut node, 7);
     let taken = drain_readys(&mut node);
     assert_eq!(taken.reads, []);
@@ -50,7 +50,7 @@ fn read_waits_for_heartbeat_round() {
 
 #[test]
 fn heartbeats_have_no_round_without_pending_reads() {
-    let mut node = leader();
+    let mut node = elected_leader();
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
@@ -83,7 +83,7 @@ fn read_waits_for_first_commit_in_term() {
         heartbeat(0),
         "no round is started"
     );
-    // The new leader does not know yet whether entry 2 of the last term is committed.
+    // The new leader does not know yet whether entry 2, from the previous term, is committed.
     acknowledge(&mut node, &[2]);
     assert_eq!(node.commit(), index(3));
     drain_messages(&mut node);
@@ -93,7 +93,7 @@ fn read_waits_for_first_commit_in_term() {
 
 #[test]
 fn one_round_confirms_all_earlier_reads() {
-    let mut node = leader();
+    let mut node = elected_leader();
     for id in 1..=5 {
         request_read(&mut node, id);
     }
@@ -105,8 +105,8 @@ fn one_round_confirms_all_earlier_reads() {
 }
 
 #[test]
-fn earlier_round_does_not_confirm_read() {
-    let mut node = leader();
+fn earlier_heartbeat_round_does_not_confirm_later_read() {
+    let mut node = elected_leader();
     request_read(&mut node, 1);
     drain_messages(&mut node);
     request_read(&mut node, 2);
@@ -120,7 +120,7 @@ fn earlier_round_does_not_confirm_read() {
 
 #[test]
 fn later_round_confirms_earlier_reads() {
-    let mut node = leader();
+    let mut node = elected_leader();
     for id in 1..=3 {
         request_read(&mut node, id);
         drain_messages(&mut node);
@@ -134,7 +134,7 @@ fn later_round_confirms_earlier_reads() {
 
 #[test]
 fn read_index_is_commit_index_at_request_time() {
-    let mut node = leader();
+    let mut node = elected_leader();
     request_read(&mut node, 1);
     drain_messages(&mut node);
     node.propose("later".into()).expect("propose failed");
@@ -156,7 +156,7 @@ fn single_voter_confirms_own_reads() {
 
 #[test]
 fn follower_forwards_read_to_leader() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.read_index(2, 7);
     assert_eq!(network.member(2).reads, [read_state(7, 2)]);
     assert_eq!(network.member(1).reads, []);
@@ -185,7 +185,7 @@ fn non_leader_ignores_forwarded_read() {
 
 #[test]
 fn deposed_leader_never_confirms_read() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.isolate(1);
     network.read_index(1, 7);
     network.campaign(2);
@@ -200,7 +200,7 @@ fn deposed_leader_never_confirms_read() {
 
 #[test]
 fn re_elected_leader_drops_reads_from_earlier_term() {
-    let mut node = leader();
+    let mut node = elected_leader();
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 2, 2, request_vote(position(9, 2)));
@@ -218,7 +218,7 @@ fn re_elected_leader_drops_reads_from_earlier_term() {
 
 #[test]
 fn lost_round_is_recovered_by_next_heartbeat() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.drop_messages_of_kind(MessageKind::Heartbeat);
     network.read_index(1, 7);
     assert_eq!(network.member(1).reads, []);
@@ -229,7 +229,7 @@ fn lost_round_is_recovered_by_next_heartbeat() {
 
 #[test]
 fn retry_recovers_lost_read_response() {
-    let mut network = network();
+    let mut network = network_with_leader();
     network.drop_messages_of_kind(MessageKind::ReadIndexResponse);
     network.read_index(2, 7);
     assert_eq!(network.member(2).reads, []);
@@ -241,7 +241,7 @@ fn retry_recovers_lost_read_response() {
 
 #[test]
 fn duplicate_read_gets_two_valid_responses() {
-    let mut network = network();
+    let mut network = network_with_leader();
     let body = MessageBody::ReadIndex { id: ReadId(7) };
     network.inject(2, 1, 1, body.clone());
     network.propose(1, "between");
@@ -378,8 +378,8 @@ fn lost_round_is_resent_when_heartbeats_are_appends() {
 }
 
 #[test]
-fn vote_does_not_confirm_read() {
-    let mut node = leader();
+fn vote_and_append_responses_do_not_confirm_read() {
+    let mut node = elected_leader();
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 2, 1, request_vote_response(true));

@@ -200,7 +200,7 @@ mod leader_side {
     }
 
     #[test]
-    fn snapshot_older_than_log_is_rejected() {
+    fn snapshot_below_truncated_index_is_rejected() {
         let mut node = compacted_leader();
         drain_messages(&mut node);
         let last = position(9, 1);
@@ -292,11 +292,12 @@ mod leader_side {
     }
 }
 
-/// Tests for forced snapshots.
+/// Tests for `RawNode::force_snapshot`, which sends a snapshot to a follower that does not need
+/// one.
 mod forced {
     use super::*;
 
-    /// A group in which all peers have the same complete log.
+    /// Returns a network in which every follower has caught up with the leader.
     fn synced_network(count: u64) -> Network {
         let mut network = Network::new(count);
         network.campaign(1);
@@ -459,7 +460,7 @@ mod follower_side {
     }
 
     #[test]
-    fn fast_forward_ack_waits_for_persistence() {
+    fn ack_of_snapshot_matching_log_waits_for_persistence() {
         let mut node = follower_with_log(&[], 0);
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
@@ -494,7 +495,7 @@ mod follower_side {
     }
 
     #[test]
-    fn snapshot_without_local_peer_is_rejected() {
+    fn snapshot_whose_membership_excludes_receiver_is_rejected() {
         let mut node = follower_with_log(&[1], 1);
         let before = node.hard_state();
         let last = position(10, 7);
@@ -539,7 +540,7 @@ mod follower_side {
     }
 
     #[test]
-    fn change_older_than_snapshot_is_ignored() {
+    fn conf_change_older_than_snapshot_is_ignored() {
         let mut node = follower_with_log(&[1], 1);
         let change = crate::harness::remove_member(3);
         let entry = types::raft::Entry {
@@ -650,7 +651,7 @@ mod follower_side {
     }
 
     #[test]
-    fn entries_are_rewritten_after_snapshot() {
+    fn write_started_before_snapshot_does_not_persist_new_entries() {
         let mut node = follower_with_log(&[1], 1);
         let conflicting = vec![entry(2, 2), entry(3, 2)];
         step(&mut node, 1, 2, append(position(1, 1), conflicting, 0));

@@ -84,7 +84,7 @@ fn target_campaigns_after_applying_conf_change() {
 }
 
 #[test]
-fn higher_term_cancels_deferred_campaign() {
+fn higher_term_cancels_deferred_transfer_campaign() {
     let mut network = network_with_leader();
     network.member(2).defers_apply = true;
     network.propose_conf_change(1, &remove_member(3));
@@ -136,7 +136,7 @@ fn aborted_transfer_does_not_affect_check_quorum() {
 }
 
 #[test]
-fn repeated_request_does_not_extend_deadline() {
+fn repeated_transfer_request_does_not_extend_deadline() {
     let mut node = elected_leader();
     start_transfer(&mut node, 2);
     node.advance_ticks(ELECTION_TICKS - 1);
@@ -309,7 +309,7 @@ fn target_sets_transfer_flag_in_vote_requests() {
 }
 
 #[test]
-fn transfer_waits_for_earlier_proposals() {
+fn transferee_receives_earlier_proposals_before_taking_over() {
     let mut network = network_with_leader();
     network.isolate(2);
     network.propose(1, "first");

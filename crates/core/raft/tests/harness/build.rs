@@ -42,7 +42,7 @@ pub(crate) fn hard_state(term_num: u64, vote: u64, commit: u64) -> HardState {
     }
 }
 
-/// The entry that [`entries`] creates at this index.
+/// Builds a normal entry whose payload is derived from its term and index.
 pub(crate) fn entry(at: u64, term_num: u64) -> Entry {
     command(at, term_num, &format!("{term_num}.{at}"))
 }
@@ -65,7 +65,7 @@ pub(crate) fn no_op(at: u64, term_num: u64) -> Entry {
     }
 }
 
-/// Entries with the given terms, starting at index 1.
+/// Builds one entry for each term in `terms`, starting at index 1.
 pub(crate) fn entries(terms: &[u64]) -> Vec<Entry> {
     (1..)
         .zip(terms)
@@ -331,7 +331,8 @@ pub(crate) fn log_entries<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
         .collect()
 }
 
-/// Builds the first Ready of a peer that has only committed entries to return.
+/// Builds the expected first Ready of a peer that has committed entries to apply and nothing to
+/// persist or send.
 pub(crate) fn apply_only_ready(committed: Vec<Entry>) -> Ready {
     let mut ready = Ready::default();
     ready.number = 1;

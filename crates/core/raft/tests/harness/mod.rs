@@ -21,7 +21,8 @@ mod build;
 
 pub(crate) use build::*;
 
-/// The message limit after which a test fails because the group is not becoming idle.
+/// The maximum number of messages to deliver while waiting for the group to become idle. A test
+/// that exceeds it fails.
 const MAX_MESSAGES: usize = 50_000;
 
 /// Applies entries, including membership changes, and reports them as applied.
@@ -43,7 +44,7 @@ pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
     pub(crate) applied: Vec<Entry>,
     pub(crate) reads: Vec<ReadState>,
     pub(crate) facts: Vec<RaftFact>,
-    /// Followers for which the peer asked for a snapshot, while `auto_snapshot` was false.
+    /// The followers whose snapshot requests were left unanswered because `auto_snapshot` is false.
     pub(crate) snapshot_requests: Vec<u64>,
     /// Readys that have not been persisted yet.
     pub(crate) writing: VecDeque<Ready>,
@@ -89,7 +90,7 @@ impl<O: Instrumentation> Member<O> {
         }
     }
 
-    fn apply_all(&mut self) {
+    fn apply_queued_entries(&mut self) {
         let entries = std::mem::take(&mut self.to_apply);
         if entries.is_empty() {
             // Leave the disk unchanged: the peer's membership may come from a snapshot that has not
@@ -136,7 +137,8 @@ impl Network {
         Self::from_initial_states(starts.collect())
     }
 
-    /// A group in which each peer starts with a log of the given terms.
+    /// Creates a group with one peer per element of `logs`, which lists the term of each entry in
+    /// that peer's initial log.
     pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
         let count = logs.len() as u64;
@@ -261,7 +263,7 @@ impl<O: Instrumentation> Network<O> {
             let committed = std::mem::take(&mut ready.committed);
             member.to_apply.extend(committed);
             if !member.defers_apply {
-                member.apply_all();
+                member.apply_queued_entries();
             }
             member.writing.push_back(ready);
             if !member.is_slow {
@@ -300,7 +302,7 @@ impl<O: Instrumentation> Network<O> {
 
     /// Applies the queued entries of a peer with `defers_apply` set.
     pub(crate) fn apply(&mut self, id: u64) {
-        self.member(id).apply_all();
+        self.member(id).apply_queued_entries();
     }
 
     /// Handles the Readys of all peers, but delivers no message.
@@ -327,7 +329,7 @@ impl<O: Instrumentation> Network<O> {
         );
     }
 
-    /// Delivers one message, unless its link is cut or its kind is ignored.
+    /// Delivers one message, unless the test has cut its link or is dropping messages of its kind.
     pub(crate) fn deliver(&mut self, message: Message) {
         let (from, to) = (message.from.get(), message.to.get());
         let is_lost =
@@ -391,7 +393,7 @@ impl<O: Instrumentation> Network<O> {
         self.settle();
     }
 
-    /// Advances a leader by one heartbeat interval.
+    /// Advances a leader's clock by one heartbeat interval, so that it sends heartbeats.
     pub(crate) fn send_heartbeats(&mut self, id: u64) {
         let ticks = self.member(id).config.heartbeat_ticks;
         self.tick(id, ticks);
@@ -403,7 +405,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// Advances one peer's time until it starts an election, without delivering its messages.
-    pub(crate) fn time_out(&mut self, id: u64) {
+    pub(crate) fn tick_until_election(&mut self, id: u64) {
         let node = self.node_mut(id);
         let ticks = node.ticks_to_deadline();
         node.advance_ticks(ticks);

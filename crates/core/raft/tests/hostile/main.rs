@@ -40,7 +40,7 @@ fn run_sequences(seeds: std::ops::Range<u64>) {
         total.rejected += counts.rejected;
         total.as_leader += counts.as_leader;
     }
-    // Checks that the sequences were not trivial.
+    // Make sure that the sequences covered accepted messages, rejected messages and leadership.
     let sequences = seeds.end - seeds.start;
     assert!(total.accepted > sequences * 50, "{total:?}");
     assert!(total.rejected > sequences * 10, "{total:?}");
@@ -54,7 +54,7 @@ fn random_message_sequences_preserve_invariants() {
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn random_message_sequences_with_more_seeds() {
+fn random_message_sequences_preserve_invariants_on_many_seeds() {
     run_sequences(4_000..20_000);
 }
 

@@ -59,7 +59,7 @@ pub(crate) fn run(rng: &mut dyn RandomSource, messages: usize) -> Counts {
 
 struct Driver<O: Instrumentation> {
     node: RawNode<O>,
-    /// The numbers of Readys that are being written.
+    /// The sequence number of each Ready that is not yet persisted.
     pending_writes: Vec<u64>,
     /// The index to report as applied once `pending_writes` complete.
     to_apply: LogIndex,
@@ -117,7 +117,7 @@ impl<O: Instrumentation> Driver<O> {
         self.counts
     }
 
-    /// Performs one random host action.
+    /// Makes one random call that the application would make, such as a tick or a proposal.
     fn run_random_host_action(&mut self, rng: &mut dyn RandomSource) {
         match rng.below(16) {
             0 => {
@@ -147,7 +147,7 @@ impl<O: Instrumentation> Driver<O> {
             8 => self
                 .node
                 .report_snapshot(PeerId::new(rng.below(7)), rng.one_in(2)),
-            9..=11 => self.take_ready(),
+            9..=11 => self.process_ready(),
             12..=13 => self.complete_pending_writes(),
             _ => {}
         }
@@ -156,7 +156,7 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn take_ready(&mut self) {
+    fn process_ready(&mut self) {
         let Some(ready) = self.node.ready() else {
             return;
         };

@@ -187,7 +187,7 @@ struct ReplicaWrites<'a> {
 impl<'a> ReplicaWrites<'a> {
     fn new(replica: &'a Replica) -> Self {
         let requests = replica.entries.iter().filter_map(decode_request);
-        let writes = requests.flat_map(|request| blind_writes(request.command));
+        let writes = requests.flat_map(|request| explicit_writes(request.command));
         Self {
             replica,
             data: replay_log(replica, replica.raft.last.index).0,
@@ -200,8 +200,9 @@ impl<'a> ReplicaWrites<'a> {
     }
 }
 
-/// Returns the writes of a command whose new values do not depend on the existing ones.
-fn blind_writes(command: Command) -> Vec<Acknowledged> {
+/// Returns the writes whose values are specified in `command` itself. Appends are omitted because
+/// their results depend on the existing value.
+fn explicit_writes(command: Command) -> Vec<Acknowledged> {
     let write = |cf, key, value| Acknowledged { cf, key, value };
     match command {
         Command::Put { cf, key, value } => vec![write(cf, key, Some(value))],

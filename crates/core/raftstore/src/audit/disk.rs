@@ -186,9 +186,9 @@ fn check_region(
     if state.region.peer_on(store).is_none() {
         problems.push(format!("the region has no peer on {store}"));
     }
-    let contradictions = contents::check_states(&raft, &apply);
+    let contradictions = contents::find_state_inconsistencies(&raft, &apply);
     problems.extend(contradictions.iter().map(ToString::to_string));
-    let entries = match contents::join_runs(&rows.runs, apply.truncated, raft.last) {
+    let entries = match contents::join_log_runs(&rows.runs, apply.truncated, raft.last) {
         Ok(entries) => entries,
         Err(contradiction) => {
             problems.push(contradiction.to_string());

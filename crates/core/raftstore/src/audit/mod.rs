@@ -57,7 +57,7 @@ pub struct StoreSummary {
     pub rows: u64,
     /// The sequence number of the last disk write.
     pub cycle: Cycle,
-    /// The number of keys.
+    /// The number of key-value pairs.
     pub pairs: u64,
     /// One summary per initialized peer whose rows are readable, sorted by region ID.
     pub regions: Vec<RegionSummary>,

@@ -152,7 +152,7 @@ impl Peer {
         if self.region.peer_on(store).is_some() {
             return Err(AdminError::HasPeer(store));
         }
-        self.start_change(vec![store], Vec::new(), false, ctx)
+        self.start_conf_change(vec![store], Vec::new(), false, ctx)
     }
 
     fn change_voters(
@@ -171,11 +171,11 @@ impl Peer {
         let steps = self.region.peers.iter().filter_map(step).collect();
         let mut added = voters.to_vec();
         added.retain(|store| self.region.peer_on(*store).is_none());
-        self.start_change(added, steps, true, ctx)
+        self.start_conf_change(added, steps, true, ctx)
     }
 
     /// Proposes a membership change. If it adds peers, asks the scheduler for their IDs first.
-    fn start_change(
+    fn start_conf_change(
         &mut self,
         added: Vec<StoreId>,
         steps: Vec<OperatorStep>,

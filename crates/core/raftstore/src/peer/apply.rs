@@ -1,5 +1,5 @@
-//! Applies committed entries in order. After a barrier (a split, a membership change or a
-//! snapshot), later entries wait until the barrier is on disk.
+//! Applies committed entries in order. A split, membership change or snapshot acts as a barrier:
+//! later entries are not applied until it is on disk.
 
 use types::{
     io::Stop,
@@ -25,7 +25,7 @@ impl Peer {
                 self.waiting.extend(committed[nth..].iter().cloned());
                 break;
             }
-            let next = (self.rules.next_to_apply)(nth, committed.len());
+            let next = (self.rules.next_apply_offset)(nth, committed.len());
             self.apply_next(&committed[next], ctx)?;
         }
         if !committed.is_empty() && !self.is_blocked {
@@ -49,14 +49,15 @@ impl Peer {
         Ok(())
     }
 
-    /// Advances Raft's applied index and emits an `Applied` fact. Code that applies a barrier (a
-    /// split, membership change or snapshot) must call this explicitly.
+    /// Advances Raft's applied index and records it in the trace. This is skipped for a blocked
+    /// peer, so code that applies a split, membership change or snapshot must call it explicitly.
     pub(super) fn report_applied(&mut self, ctx: &mut PeerContext<'_>) {
         self.raft.applied(self.applied);
         self.report_data_hash(self.applied, ctx);
     }
 
-    /// Emits an `Applied` fact with the hash of the region's data at log index `to`.
+    /// Records an `Applied` fact in the trace, with the hash of the region's data at log index
+    /// `to`.
     pub(crate) fn report_data_hash(&self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let body = FactBody::Applied {
             to,
@@ -75,7 +76,7 @@ impl Peer {
             });
         }
         let result = self.apply_entry(entry, ctx)?;
-        self.reply_to_pending(entry.position(), result.as_ref(), ctx);
+        self.reply_to_pending_requests(entry.position(), result.as_ref(), ctx);
         Ok(())
     }
 
@@ -89,7 +90,7 @@ impl Peer {
         match entry.kind {
             EntryKind::NoOp => return Ok(None),
             EntryKind::ConfChange => {
-                self.apply_change(entry, ctx)?;
+                self.apply_conf_change_entry(entry, ctx)?;
                 return Ok(None);
             }
             EntryKind::Normal => {}
@@ -118,9 +119,9 @@ impl Peer {
         }
     }
 
-    /// Replies to the client whose command was proposed at this index. If a different entry was
+    /// Replies to the client whose command was proposed at `at.index`. If a different entry was
     /// committed there, the reply is a stale command error.
-    fn reply_to_pending(
+    fn reply_to_pending_requests(
         &mut self,
         at: LogPosition,
         result: Option<&Result<CommandResult, ReplyError>>,
@@ -135,12 +136,16 @@ impl Peer {
             };
             ctx.output.replies.push(Reply { id, result });
         }
-        self.reject_overwritten(at, ctx);
+        self.reject_overwritten_requests(at, ctx);
     }
 
-    /// Rejects pending commands that can no longer commit. Terms never decrease along a log, so no
-    /// entry of term 4 can follow a committed entry of term 5.
-    pub(super) fn reject_overwritten(&mut self, at: LogPosition, ctx: &mut PeerContext<'_>) {
+    /// Rejects pending requests from terms before that of the committed entry `at`. They can no
+    /// longer commit, because terms never decrease along a log.
+    pub(super) fn reject_overwritten_requests(
+        &mut self,
+        at: LogPosition,
+        ctx: &mut PeerContext<'_>,
+    ) {
         let term = at.term;
         if term <= self.replied_term {
             return;
@@ -169,7 +174,7 @@ impl Peer {
             applied: self.applied,
             own_term: log.term(to.index),
         };
-        if !(self.rules.may_compact)(&check) {
+        if !(self.rules.can_compact_log)(&check) {
             return;
         }
         self.compact_index = self.compact_index.max(to.index);

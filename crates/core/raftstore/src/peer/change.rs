@@ -15,17 +15,17 @@ impl Peer {
     /// Applies a committed membership change. The change is ignored if it was proposed for a
     /// different configuration or would place a second peer on a store. The decision is the same on
     /// every replica.
-    pub(super) fn apply_change(
+    pub(super) fn apply_conf_change_entry(
         &mut self,
         entry: &Entry,
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), Stop> {
         let change =
             raft::decode_conf_change(entry).ok_or_else(|| self.missing_command_error(entry))?;
-        if !(self.rules.takes_effect)(self.raft.role() == Role::Leader) {
+        if !(self.rules.should_apply_conf_change)(self.raft.role() == Role::Leader) {
             return Ok(());
         }
-        let Some(added) = self.valid_additions(&change) else {
+        let Some(added) = self.validated_new_peers(&change) else {
             return Ok(());
         };
         let old = self.raft.conf_state().clone();
@@ -43,7 +43,7 @@ impl Peer {
         }
         self.last_contact
             .retain(|peer, _| conf_state.contains(*peer));
-        if !(self.rules.raises_conf_ver)(conf_state != old) {
+        if !(self.rules.should_increment_conf_ver)(conf_state != old) {
             // Emit the trace facts for this entry now. If they were emitted after a later split or
             // membership change, it would be unclear which entry produced them.
             self.report_applied(ctx);
@@ -74,8 +74,8 @@ impl Peer {
         Ok(())
     }
 
-    /// Compacts the first entry if it is still in the log. A new peer needs a snapshot to learn the
-    /// region's range and members, but a leader with a complete log would send it entries instead.
+    /// Compacts the entry at index 1 if it is still in the log, which forces new peers to start
+    /// from a snapshot. Log entries alone would not give them the region's range and members.
     fn compact_first_entry(&mut self) {
         let log = self.raft.log();
         let first = LogIndex::ZERO.next();
@@ -94,13 +94,13 @@ impl Peer {
     }
 
     /// Returns the peers that the change adds, or `None` if the change must be ignored.
-    fn valid_additions(&self, change: &ConfChange) -> Option<Vec<types::store::PeerMeta>> {
+    fn validated_new_peers(&self, change: &ConfChange) -> Option<Vec<types::store::PeerMeta>> {
         if change.is_leave_joint() {
             return Some(Vec::new());
         }
         let context: ChangeContext = codec::decode(&change.context).ok()?;
-        let is_current = (self.rules.is_current)(context.epoch, self.region.epoch);
-        let fits = context.added.iter().all(|peer| self.can_add(*peer));
+        let is_current = (self.rules.is_conf_change_current)(context.epoch, self.region.epoch);
+        let fits = context.added.iter().all(|peer| self.can_add_peer(*peer));
         (is_current && fits).then_some(context.added)
     }
 

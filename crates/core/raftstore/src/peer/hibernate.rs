@@ -76,7 +76,7 @@ impl Peer {
         if self.hibernate_state != HibernateState::Awake {
             self.hibernate_state = HibernateState::Awake;
             self.idle.since = ticks;
-            self.tasks.wake_up(ticks);
+            self.tasks.reset_after_hibernation(ticks);
             // The other members were also hibernating, so do not treat them as unresponsive.
             self.last_contact
                 .values_mut()
@@ -87,11 +87,11 @@ impl Peer {
     /// Puts the leader into hibernation, which stops its Raft heartbeats.
     pub(crate) fn start_hibernation(&mut self, ctx: &PeerContext<'_>) {
         self.hibernate_state = HibernateState::Leading;
-        self.postpone_heartbeat(ctx);
+        self.postpone_region_heartbeat(ctx);
     }
 
     /// Wakes a peer whose region is no longer idle.
-    pub(crate) fn wake_if_changed(&mut self, ticks: u64) {
+    pub(crate) fn wake_if_not_idle(&mut self, ticks: u64) {
         let is_idle = self.idle.term == self.raft.term()
             && self.idle.last == self.raft.log().last()
             && self.has_no_pending_work();
@@ -102,7 +102,7 @@ impl Peer {
 
     /// Wakes a follower whose leader's store is unresponsive, and asks the leader to resume
     /// heartbeats.
-    pub(crate) fn wake_leader(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn wake_and_notify_leader(&mut self, ctx: &mut PeerContext<'_>) {
         self.wake(ctx.ticks);
         if let Some(leader) = self.raft.leader().and_then(|id| self.find_peer(id)) {
             self.send_hibernate_message(leader, HibernateMessage::WakeUp, ctx);
@@ -111,11 +111,11 @@ impl Peer {
 
     /// Sends a hibernating leader's heartbeat to the scheduler.
     pub(crate) fn send_hibernation_heartbeat(&mut self, ctx: &mut PeerContext<'_>) {
-        self.postpone_heartbeat(ctx);
+        self.postpone_region_heartbeat(ctx);
         self.send_region_heartbeat(ctx);
     }
 
-    fn postpone_heartbeat(&mut self, ctx: &PeerContext<'_>) {
+    fn postpone_region_heartbeat(&mut self, ctx: &PeerContext<'_>) {
         let interval = HIBERNATE_HEARTBEAT_FACTOR * u64::from(ctx.options.region_heartbeat_ticks);
         self.tasks.schedule_heartbeat(ctx.ticks + interval);
     }
@@ -127,7 +127,7 @@ impl Peer {
 
     /// On a leader, checks whether the region can hibernate and, if so, sends the followers a
     /// hibernation request along with the next heartbeat.
-    pub(super) fn check_hibernate(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(super) fn maybe_request_hibernation(&mut self, ctx: &mut PeerContext<'_>) {
         if !ctx.is_hibernation_enabled {
             self.end_hibernation(ctx);
             return;
@@ -136,8 +136,9 @@ impl Peer {
             return;
         }
         let (term, last) = (self.raft.term(), self.raft.log().last());
-        let is_idle =
-            self.raft.role() == Role::Leader && self.has_no_pending_work() && self.is_replicated();
+        let is_idle = self.raft.role() == Role::Leader
+            && self.has_no_pending_work()
+            && self.is_fully_replicated();
         if !is_idle || (self.idle.term, self.idle.last) != (term, last) {
             let since = ctx.ticks;
             self.idle = IdleSince { term, last, since };
@@ -156,7 +157,8 @@ impl Peer {
         }
     }
 
-    /// Wakes a leader and its followers once the store drops below the hibernation threshold.
+    /// Wakes a leader and its followers. Called when the store has too few peers for hibernation to
+    /// be enabled.
     fn end_hibernation(&mut self, ctx: &mut PeerContext<'_>) {
         let hibernating_peers: Vec<PeerId> = match &self.hibernate_state {
             HibernateState::Awake | HibernateState::Following(_) => return,
@@ -219,8 +221,8 @@ impl Peer {
         }
     }
 
-    /// Hibernates this follower and sends its agreement if it is idle at the leader's term and last
-    /// entry.
+    /// Handles the leader's hibernation request. The follower agrees and hibernates if it has no
+    /// pending work and its term and last entry match the leader's.
     fn hibernate_if_idle(
         &mut self,
         leader: PeerMeta,
@@ -259,7 +261,7 @@ impl Peer {
 
     /// Whether all followers have the leader's whole log, and no leadership transfer or joint
     /// configuration is in progress.
-    fn is_replicated(&self) -> bool {
+    fn is_fully_replicated(&self) -> bool {
         let last = self.raft.log().last_index();
         let is_stable =
             self.raft.transferee().is_none() && self.raft.conf_state().outgoing.is_empty();

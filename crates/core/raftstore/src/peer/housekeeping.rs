@@ -12,16 +12,15 @@ use types::{
 
 use super::{Effect, Peer, PeerContext};
 
-/// In the MIT 6.824 dialect, the log may grow to this multiple of its size limit while a follower
-/// needs the entries after a snapshot.
+/// The factor by which the log may exceed its size limit while a follower catches up after a
+/// snapshot. Applies only when peers compact their logs independently, as in MIT 6.824.
 const LOG_LIMIT_FACTOR: u64 = 4;
-/// The size in bytes of the entries that a replicated log compaction may retain for a follower that
-/// is catching up after a snapshot.
+/// How many bytes of entries a `CompactLog` command may leave in the log for a follower that is
+/// catching up after a snapshot. The region's data size is used instead if it is larger.
 pub(super) const RETAINED_LOG_BYTES: u64 = 64 << 10;
 /// The number of minimum election timeouts without a leader after which a peer checks whether it
-/// was removed. A peer still waiting for its first snapshot is destroyed instead. The heartbeat
-/// interval is shorter than one election timeout, so this tolerates a leader with the slowest
-/// clock.
+/// was removed. A peer still waiting for its first snapshot is destroyed instead. The value allows
+/// for clock drift: even a leader with the slowest clock sends a heartbeat within this time.
 const STALE_PEER_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
 
 /// When each task is due next, in ticks of the store's clock.
@@ -47,7 +46,7 @@ impl TaskSchedule {
     }
 
     /// Resets the schedule when the peer wakes from hibernation.
-    pub(super) const fn wake_up(&mut self, ticks: u64) {
+    pub(super) const fn reset_after_hibernation(&mut self, ticks: u64) {
         self.schedule_heartbeat_now();
         self.record_leader_contact(ticks);
     }
@@ -107,8 +106,9 @@ impl Peer {
         }
     }
 
-    /// Whether this peer may have been removed without being notified. True for a leader, and for a
-    /// peer that has had no contact with its group since it asked the scheduler about its removal.
+    /// Whether this peer may have been removed from the region without being notified. A leader can
+    /// never rule this out. Any other peer can, unless it asked the scheduler to validate its
+    /// membership and has had no contact with its group since.
     pub(crate) fn may_be_stale(&self) -> bool {
         self.raft.role() == Role::Leader || self.tasks.is_validating
     }
@@ -181,12 +181,12 @@ impl Peer {
     }
 
     /// Compacts this peer's log once it reaches the size limit, as in MIT 6.824. The log may exceed
-    /// the limit while a follower needs the entries after a snapshot.
+    /// the limit while a follower is catching up after a snapshot.
     fn maybe_compact_locally(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();
         // Skip measuring the log if there is no limit.
-        let is_limited = (self.rules.is_too_long)(u64::MAX, limit);
+        let is_limited = (self.rules.is_log_too_large)(u64::MAX, limit);
         if !ctx.options.dialect.own_compaction
             || !is_limited
             || self.applied <= log.truncated().index
@@ -195,7 +195,7 @@ impl Peer {
         }
         let entries = log.entries(log.first_index(), log.last_index());
         let bytes: u64 = entries.map(|entry| entry.data.len() as u64).sum();
-        if !(self.rules.is_too_long)(bytes, limit) {
+        if !(self.rules.is_log_too_large)(bytes, limit) {
             return;
         }
         let index =

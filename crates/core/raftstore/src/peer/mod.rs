@@ -61,7 +61,7 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) output: &'a mut Output,
     /// The ID of the event being handled. Emitted trace facts record it as their cause.
     pub(crate) cause: EventId,
-    /// If the peer waited for a write, the event that reported the write as durable.
+    /// The event that reported a disk write as durable, if the peer was waiting for that write.
     pub(crate) waited_for: Option<EventId>,
     /// The time on the store's clock.
     pub(crate) now: StoreTime,
@@ -151,7 +151,8 @@ pub(crate) struct Peer {
     /// Proposed requests awaiting a reply. They are kept when this peer steps down, because a new
     /// leader may still commit them.
     pending: SortedMap<LogPosition, RequestId>,
-    /// The sequence number and log position of each session's last large command.
+    /// The sequence number and log position of each client's last large command, used to avoid
+    /// appending it again on a retry.
     large_commands: SortedMap<ClientId, (u64, LogPosition)>,
     /// The term of the last applied entry. All requests from earlier terms have been answered.
     replied_term: Term,
@@ -162,7 +163,7 @@ pub(crate) struct Peer {
     is_blocked: bool,
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
-    /// The tick of each member's last message.
+    /// The tick at which the last message from each member was received.
     last_contact: SortedMap<PeerId, u64>,
     sending: Sending,
     pub(crate) receiving: Option<Box<Receiving>>,
@@ -279,7 +280,8 @@ impl Peer {
         LogPosition { index, term }
     }
 
-    /// Caches the sender's store so that this peer can reply.
+    /// Remembers which store `peer` is on, so that its messages can be answered even if it is not a
+    /// known member.
     pub(crate) fn cache_peer(&mut self, peer: PeerMeta) {
         if self.region.peer(peer.id).is_none() {
             self.other_peers.insert(peer.id, peer);
@@ -327,7 +329,8 @@ impl Peer {
         self.storage.flush_ops(Flush::Barrier, self.applied, ops)
     }
 
-    /// Removes the first pending request, unless its index is greater than `to`.
+    /// Removes and returns the pending request with the lowest log index, if that index is at most
+    /// `to`.
     fn pop_pending(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
         self.pending
             .first_key_value()
@@ -339,7 +342,7 @@ impl Peer {
     pub(crate) fn fail_pending(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         while let Some((_, id)) = self.pop_pending(to) {
-            if let Some(error) = (self.rules.final_reply)(region) {
+            if let Some(error) = (self.rules.unknown_result_reply)(region) {
                 ctx.reject(id, error);
             }
         }

@@ -16,7 +16,8 @@ use types::{
 use super::{Effect, Peer, PeerContext};
 use crate::{apply, refused::Refused};
 
-/// A command above this size, in bytes, is not appended again when its session retries it.
+/// The size in bytes above which a retried command reuses its pending log entry instead of being
+/// appended again.
 const LARGE_COMMAND_BYTES: usize = 4 << 10;
 
 impl Peer {
@@ -44,14 +45,15 @@ impl Peer {
             return Err(ReplyError::ServerIsBusy { reason });
         }
         // A leader can confirm a read only after committing an entry in its own term. In the 6.824
-        // dialect, a new leader appends no no-op, so the read itself goes through the log.
+        // dialect, a new leader does not append a no-op entry, so reads go through the log until it
+        // has appended an entry.
         let has_own_entry = self.raft.log().last().term == self.raft.term();
         let bypasses_log = ctx.options.read_mode != ReadMode::Log && has_own_entry;
         if !request.command.is_write() && bypasses_log {
             return self.read(request);
         }
-        if let Some(at) = self.find_large_command(request) {
-            // Only the latest attempt gets a reply, which is all that the client needs.
+        if let Some(at) = self.find_pending_large_command(request) {
+            // Replace the earlier request ID, because the client only waits for its latest attempt.
             self.pending.insert(at, request.id);
             return Ok(());
         }
@@ -70,10 +72,11 @@ impl Peer {
         Ok(())
     }
 
-    /// Returns the log position of a large command that was retried before it was applied. A
-    /// duplicate would take as long to replicate as the original. For example, if replication takes
-    /// 2 s and the client retries every second, duplicates would accumulate without bound.
-    fn find_large_command(&self, request: &Request) -> Option<LogPosition> {
+    /// If `request` retries a large command that is still pending, returns the log position of the
+    /// original, so that it is not appended again. Otherwise duplicates could pile up. For example,
+    /// if replication takes 2 s and the client retries every second, duplicates would accumulate
+    /// without bound.
+    fn find_pending_large_command(&self, request: &Request) -> Option<LogPosition> {
         let (seq, at) = *self.large_commands.get(&request.id.client)?;
         let is_same = request.session == Some(seq) && self.pending.contains_key(&at);
         let is_in_log = || self.raft.log().term(at.index) == Some(at.term);
@@ -84,8 +87,8 @@ impl Peer {
     ///
     /// Called when a request carries a newer epoch than the leader's, which means that other stores
     /// have applied a split that this leader has not yet committed. In the 6.824 dialect, a new
-    /// leader appends no no-op, so only a new request could commit the split, yet every new request
-    /// is rejected because of its epoch.
+    /// leader does not append a no-op entry. Without this call, the split would never commit,
+    /// because every new request fails the epoch check.
     fn append_no_op(&mut self) {
         // This fails during a leadership transfer, in which case the next leader appends the entry.
         self.raft.propose_no_op().ok();
@@ -136,7 +139,7 @@ impl Peer {
         }
         let change = self.build_conf_change(steps, jointly);
         let change = change.ok_or(AdminError::RegionChanged)?;
-        if !self.keeps_quorum(&change, ctx) {
+        if !self.has_healthy_quorum_after(&change, ctx) {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
             return Err(AdminError::UnsafeChange);
         }
@@ -159,9 +162,9 @@ impl Peer {
     /// `check_conf_change`). Otherwise the change could commit, for example with the vote of the
     /// peer that it removes, and leave a region that cannot elect a leader.
     ///
-    /// New peers count as neither voters nor healthy: they cannot have contacted the leader yet,
-    /// and a region must be able to replace a failed peer.
-    fn keeps_quorum(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
+    /// Peers that `change` adds are not counted. They cannot have contacted the leader yet, and
+    /// counting them as unhealthy would prevent a region from replacing a failed peer.
+    fn has_healthy_quorum_after(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
         let members = self.raft.conf_state();
         let mut voters = members.voters.clone();
         for change in &change.changes {
@@ -207,7 +210,7 @@ impl Peer {
     fn required_transferee(&self, change: &ConfChange) -> Option<PeerMeta> {
         let me = self.meta.id;
         let removes_me = change.changes.contains(&SingleChange::Remove(me));
-        if !(self.rules.transfers_before_removal)(self.region.peers.len(), removes_me) {
+        if !(self.rules.must_transfer_leader_first)(self.region.peers.len(), removes_me) {
             return None;
         }
         self.region.peers.iter().copied().find(|peer| peer.id != me)
@@ -239,7 +242,7 @@ impl Peer {
             };
             change.changes.push(single);
         }
-        if change.changes.is_empty() || !added.iter().all(|peer| self.can_add(*peer)) {
+        if change.changes.is_empty() || !added.iter().all(|peer| self.can_add_peer(*peer)) {
             return None;
         }
         let epoch: RegionEpoch = self.region.epoch;
@@ -247,8 +250,9 @@ impl Peer {
         Some(change)
     }
 
-    /// Whether the peer is already a member, or its store has no other peer of the region.
-    pub(super) fn can_add(&self, peer: PeerMeta) -> bool {
+    /// Whether `peer` has valid IDs and does not conflict with a member of the region. A different
+    /// member with the same ID or on the same store is a conflict.
+    pub(super) fn can_add_peer(&self, peer: PeerMeta) -> bool {
         let on_store = self.region.peer_on(peer.store);
         let has_valid_ids = peer.id != PeerId::ZERO && peer.store != types::id::StoreId::SCHEDULER;
         let same = self.region.peer(peer.id);

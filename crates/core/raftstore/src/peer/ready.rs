@@ -14,7 +14,7 @@ use types::{
 use super::{Peer, PeerContext};
 
 impl Peer {
-    /// Advances Raft's clock and ticks. A hibernating peer is not ticked.
+    /// Sets Raft's clock to `now_us` and, unless the peer is hibernating, ticks Raft up to `ticks`.
     pub(crate) fn advance_clock(&mut self, ticks: u64, now_us: u64) {
         self.raft.set_clock(now_us);
         let elapsed = ticks.saturating_sub(self.ticked);
@@ -40,7 +40,7 @@ impl Peer {
             self.run_periodic_tasks(ctx);
             self.provide_snapshots(ctx);
             self.fetch_next_chunk(ctx);
-            self.check_hibernate(ctx);
+            self.maybe_request_hibernation(ctx);
         }
         // The periodic tasks can produce more Readys, for example by proposing a compaction.
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
@@ -52,7 +52,7 @@ impl Peer {
             // its trace facts now, before they become stale.
             self.report_raft_facts(ctx);
         }
-        self.report_timer(ctx);
+        self.report_election_timer(ctx);
         Ok(())
     }
 
@@ -115,7 +115,7 @@ impl Peer {
 
     fn send_messages(&self, messages: &mut Vec<Message>, ctx: &mut PeerContext<'_>) {
         for message in messages.drain(..) {
-            if !(self.rules.is_sent)(message.body.kind()) {
+            if !(self.rules.should_send_message)(message.body.kind()) {
                 continue;
             }
             let Some(to) = self.find_peer(message.to) else {
@@ -132,9 +132,9 @@ impl Peer {
         }
     }
 
-    /// Whether this is an append that only replicates entries. With `heartbeat_as_append`, an
-    /// append to a follower without a known match index is also a heartbeat, and a heartbeat may
-    /// create a peer.
+    /// Whether `message` is an append that must not create its target peer. The only appends that
+    /// may create one are those that serve as heartbeats (`heartbeat_as_append`) to a follower with
+    /// no known match index.
     fn is_replication_only(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
         let is_matched = || {
             let mut followers = self.raft.progress();
@@ -145,7 +145,7 @@ impl Peer {
         is_append && (!ctx.options.dialect.heartbeat_as_append || is_matched())
     }
 
-    fn report_timer(&mut self, ctx: &mut PeerContext<'_>) {
+    fn report_election_timer(&mut self, ctx: &mut PeerContext<'_>) {
         let timer = self.raft.timer();
         let (elapsed, timeout) = (timer.elapsed(), timer.timeout());
         let current = match self.raft.role() {
@@ -174,7 +174,8 @@ impl Peer {
     /// applied data that is not yet on disk.
     pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
         let is_behind = self.applied > self.storage.apply_state().applied;
-        let flush = flush && !self.is_blocked && (is_behind || self.storage.is_compacted());
+        let flush =
+            flush && !self.is_blocked && (is_behind || self.storage.has_unflushed_compaction());
         let flush = flush.then(|| (self.applied, self.take_dirty_rows()));
         let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
             return Vec::new();
@@ -220,11 +221,11 @@ impl Peer {
         self.process_readys(ctx)
     }
 
-    /// Whether the peer has unwritten changes.
+    /// Whether the peer has Raft state, applied data or a compaction that still needs a disk write.
     pub(crate) fn has_unwritten_changes(&self) -> bool {
         let is_behind = self.applied > self.storage.apply_state().applied;
-        let has_rows = self.storage.needs_urgent_write() || self.storage.has_rows();
-        has_rows || is_behind || self.storage.is_compacted()
+        let has_rows = self.storage.needs_urgent_write() || self.storage.has_queued_rows();
+        has_rows || is_behind || self.storage.has_unflushed_compaction()
     }
 
     /// Whether the in-flight write includes rows from this peer.
@@ -241,9 +242,9 @@ impl Peer {
 
     /// When the next snapshot generation step is due. `None` if there is none or the peer is
     /// blocked.
-    pub(crate) fn next_generation_step(&self) -> Option<StoreTime> {
+    pub(crate) fn generation_step_deadline(&self) -> Option<StoreTime> {
         self.sending
-            .next_generation_step()
+            .generation_step_deadline()
             .filter(|_| !self.is_blocked)
     }
 }

@@ -54,7 +54,7 @@ impl Peer {
         let conf_state = self.child_conf_state(split);
         self.region.end = split.key.clone();
         self.region.epoch.version += 1;
-        let sessions = if (self.rules.copies_sessions)(CopyReason::Split) {
+        let sessions = if (self.rules.should_copy_sessions)(CopyReason::Split) {
             self.sessions.clone()
         } else {
             Sessions::default()

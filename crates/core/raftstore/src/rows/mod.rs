@@ -107,7 +107,7 @@ pub fn tinykv_key(key: &RowKey) -> Bytes {
 #[must_use]
 pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
     let mut hasher = crc32fast::Hasher::new();
-    codec::with_bytes(key, |key| hasher.update(key));
+    codec::with_encoded(key, |key| hasher.update(key));
     hasher.update(bytes);
     hasher.finalize()
 }
@@ -121,7 +121,7 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 #[must_use]
 pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(
-        matches_key(&key, content),
+        is_valid_content_for_key(&key, content),
         "{key:?} does not match its content: {content:?}"
     );
     let bytes = match content {
@@ -146,10 +146,10 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
 
 /// Encodes a small value into an exactly sized allocation.
 fn encode_small<T: Serialize>(value: &T) -> Bytes {
-    codec::with_bytes(value, Bytes::copy_from_slice)
+    codec::with_encoded(value, Bytes::copy_from_slice)
 }
 
-fn matches_key(key: &RowKey, content: &Content) -> bool {
+fn is_valid_content_for_key(key: &RowKey, content: &Content) -> bool {
     match (key, content) {
         (RowKey::StoreIdent, Content::StoreIdent(_))
         | (RowKey::LastCycle, Content::LastCycle(_))
@@ -214,7 +214,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
         run.check()
             .map_err(|reason| corrupt_row_error(row, &reason))?;
     }
-    if !matches_key(&row.key, &content) {
+    if !is_valid_content_for_key(&row.key, &content) {
         return Err(corrupt_row_error(row, "the value does not match the key"));
     }
     Ok(content)

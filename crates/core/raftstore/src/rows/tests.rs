@@ -154,7 +154,7 @@ fn rows_round_trip() {
 }
 
 #[test]
-fn decoded_briefs_match_full_entries() {
+fn decoded_entry_metadata_matches_full_entries() {
     for (_, content) in sample_rows() {
         let Content::RaftLog(run) = content else {
             continue;

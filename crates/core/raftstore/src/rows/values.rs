@@ -53,8 +53,8 @@ pub enum PeerState {
         /// The peer's term and vote, so that a recreated peer with the same ID cannot vote twice in
         /// one term.
         vote_state: HardState,
-        /// The last entry that the peer knew to be committed. Other peers may need it: if they have
-        /// not yet committed the change that removed this peer, they still request its vote.
+        /// The last entry that the peer knew to be committed. It is sent to candidates that still
+        /// request this peer's vote, so that they can commit the change that removed it.
         committed: LogPosition,
     },
     /// A snapshot is being installed: its pairs are copied from the snapshot's rows to the data

@@ -6,14 +6,15 @@ use types::{
     store::{PeerMeta, ReplyError},
 };
 
-/// Enforces the result of the apply-time check of region, epoch and key. The region may have
-/// changed since the proposal, so this second check is authoritative. Without it, a key could be
-/// written to the wrong region after a split (X11, S4-10).
+/// Decides whether to execute a committed request, given the `result` of checking its region, epoch
+/// and key again at apply time. The region may have changed since the proposal, so this second
+/// check is authoritative. Without it, a key could be written to the wrong region after a split
+/// (X11, S4-10).
 ///
 /// # Errors
 ///
 /// Returns the error in `result` unchanged.
-pub fn recheck(result: Result<(), ReplyError>) -> Result<(), ReplyError> {
+pub fn enforce_apply_time_check(result: Result<(), ReplyError>) -> Result<(), ReplyError> {
     result
 }
 
@@ -52,7 +53,7 @@ pub fn check_session(check: &SessionCheck) -> SessionVerdict {
 /// Whether a session records an operation's result. Reads must be recorded too, or a retried
 /// operation would be executed again (S2-7).
 #[must_use]
-pub fn records_result(_is_write: bool) -> bool {
+pub fn should_record_result(_is_write: bool) -> bool {
     true
 }
 
@@ -68,14 +69,15 @@ pub enum CopyReason {
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried
 /// operation would be treated as new (S1-3).
 #[must_use]
-pub fn copies_sessions(_reason: CopyReason) -> bool {
+pub fn should_copy_sessions(_reason: CopyReason) -> bool {
     true
 }
 
 /// Returns the offset of the next entry to apply in a batch of `count` committed entries, `nth` of
-/// which are already applied. Applying from two goroutines can break this order (X28).
+/// which are already applied. Entries must be applied in log order, which a solution that applies
+/// them from two goroutines can violate (X28).
 #[must_use]
-pub fn next_to_apply(nth: usize, _count: usize) -> usize {
+pub fn next_apply_offset(nth: usize, _count: usize) -> usize {
     nth
 }
 
@@ -126,7 +128,7 @@ pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
 /// The reply to a request whose result this peer can no longer determine, because the peer was
 /// removed or a snapshot replaced its log. Without a reply, the client would wait forever (X18).
 #[must_use]
-pub fn final_reply(region: RegionId) -> Option<ReplyError> {
+pub fn unknown_result_reply(region: RegionId) -> Option<ReplyError> {
     Some(ReplyError::Undetermined { region })
 }
 
@@ -140,6 +142,6 @@ pub fn leader_hint(known: Option<PeerMeta>) -> Option<PeerMeta> {
 /// Whether to send a Raft message. Dropping certain kinds prevents any leader from being elected
 /// (S2-6).
 #[must_use]
-pub fn is_sent(_kind: MessageKind) -> bool {
+pub fn should_send_message(_kind: MessageKind) -> bool {
     true
 }

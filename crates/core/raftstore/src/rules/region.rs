@@ -10,13 +10,13 @@ use types::{
 /// check, a change that is proposed twice or reapplied after a crash would take effect twice (S3-8,
 /// S3-12).
 #[must_use]
-pub fn is_current(proposed: RegionEpoch, current: RegionEpoch) -> bool {
+pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bool {
     proposed.conf_ver == current.conf_ver
 }
 
-/// Whether to propose a membership change, which is only needed if it is not yet in effect. The
-/// scheduler resends a step until a heartbeat shows the result, which can take a long time. Without
-/// this check, every retry would add a log entry (S3-12).
+/// Whether a membership change must be proposed, which is the case only if it is not yet in effect.
+/// The scheduler resends a step until a heartbeat shows the result, which can take a long time.
+/// Without this check, every retry would add a log entry (S3-12).
 #[must_use]
 pub fn needs_proposal(is_in_effect: bool) -> bool {
     !is_in_effect
@@ -25,14 +25,14 @@ pub fn needs_proposal(is_in_effect: bool) -> bool {
 /// Whether a membership change increments `conf_ver`. It does so only if the membership changed,
 /// because the scheduler expects exactly one increment per change (S3-8, S3-12).
 #[must_use]
-pub fn raises_conf_ver(is_changed: bool) -> bool {
+pub fn should_increment_conf_ver(is_changed: bool) -> bool {
     is_changed
 }
 
 /// Whether a peer applies a committed membership change. Every peer must: if only the leader did, a
 /// removed follower would never be destroyed (S3-3).
 #[must_use]
-pub fn takes_effect(_is_leader: bool) -> bool {
+pub fn should_apply_conf_change(_is_leader: bool) -> bool {
     true
 }
 
@@ -40,7 +40,7 @@ pub fn takes_effect(_is_leader: bool) -> bool {
 /// region: if the leader left before the other peer saw the removal commit, that peer would wait
 /// forever for the removed leader's vote (S3-10).
 #[must_use]
-pub fn transfers_before_removal(peers: usize, removes_itself: bool) -> bool {
+pub fn must_transfer_leader_first(peers: usize, removes_itself: bool) -> bool {
     removes_itself && peers == 2
 }
 
@@ -82,7 +82,7 @@ pub fn peers_of_new_region(
 /// Whether the store's range map is updated when a region's range changes or is first set. The map
 /// must always be consistent with the regions (S3-6).
 #[must_use]
-pub fn updates_range_map(_is_first: bool) -> bool {
+pub fn should_update_range_map(_is_first: bool) -> bool {
     true
 }
 

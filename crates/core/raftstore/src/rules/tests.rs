@@ -67,7 +67,7 @@ fn split_peers_are_same_on_every_store() {
 #[test]
 fn compaction_requires_applied_matching_entry() {
     let can_compact = |to: LogPosition, own_term| {
-        may_compact(&CompactionCheck {
+        can_compact_log(&CompactionCheck {
             to,
             truncated: LogIndex::new(5),
             applied: LogIndex::new(9),
@@ -90,18 +90,18 @@ fn tombstone_reports_nonzero_commit() {
 
 #[test]
 fn zero_log_size_limit_is_unlimited() {
-    assert!(is_too_long(10, 10) && !is_too_long(9, 10) && !is_too_long(u64::MAX, 0));
+    assert!(is_log_too_large(10, 10) && !is_log_too_large(9, 10) && !is_log_too_large(u64::MAX, 0));
 }
 
 #[test]
 fn conf_change_stays_valid_after_split() {
     let epoch = |conf_ver, version| RegionEpoch { conf_ver, version };
-    assert!(is_current(epoch(3, 1), epoch(3, 2)));
-    assert!(!is_current(epoch(3, 1), epoch(4, 1)));
+    assert!(is_conf_change_current(epoch(3, 1), epoch(3, 2)));
+    assert!(!is_conf_change_current(epoch(3, 1), epoch(4, 1)));
     assert!(needs_proposal(false) && !needs_proposal(true));
     assert!(
-        transfers_before_removal(2, true)
-            && !transfers_before_removal(2, false)
-            && !transfers_before_removal(3, true)
+        must_transfer_leader_first(2, true)
+            && !must_transfer_leader_first(2, false)
+            && !must_transfer_leader_first(3, true)
     );
 }

@@ -134,15 +134,15 @@ impl Packer {
         chunks.push(&codec::encode(&(region, data.len())), left);
         Self {
             chunks,
-            data: data.clean_copy(),
+            data: data.clone_without_dirty_keys(),
             last_packed: None,
             left,
             sessions,
         }
     }
 
-    /// Encodes about `bytes` more bytes, but at least one pair. Returns the payload when it is
-    /// complete.
+    /// Encodes the next key-value pairs, about `bytes` bytes in total and at least one pair.
+    /// Returns the payload when it is complete.
     pub(crate) fn step(&mut self, bytes: u64) -> Option<Chunks> {
         let until = self.chunks.bytes + bytes;
         let mut last = None;

@@ -23,7 +23,8 @@ pub(crate) struct Unpacker {
     crc: crc32fast::Hasher,
     /// Received bytes that are not decoded yet.
     unread: Vec<u8>,
-    /// The region and the number of pairs left to decode.
+    /// The region metadata and the number of pairs left to decode, or `None` until the start of the
+    /// payload has been decoded.
     prefix: Option<(Region, u64)>,
     data: Data,
     /// Whether a pair is outside the region's range.

@@ -23,7 +23,7 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         let AdminRequest { region, command } = request;
-        let is_fixed = self.options.dialect.fixed_membership && command.changes_members();
+        let is_fixed = self.options.dialect.fixed_membership && command.is_membership_change();
         let mut result = Err(AdminError::NoPeer(self.id));
         if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
             self.count_rejected_input(Refused::AdminCommand);
@@ -50,7 +50,7 @@ impl Store {
     ) -> Result<(), Stop> {
         match message {
             FromScheduler::Step { step, .. }
-                if step.changes_members() && self.options.dialect.fixed_membership =>
+                if step.is_membership_change() && self.options.dialect.fixed_membership =>
             {
                 self.count_rejected_input(Refused::AdminCommand);
                 Ok(())
@@ -76,12 +76,14 @@ impl Store {
                     new_peers: new_peers.clone(),
                 })
             }),
-            FromScheduler::PeerIds { change, first } => self.resume_change(change, *first, output),
+            FromScheduler::PeerIds { change, first } => {
+                self.resume_conf_change(change, *first, output)
+            }
             FromScheduler::Removed { region, peer } => self.confirm_removal(region, *peer, output),
         }
     }
 
-    /// Runs `step` if the region's leader is on this store and still has this epoch.
+    /// Runs `step` if the region's leader is on this store and the region's epoch is still `epoch`.
     fn with_current_leader(
         &mut self,
         region: RegionId,
@@ -104,7 +106,7 @@ impl Store {
     }
 
     /// Resumes a user's membership change once the IDs of its new peers have been allocated.
-    fn resume_change(
+    fn resume_conf_change(
         &mut self,
         change: &VoterChange,
         first: PeerId,

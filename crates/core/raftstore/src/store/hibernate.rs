@@ -37,14 +37,15 @@ pub(super) struct HibernatingRegions {
 }
 
 impl HibernatingRegions {
-    /// The earliest tick at which a leader's store will have sent nothing for `timeout` ticks.
+    /// The earliest tick at which a store that hosts the leader of a hibernating follower is
+    /// considered unresponsive, which happens `timeout` ticks after its last message.
     pub(super) fn liveness_deadline(&self, timeout: u64) -> Option<u64> {
         let stores = self.by_store.keys();
         let last_seen = stores.map(|store| self.last_contact.get(store).copied().unwrap_or(0));
         last_seen.min().map(|last_seen| last_seen + timeout)
     }
 
-    fn set_follower(&mut self, region: RegionId, leader_store: Option<StoreId>) {
+    fn set_leader_store(&mut self, region: RegionId, leader_store: Option<StoreId>) {
         let before = match leader_store {
             Some(store) => self.leader_store.insert(region, store),
             None => self.leader_store.remove(&region),
@@ -67,7 +68,7 @@ impl HibernatingRegions {
 
     /// Records whether a peer is hibernating and whether it is sending heartbeats.
     pub(super) fn update(&mut self, region: RegionId, peer: &Peer, is_hibernation_enabled: bool) {
-        self.set_follower(region, peer.hibernation_leader_store());
+        self.set_leader_store(region, peer.hibernation_leader_store());
         let is_leader = peer.raft.role() == Role::Leader;
         let sends_heartbeats = is_leader && !peer.is_hibernating() && !peer.is_blocked();
         let epoch = (sends_heartbeats && is_hibernation_enabled).then_some(peer.region.epoch);
@@ -81,7 +82,7 @@ impl HibernatingRegions {
 
     /// Stops tracking a destroyed peer.
     pub(super) fn remove_peer(&mut self, region: RegionId) {
-        self.set_follower(region, None);
+        self.set_leader_store(region, None);
         self.set_sending_heartbeats(region, None);
         self.leading.remove(&region);
     }
@@ -107,7 +108,7 @@ impl Store {
     ///
     /// This is independent of the local peer count: followers hibernate when their leader's store
     /// exceeds the threshold, even if this one does not.
-    pub(super) fn on_store_message(
+    pub(super) fn record_store_contact(
         &mut self,
         store: StoreId,
         output: &mut Output,
@@ -116,15 +117,19 @@ impl Store {
             self.hibernating.last_contact.insert(store, self.ticks());
         }
         match self.hibernating.unresponsive.remove(&store) {
-            Some(regions) => self.wake_leaders(regions, output),
+            Some(regions) => self.wake_followers_and_notify_leaders(regions, output),
             None => Ok(()),
         }
     }
 
-    fn wake_leaders(&mut self, regions: Vec<RegionId>, output: &mut Output) -> Result<(), Stop> {
+    fn wake_followers_and_notify_leaders(
+        &mut self,
+        regions: Vec<RegionId>,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
         for region in regions {
             self.with_peer_no_wake(region, output, |peer, ctx| {
-                peer.wake_leader(ctx);
+                peer.wake_and_notify_leader(ctx);
                 peer.process_readys(ctx)
             })?;
         }
@@ -165,8 +170,8 @@ impl Store {
         self.refresh_peer(region);
     }
 
-    /// Whether regions with lower IDs send heartbeats to all stores that have a peer of this
-    /// region.
+    /// Whether every other store with a peer of `region` receives heartbeats from a local leader
+    /// with a lower region ID.
     fn is_covered_by_heartbeats(&self, region: RegionId) -> bool {
         let Some(peer) = self.peers.get(&region) else {
             return false;
@@ -199,7 +204,7 @@ impl Store {
                 let followers = self.hibernating.by_store.get(&store);
                 let regions: Vec<RegionId> = followers.into_iter().flatten().copied().collect();
                 self.hibernating.unresponsive.insert(store, regions.clone());
-                self.wake_leaders(regions, output)?;
+                self.wake_followers_and_notify_leaders(regions, output)?;
             }
         }
         if std::mem::take(&mut self.hibernating.heartbeats_changed)

@@ -42,14 +42,14 @@ impl Store {
         // Candidates resend their vote requests, so the buffered one can be dropped.
         self.pending_votes.remove(&region);
         self.peers.insert(region, peer);
-        self.report_new_peer(region, output);
+        self.report_peer_started(region, output);
         self.refresh_peer(region);
     }
 
     /// Updates the range map after a region changes or is initialized.
     pub(super) fn update_range(&mut self, before: &Region, after: &Region) {
         let is_first = before.peers.is_empty();
-        if !(self.rules.updates_range_map)(is_first) {
+        if !(self.rules.should_update_range_map)(is_first) {
             return;
         }
         if !is_first {
@@ -71,7 +71,7 @@ impl Store {
             .region
             .peer_on(self.id)
             .ok_or_else(|| boot::missing_peer_error(id, self.id))?;
-        let Some(vote_state) = self.replace_early_peer(&child, meta) else {
+        let Some(vote_state) = self.remove_uninitialized_peer(&child, meta) else {
             // The new region has already removed its peer on this store, so no local region owns
             // the data above the split key. Delete it after the rows that the split flushed.
             let removal = child
@@ -91,7 +91,7 @@ impl Store {
         self.tombstones.remove(&id);
         self.peers.insert(id, peer);
         self.report_region_change(id, RegionChange::Split, output);
-        self.report_new_peer(id, output);
+        self.report_peer_started(id, output);
         if let Some(peer) = self.peers.get(&id) {
             peer.report_data_hash(peer.applied, &mut self.ctx(output));
         }
@@ -124,10 +124,10 @@ impl Store {
         Ok(peer)
     }
 
-    /// Removes any peer of the new region that a message created before this store applied the
-    /// split. Returns the term and vote that the new peer must inherit, or `None` if the peer
-    /// specified by the split is stale.
-    fn replace_early_peer(&mut self, child: &Child, meta: PeerMeta) -> Option<HardState> {
+    /// Removes the uninitialized peer of the new region, which exists if a message for that region
+    /// arrived before this store applied the split. Returns the term and vote that the new peer
+    /// must inherit, or `None` if the peer specified by the split is stale.
+    fn remove_uninitialized_peer(&mut self, child: &Child, meta: PeerMeta) -> Option<HardState> {
         let id = child.region.id;
         if let Some(tombstone) = self.tombstones.get(&id)
             && (tombstone.region.epoch.conf_ver > child.region.epoch.conf_ver

@@ -65,7 +65,7 @@ pub struct Store {
     pub(crate) ranges: Ranges,
     /// The tombstones of removed peers.
     pub(crate) tombstones: SortedMap<RegionId, RegionState>,
-    /// Vote requests for peers that a split will create on this store.
+    /// Buffered vote requests for regions whose split this store has not applied yet.
     pub(crate) pending_votes: SortedMap<RegionId, StoreMessage>,
     /// Each peer's next deadline, ordered by tick and then by region.
     deadlines: BTreeSet<(u64, RegionId)>,
@@ -250,7 +250,8 @@ impl Store {
         self.set_timing();
     }
 
-    /// Applies the configured timeouts to all peers, starting at the current tick.
+    /// Applies the configured election timeout and heartbeat interval to all peers, starting at the
+    /// current tick.
     fn set_timing(&mut self) {
         let (ticks, now) = (self.ticks(), self.now);
         let (election, heartbeat) = (self.options.election_ticks, self.options.heartbeat_ticks);
@@ -330,8 +331,9 @@ impl Store {
     /// The peers that are generating a snapshot, with the time of their next step.
     fn generation_deadlines(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
         let generating = self.generating.iter();
-        generating
-            .filter_map(|region| Some((self.peers.get(region)?.next_generation_step()?, *region)))
+        generating.filter_map(|region| {
+            Some((self.peers.get(region)?.generation_step_deadline()?, *region))
+        })
     }
 
     fn send_store_heartbeat(&self, output: &mut Output) {
@@ -392,7 +394,7 @@ impl Store {
         };
         peer.advance_clock(ticks, now);
         step(peer, &mut ctx)?;
-        peer.wake_if_changed(ticks);
+        peer.wake_if_not_idle(ticks);
         let effects = std::mem::take(&mut ctx.effects);
         self.refresh_peer(region);
         effects
@@ -411,7 +413,7 @@ impl Store {
             self.set_deadline(region, None);
             return;
         };
-        if peer.next_generation_step().is_some() {
+        if peer.generation_step_deadline().is_some() {
             self.generating.insert(region);
         } else {
             self.generating.remove(&region);

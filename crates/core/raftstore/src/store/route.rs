@@ -19,7 +19,8 @@ use crate::{
     rows::{PeerState, RegionState},
 };
 
-/// The maximum number of vote requests buffered for peers that a split has yet to create.
+/// The maximum number of vote requests buffered for regions whose split this store has not applied
+/// yet.
 const MAX_PENDING_VOTES: usize = 1_024;
 
 /// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
@@ -33,7 +34,7 @@ impl Store {
         message: &StoreMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        self.on_store_message(message.from.store, output)?;
+        self.record_store_contact(message.from.store, output)?;
         match self.admit_message(message, output) {
             Ok(true) => self.step(message, output),
             Ok(false) => Ok(()),
@@ -66,13 +67,14 @@ impl Store {
         if self.peers.contains_key(&message.region) && !self.check_existing_peer(message, output)? {
             return Ok(false);
         }
-        if !self.peers.contains_key(&message.region) && !self.check_missing_peer(message, output)? {
+        if !self.peers.contains_key(&message.region) && !self.maybe_create_peer(message, output)? {
             return Ok(false);
         }
         Ok(true)
     }
 
     /// Validates a message for a region that has a local peer, destroying that peer if it is stale.
+    /// Returns whether to continue processing the message.
     fn check_existing_peer(
         &mut self,
         message: &StoreMessage,
@@ -115,9 +117,9 @@ impl Store {
         Ok(true)
     }
 
-    /// Checks a message for a region that has no peer on this store. Returns whether the message
-    /// created the peer.
-    fn check_missing_peer(
+    /// Handles a message for a region that has no peer on this store by creating the peer, if the
+    /// message allows it. Returns whether the peer was created.
+    fn maybe_create_peer(
         &mut self,
         message: &StoreMessage,
         output: &mut Output,
@@ -135,7 +137,7 @@ impl Store {
                 if is_known && members.peer_on(message.from.store).is_none() {
                     send_tombstone(message, tombstone_epoch, committed, output);
                 } else if let Some(commit) = (self.rules.tombstone_commit)(committed) {
-                    send_commit_to_candidate(message, tombstone_epoch, commit, output);
+                    reject_vote_for_removed_peer(message, tombstone_epoch, commit, output);
                 }
                 return Err(Refused::Tombstone);
             }
@@ -160,8 +162,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Buffers a vote request for a peer that a split has yet to create on this store. Without
-    /// this, the new region's first election would often need a second round.
+    /// Buffers a vote request for a new region until this store applies the split that creates it.
+    /// Without this, the new region's first election would often need a second round.
     fn buffer_vote_request(&mut self, message: &StoreMessage, inner: &Message) {
         let is_vote = matches!(inner.body, MessageBody::RequestVote { .. });
         let is_known = self.pending_votes.contains_key(&message.region);
@@ -181,7 +183,7 @@ impl Store {
             }
             PeerMessage::Raft(inner) => self.step_raft(region, from, inner.clone(), output),
             PeerMessage::Transfer { last, message } => {
-                self.step_transfer(region, from, *last, message, output)
+                self.on_transfer_message(region, from, *last, message, output)
             }
             PeerMessage::Hibernate(inner) => {
                 self.step_hibernate_message(region, from, inner, output)
@@ -237,7 +239,7 @@ impl Store {
 
 /// Rejects a vote request addressed to a removed peer. Like any vote rejection, the response
 /// carries the last entry that the peer knew to be committed.
-fn send_commit_to_candidate(
+fn reject_vote_for_removed_peer(
     message: &StoreMessage,
     epoch: RegionEpoch,
     commit: LogPosition,
@@ -270,9 +272,9 @@ fn send_commit_to_candidate(
         .push(build_response(message, epoch, refusal));
 }
 
-/// Notifies a removed peer of its removal if it requests a vote or acts as leader. TinyKV responds
-/// only to vote requests, so a leader that was removed while partitioned keeps accepting commands
-/// that can never commit.
+/// Notifies the sender of `message` that it was removed, if it is requesting a vote or acting as
+/// leader. TinyKV responds only to vote requests, so a leader that was removed while partitioned
+/// keeps accepting commands that can never commit.
 fn send_tombstone(
     message: &StoreMessage,
     epoch: RegionEpoch,

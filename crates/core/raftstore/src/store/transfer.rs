@@ -33,13 +33,14 @@ impl Store {
         }
         self.with_peer(region, output, |peer, ctx| {
             peer.cache_peer(from);
-            peer.begin_transfer(from, message.clone(), header);
+            peer.start_receiving_snapshot(from, message.clone(), header);
             peer.process_readys(ctx)
         })
     }
 
-    /// Passes a snapshot transfer message to the peer.
-    pub(super) fn step_transfer(
+    /// Passes a snapshot transfer message to the local peer of `region`. `last` is the position of
+    /// the snapshot's last entry, which identifies the snapshot.
+    pub(super) fn on_transfer_message(
         &mut self,
         region: RegionId,
         from: PeerMeta,
@@ -97,7 +98,7 @@ impl Store {
         // Discard any remaining transfer state: by now, the snapshot has been either accepted for
         // installation or rejected.
         if let Some(peer) = self.peers.get_mut(&region) {
-            peer.drop_transfer();
+            peer.discard_received_snapshot();
             self.refresh_peer(region);
         }
         result
@@ -126,7 +127,8 @@ impl Store {
         if is_disjoint {
             Ok(header)
         } else {
-            // Usually this store has not yet applied the split that created the region.
+            // An overlap usually means that this store has not yet applied the split that created
+            // the region.
             Err(Refused::Overlap)
         }
     }

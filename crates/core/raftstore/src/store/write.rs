@@ -1,4 +1,5 @@
-//! Batches peer changes into disk writes, one in flight at a time, and handles their completion.
+//! Batches the changes of all peers into disk writes and handles write completion. At most one
+//! write is in flight at a time.
 
 use types::{
     disk::{DiskWrite, RowKey},
@@ -16,11 +17,12 @@ pub const FLUSH_KEYS: u64 = 4_096;
 /// The equivalent of `FLUSH_KEYS` for the size of the dirty data, in bytes.
 pub const FLUSH_BYTES: u64 = 4 << 20;
 
-/// Dirty data within these limits is added to any disk write, because it adds little latency.
+/// The maximum number of dirty keys in a small flush. A small flush adds little latency, so it is
+/// included in any disk write.
 const SMALL_FLUSH_KEYS: u64 = 64;
 const SMALL_FLUSH_BYTES: u64 = 16 << 10;
-/// How long a small amount of dirty data waits to share another write, in microseconds. Writes are
-/// expensive, and a busy store will issue one soon.
+/// How long a small flush is delayed so that it can be batched with another write, in microseconds.
+/// Writes are expensive, and a busy store will issue one soon.
 const FLUSH_DELAY_US: u64 = 50_000;
 
 impl Store {
@@ -55,7 +57,8 @@ impl Store {
         Ok(())
     }
 
-    /// The deadline for a standalone flush. `None` if none is scheduled or a write is in flight.
+    /// The time at which delayed dirty data must be flushed in a write of its own. `None` if no
+    /// flush is scheduled or a write is in flight.
     pub(super) fn flush_deadline(&self) -> Option<StoreTime> {
         self.flush_at.filter(|_| self.written == self.durable)
     }
@@ -74,7 +77,7 @@ impl Store {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
             is_urgent |= peer.storage.needs_urgent_write();
-            has_rows |= peer.storage.has_rows();
+            has_rows |= peer.storage.has_queued_rows();
         }
         let (keys, bytes) = self.dirty_stats();
         let is_small = keys <= SMALL_FLUSH_KEYS && bytes <= SMALL_FLUSH_BYTES;
@@ -127,8 +130,9 @@ impl Store {
         Some(DiskWrite { cycle, ops })
     }
 
-    /// Makes all peers wait for the bootstrap write of an empty disk.
-    pub(crate) fn wait_for_first_write(&mut self, cycle: Cycle) {
+    /// Marks the bootstrap write `cycle` of an empty disk as in flight, so that all peers wait for
+    /// it to become durable.
+    pub(crate) fn begin_bootstrap_write(&mut self, cycle: Cycle) {
         self.written = cycle;
         self.writing = self.peers.keys().copied().collect();
         let event = self.last_event;

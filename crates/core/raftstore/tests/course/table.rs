@@ -2,7 +2,7 @@
 
 use crate::tinykv;
 
-/// A course test and its port.
+/// A TinyKV test and its Rust port.
 struct Row {
     /// The course's test name, without the `Test` prefix.
     course: &'static str,
@@ -14,7 +14,7 @@ struct Row {
 /// Defines the table rows. A row that names a missing test fails to compile.
 macro_rules! rows {
     ($($course:literal = $ours:ident: $difference:literal,)*) => {
-        /// Every test, in the order of the course's files.
+        /// All ported tests, in the order in which they appear in TinyKV.
         static ROWS: &[Row] = &[$(Row {
             course: $course,
             ours: {

@@ -1,4 +1,4 @@
-//! The ported tests, in course order.
+//! Ports of TinyKV's raftstore tests, in their original order.
 
 use std::{cell::RefCell, collections::BTreeSet, rc::Rc};
 
@@ -32,7 +32,7 @@ use crate::harness::{
     region, request, unwrap_raft,
 };
 
-/// An entry's index and term, in the course's notation.
+/// An entry's index and term, in the order that TinyKV's tests use.
 type IndexTerm = (u64, u64);
 
 const fn position((index, term): IndexTerm) -> LogPosition {
@@ -178,7 +178,7 @@ pub(crate) fn peer_storage_term() {
             let response = follower.append((own, term), &[]);
             assert_eq!(response == matched(own), own == term, "{own}: {response:?}");
         }
-        // Entries before the compacted one are committed, so they match without a term check.
+        // Entries before the truncated index are committed, so they match without a term check.
         assert_eq!(follower.append((2, term), &[]), matched(3));
     }
     let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
@@ -278,8 +278,8 @@ pub(crate) fn peer_storage_clear_meta() {
     assert!(matches!(left, Some(PeerState::Tombstone { .. })));
 }
 
-/// The first write of a store that starts from this disk; `None` if it writes nothing.
-fn first_write(n: u64, image: &DiskImage) -> Result<Option<DiskWrite>, Stop> {
+/// Boots store `n` from `image` and returns its first disk write, or `None` if it writes nothing.
+fn first_write_after_boot(n: u64, image: &DiskImage) -> Result<Option<DiskWrite>, Stop> {
     let (now, event) = (StoreTime::new(1), EventId::default());
     let mut output = Output::default();
     Store::boot(&config(n, 3, 1), image, now, event, &mut output)?;
@@ -289,18 +289,18 @@ fn first_write(n: u64, image: &DiskImage) -> Result<Option<DiskWrite>, Stop> {
 #[test]
 pub(crate) fn bootstrap_store() {
     let fresh = DiskImage::default();
-    let first = first_write(1, &fresh).expect("an empty disk should boot");
+    let first = first_write_after_boot(1, &fresh).expect("an empty disk should boot");
     let first = first.expect("the bootstrap write should be issued");
     // If the first write is lost, the disk stays empty and the next start issues the same write.
-    assert_eq!(first_write(1, &fresh), Ok(Some(first.clone())));
+    assert_eq!(first_write_after_boot(1, &fresh), Ok(Some(first.clone())));
     let mut disk = MemoryDisk::new();
     disk.apply(&first);
-    assert_eq!(first_write(1, &disk.image()), Ok(None));
+    assert_eq!(first_write_after_boot(1, &disk.image()), Ok(None));
     let foreign = Stop::ForeignDisk {
         found: StoreId::new(1),
         expected: StoreId::new(2),
     };
-    assert_eq!(first_write(2, &disk.image()), Err(foreign));
+    assert_eq!(first_write_after_boot(2, &disk.image()), Err(foreign));
 }
 
 #[test]

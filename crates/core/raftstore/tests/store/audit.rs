@@ -30,7 +30,7 @@ fn remove_row(image: &mut DiskImage, key: &RowKey) {
     image.rows.retain(|row| row.key != *key);
 }
 
-/// Applies `change` to the first entry of the log row with zero-based position `at`.
+/// Applies `change` to the first entry of a log row. `at` is the zero-based index of the row.
 fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::raft::Entry)) {
     let key = log_keys(image).swap_remove(at);
     edit_row(image, &key, |content| match content {
@@ -156,7 +156,7 @@ fn detects_log_end_mismatch() {
 }
 
 #[test]
-fn detects_out_of_order_indexes() {
+fn detects_inconsistent_raft_and_apply_state() {
     let too_high = LogIndex::new(99);
     assert_detects(
         |disks| edit_apply_state(&mut disks[0].1, |state| state.applied = too_high),
@@ -294,7 +294,7 @@ fn detects_out_of_order_rows() {
 }
 
 #[test]
-fn acknowledged_write_must_be_on_majority() {
+fn detects_acknowledged_write_missing_from_majority() {
     let acknowledged: Vec<Acknowledged> = (0..6)
         .map(|n| Acknowledged {
             cf: ColumnFamily::Default,

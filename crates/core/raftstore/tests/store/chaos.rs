@@ -46,7 +46,7 @@ fn submit(env: &mut TestEnv, n: u64, is_put: bool, sent: &mut Vec<types::store::
     if env.node(to).store.is_none() {
         return;
     }
-    // The request number makes the key and value unique.
+    // Use the number of requests sent so far as a unique key and value.
     let name = format!("{}", sent.len());
     let command = if is_put { put(&name, &name) } else { get("0") };
     sent.push(env.submit(to, command));

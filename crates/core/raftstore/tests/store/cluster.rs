@@ -104,7 +104,7 @@ fn full_cluster_restart_loses_no_data() {
 }
 
 #[test]
-fn store_boots_from_any_write_prefix() {
+fn store_boots_after_crash_at_any_write() {
     let mut env = TestEnv::new(3);
     run_workload(&mut env);
     env.run_ms(500);

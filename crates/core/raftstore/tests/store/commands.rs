@@ -33,7 +33,7 @@ fn follower_returns_leader_hint() {
 }
 
 #[test]
-fn request_failing_region_check_is_rejected_immediately() {
+fn wrong_region_or_epoch_is_rejected_before_proposal() {
     let mut env = TestEnv::new(3);
     let leader = env.wait_for_leader();
     let last = env.node(leader).view().last;
@@ -86,7 +86,7 @@ fn overwritten_command_gets_one_stale_reply() {
 }
 
 #[test]
-fn old_leader_replies_when_successor_commits() {
+fn old_leader_replies_after_successor_commits_its_entry() {
     let mut env = TestEnv::new(3);
     let old = env.wait_for_leader();
     env.run_ms(200);
@@ -139,7 +139,7 @@ fn single_store_cluster() -> TestEnv {
     env
 }
 
-fn fill_dirty_data(env: &mut TestEnv, count: u64, value: &str) -> Vec<Input> {
+fn prepare_requests_with_dirty_data(env: &mut TestEnv, count: u64, value: &str) -> Vec<Input> {
     let puts = (0..count).map(|n| put(&format!("k{n}"), value));
     let requests = puts.zip(1_000..).map(|(put, seq)| request(seq, put));
     env.deliver_all(1, requests.map(Input::Request).collect());
@@ -166,7 +166,7 @@ fn writes_are_rejected_above_dirty_limit() {
     ];
     for (count, value) in floods {
         let mut env = single_store_cluster();
-        let inputs = fill_dirty_data(&mut env, count, value);
+        let inputs = prepare_requests_with_dirty_data(&mut env, count, value);
         env.deliver_all(1, inputs);
         let busy = ReplyError::ServerIsBusy {
             reason: BusyReason::DirtyData,
@@ -189,7 +189,7 @@ fn writes_are_rejected_above_dirty_limit() {
 #[test]
 fn writes_are_accepted_at_dirty_limit() {
     let mut env = single_store_cluster();
-    let inputs = fill_dirty_data(&mut env, 2 * FLUSH_KEYS, "v");
+    let inputs = prepare_requests_with_dirty_data(&mut env, 2 * FLUSH_KEYS, "v");
     env.deliver_all(1, inputs);
     env.settle();
     let found = env.replies_to(request(801, get("")).id);
@@ -204,7 +204,7 @@ fn idle_follower() -> (TestEnv, Store) {
     (env, store)
 }
 
-fn handle(store: &mut Store, input: Input) -> Output {
+fn deliver_input(store: &mut Store, input: Input) -> Output {
     let mut output = Output::default();
     let inputs = vec![Delivered {
         event: types::event::EventId {
@@ -218,7 +218,7 @@ fn handle(store: &mut Store, input: Input) -> Output {
     output
 }
 
-fn append(prev: (u64, u64), entries: Vec<Entry>, commit: u64) -> MessageBody {
+fn append_message(prev: (u64, u64), entries: Vec<Entry>, commit: u64) -> MessageBody {
     MessageBody::Append {
         prev: LogPosition {
             index: LogIndex::new(prev.0),
@@ -240,7 +240,7 @@ fn entry(index: u64, term: u64, kind: EntryKind, data: &'static [u8]) -> Entry {
 
 fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
     let before = store.view().peers;
-    let output = handle(&mut store, input.clone());
+    let output = deliver_input(&mut store, input.clone());
     assert_eq!(output.stop, None);
     assert!(
         output.messages.is_empty() && output.write.is_none(),
@@ -253,14 +253,14 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
 #[test]
 fn rejected_inputs_are_counted_and_ignored() {
     let (_, mut store) = idle_follower();
-    let good = TestEnv::store_message(2, 1, 6, append((5, 5), vec![], 5));
+    let good = TestEnv::store_message(2, 1, 6, append_message((5, 5), vec![], 5));
     let change = |change: fn(&mut StoreMessage)| {
         let mut message = good.clone();
         change(&mut message);
         Input::Message(message)
     };
     let with = |entry: Entry| {
-        let body = append((5, 5), vec![entry], 5);
+        let body = append_message((5, 5), vec![entry], 5);
         Input::Message(TestEnv::store_message(2, 1, 6, body))
     };
     let campaign = AdminRequest {
@@ -319,7 +319,7 @@ fn rejected_inputs_are_counted_and_ignored() {
     for (input, refused) in cases {
         assert_refused(store.clone(), &input, refused);
     }
-    let output = handle(&mut store, Input::Message(good));
+    let output = deliver_input(&mut store, Input::Message(good));
     assert!(output.write.is_some() && store.refused().is_empty());
 }
 
@@ -331,9 +331,9 @@ fn store_stops_if_committed_entry_is_overwritten() {
     env.run_ms(300);
     let [follower, faulty] = followers_of(leader);
     let mut store = env.node(follower).store.clone().expect("store is down");
-    let bad = append((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
+    let bad = append_message((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
     let message = TestEnv::store_message(faulty, follower, 9, bad);
-    let output = handle(&mut store, Input::Message(message.clone()));
+    let output = deliver_input(&mut store, Input::Message(message.clone()));
     let stop = Stop::CommittedOverwritten {
         region: R1,
         index: LogIndex::new(6),
@@ -341,7 +341,7 @@ fn store_stops_if_committed_entry_is_overwritten() {
     };
     assert_eq!(output.stop, Some(stop));
     assert!(output.write.is_none() && output.messages.is_empty());
-    let after = handle(&mut store, Input::Message(message));
+    let after = deliver_input(&mut store, Input::Message(message));
     assert_eq!(after, Output::default());
 }
 

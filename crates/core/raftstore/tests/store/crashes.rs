@@ -24,27 +24,27 @@ fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {
     env
 }
 
-/// An injected bug: barriers omit the applied index, so entries are reapplied after a restart, with
-/// no apply-time check.
+/// An injected bug that reapplies commands after a restart. The flush for a split omits the applied
+/// index, and commands are not checked against the region when they are applied.
 static REPLAYS_COMMANDS: Rules = Rules {
-    writes_applied_index: |by| by != Flush::Barrier,
-    recheck: |_| Ok(()),
+    should_write_applied_index: |by| by != Flush::Barrier,
+    enforce_apply_time_check: |_| Ok(()),
     ..CORRECT
 };
 
-/// An injected bug: barriers omit the applied index, so membership changes are reapplied after a
-/// restart, with no epoch check.
-static REPLAYS_CHANGES: Rules = Rules {
-    writes_applied_index: |by| by != Flush::Barrier,
-    is_current: |_, _| true,
-    raises_conf_ver: |_| true,
+/// An injected bug that reapplies membership changes after a restart. The flush for a membership
+/// change omits the applied index, and the epoch check is skipped.
+static REPLAYS_CONF_CHANGES: Rules = Rules {
+    should_write_applied_index: |by| by != Flush::Barrier,
+    is_conf_change_current: |_, _| true,
+    should_increment_conf_ver: |_| true,
     ..CORRECT
 };
 
 fn rules_with_bug(name: &str) -> Option<&'static Rules> {
     match name {
         "replays commands" => Some(&REPLAYS_COMMANDS),
-        "replays changes" => Some(&REPLAYS_CHANGES),
+        "replays changes" => Some(&REPLAYS_CONF_CHANGES),
         _ => None,
     }
 }
@@ -88,7 +88,8 @@ fn put_and_split(env: &mut TestEnv, value: &str) {
     env.deliver_all(1, vec![Input::Request(put), Input::Admin(split)]);
 }
 
-/// Reads the value from the new region after a crash right after that region's first write.
+/// Writes a key and splits the region, then crashes the store right after the child region's first
+/// disk write. Returns the key's value in the child region after a restart.
 fn read_child_after_crash(drops_op: fn(&RowOp) -> bool) -> Option<String> {
     let mut env = single_peer_cluster(None);
     put_and_split(&mut env, "v");
@@ -148,7 +149,7 @@ fn conf_change_applies_once_across_restart() {
 }
 
 /// Crashes a store right after it writes its applied index, then tries to restart it.
-fn restart_after_flush(drops_op: fn(&RowOp) -> bool) -> Result<(), Stop> {
+fn crash_after_flush_and_restart(drops_op: fn(&RowOp) -> bool) -> Result<(), Stop> {
     let mut env = single_peer_cluster(None);
     env.run_ms(500);
     env.node(1).drops_op = drops_op;
@@ -160,13 +161,13 @@ fn restart_after_flush(drops_op: fn(&RowOp) -> bool) -> Result<(), Stop> {
 
 #[test]
 fn durable_applied_index_never_exceeds_last_index() {
-    assert_eq!(restart_after_flush(|_| false), Ok(()));
+    assert_eq!(crash_after_flush_and_restart(|_| false), Ok(()));
     // Simulate a bug that writes the log separately.
     let is_log = |op: &RowOp| match op {
         RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
         _ => false,
     };
-    let refused = restart_after_flush(is_log);
+    let refused = crash_after_flush_and_restart(is_log);
     let message = refused.map_err(|stop| stop.to_string());
     let is_expected = |message: &String| message.contains("above last index");
     assert!(message.as_ref().is_err_and(is_expected), "{message:?}");

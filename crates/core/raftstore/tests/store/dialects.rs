@@ -34,8 +34,9 @@ fn leader_without_no_op_serves_first_read() {
     }
 }
 
-/// The new leader's log ends with a split that the others have already applied. In this dialect, it
-/// appends no no-op to commit the split, and all clients already use the new epoch.
+/// The new leader's log ends with a split that the other peers have already applied. A 6.824 leader
+/// appends no no-op entry that would commit the split, and all clients already use the new epoch. A
+/// request with that epoch must therefore make the leader commit the split.
 #[test]
 fn newer_epoch_request_makes_leader_commit_split() {
     let mut env = TestEnv::with_options(3, 3, mit6824_options());
@@ -93,7 +94,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
 /// split nor a vote request can create the new region's peer there, because that region already has
 /// a leader.
 #[test]
-fn heartbeat_append_creates_peer_after_missed_split() {
+fn empty_append_creates_peer_after_missed_split() {
     let options = StoreOptions {
         max_raft_state_bytes: 300,
         ..mit6824_options()

@@ -1,4 +1,5 @@
-//! Tests for which outputs wait for the disk and which rows are written together.
+//! Tests that outputs wait for the disk writes that they depend on, and that rows are batched
+//! correctly.
 
 use types::{
     disk::{DiskWrite, RowKey, RowOp},
@@ -313,7 +314,7 @@ fn small_flush_is_batched_with_next_write_or_delayed() {
 }
 
 #[test]
-fn medium_flush_waits_until_after_log_write() {
+fn medium_flush_is_written_after_log_write() {
     let mut env = TestEnv::new(1);
     env.settle();
     let puts = (0..100).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
@@ -357,7 +358,7 @@ fn idle_cluster_writes_nothing() {
 }
 
 #[test]
-fn log_read_waits_for_durable_entry() {
+fn read_through_log_waits_for_durable_entry() {
     let mut env = TestEnv::new(1);
     env.settle();
     let id = env.submit(1, get("a"));

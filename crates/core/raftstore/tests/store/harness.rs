@@ -193,12 +193,12 @@ pub(crate) struct TestEnv {
     /// The encoded outputs of all stores, in order.
     pub(crate) trace: Vec<Vec<u8>>,
     next_request: u64,
-    /// The number of stores with a peer of the first region.
+    /// The number of replicas of the first region.
     replicas: u64,
     /// All messages to the scheduler, newest last.
     pub(crate) to_scheduler: Vec<(StoreId, ToScheduler)>,
     pub(crate) options: StoreOptions,
-    /// The injected bug for stores that are started from now on.
+    /// The rule registry and the name of the bug to inject into stores that start from now on.
     pub(crate) rules: Option<(RuleRegistry, &'static str)>,
     /// Receives every store event.
     observer: Option<Observer>,
@@ -232,7 +232,8 @@ pub(crate) enum StoreEvent<'a> {
     Down,
 }
 
-/// Crashes a store at the run's `nth` write, counted across all stores, and restarts it.
+/// A plan to crash and restart the store that performs the `nth` write. Writes are counted across
+/// all stores.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CrashPlan {
     pub(crate) nth: u64,
@@ -340,20 +341,21 @@ impl TestEnv {
         Ok(())
     }
 
-    fn log_event(&mut self, n: u64, store_event: StoreEvent<'_>) {
+    fn notify_observer(&mut self, n: u64, store_event: StoreEvent<'_>) {
         let (now, event) = (StoreTime::new(self.now), self.event);
         if let Some(observer) = &mut self.observer {
             observer(now, event, StoreId::new(n), store_event);
         }
     }
 
-    /// Persists a store's in-flight write without notifying the store.
-    fn write_to_disk(&mut self, n: u64) {
+    /// Persists a store's in-flight write and reports it to the observer. The store is not
+    /// notified.
+    fn persist_write_and_notify_observer(&mut self, n: u64) {
         self.node(n).persist_write();
         if self.observer.is_some()
             && let Some(write) = self.node(n).writes.last().cloned()
         {
-            self.log_event(n, StoreEvent::Written(&write));
+            self.notify_observer(n, StoreEvent::Written(&write));
         }
     }
 
@@ -361,10 +363,10 @@ impl TestEnv {
     pub(crate) fn crash(&mut self, n: u64, keep_write: bool) {
         let was_up = self.node(n).store.take().is_some();
         if keep_write && self.node(n).pending_write().is_some() {
-            self.write_to_disk(n);
+            self.persist_write_and_notify_observer(n);
         }
         if was_up {
-            self.log_event(n, StoreEvent::Down);
+            self.notify_observer(n, StoreEvent::Down);
         }
         let node = self.node(n);
         node.in_flight = None;
@@ -387,7 +389,7 @@ impl TestEnv {
         if self.node(n).store.is_some() {
             for delivered in &inputs {
                 if let Input::Request(request) = &delivered.input {
-                    self.log_event(n, StoreEvent::Request(request));
+                    self.notify_observer(n, StoreEvent::Request(request));
                 }
             }
         }
@@ -402,7 +404,7 @@ impl TestEnv {
     }
 
     fn handle_output(&mut self, n: u64, output: Output) {
-        self.log_event(n, StoreEvent::Output(&output));
+        self.notify_observer(n, StoreEvent::Output(&output));
         self.check_output(n, &output);
         self.trace.push(types::codec::encode(&output));
         let node = self.node(n);
@@ -489,33 +491,33 @@ impl TestEnv {
                 self.crash_at(n, plan);
                 return;
             }
-            let sent = self.messages_sent();
-            self.finish_write(n);
-            if self.messages_sent() > sent {
+            let sent = self.message_and_reply_count();
+            self.persist_write_and_notify_store(n);
+            if self.message_and_reply_count() > sent {
                 self.writes_with_messages.insert(self.writes_done);
             }
         }
     }
 
-    fn finish_write(&mut self, n: u64) {
-        self.write_to_disk(n);
+    fn persist_write_and_notify_store(&mut self, n: u64) {
+        self.persist_write_and_notify_observer(n);
         let cycle = self.node(n).disk.cycle();
         self.deliver(n, Input::Durable(cycle));
     }
 
     /// The number of messages in flight plus the number of replies so far.
-    fn messages_sent(&self) -> usize {
+    fn message_and_reply_count(&self) -> usize {
         let is_message = |(_, input): &&(StoreId, Input)| matches!(input, Input::Message(_));
         self.queue.iter().filter(is_message).count() + self.replies.len()
     }
 
-    /// Crashes a store at its in-flight write and restarts it.
+    /// Crashes a store at `plan.point` of its in-flight write, then restarts the store.
     fn crash_at(&mut self, n: u64, plan: CrashPlan) {
         match plan.point {
             CrashPoint::BeforeWrite => self.crash(n, false),
             CrashPoint::AfterWrite => self.crash(n, true),
             CrashPoint::AfterMessages => {
-                self.finish_write(n);
+                self.persist_write_and_notify_store(n);
                 self.crash(n, false);
             }
         }

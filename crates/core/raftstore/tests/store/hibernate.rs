@@ -137,7 +137,7 @@ fn leader_store_crash_wakes_followers() {
 }
 
 #[test]
-fn another_region_takes_over_keepalive() {
+fn keepalive_region_changes_after_leader_transfer() {
     let (mut env, leader) = hibernating_cluster(5);
     let other = leader % 3 + 1;
     env.transfer_leader_to(other, R1);
@@ -150,7 +150,7 @@ fn another_region_takes_over_keepalive() {
 }
 
 #[test]
-fn short_partition_keeps_hibernating_leader() {
+fn short_partition_does_not_depose_hibernating_leader() {
     let (mut env, leader) = hibernating_cluster(4);
     let other = leader % 3 + 1;
     let terms = env.peer_terms();
@@ -188,7 +188,7 @@ fn no_hibernation_below_peer_threshold() {
 }
 
 #[test]
-fn follower_below_threshold_hibernates_with_leader() {
+fn follower_on_store_below_peer_threshold_hibernates() {
     let (mut env, leader) = hibernating_cluster_with_stores(4, 4);
     let region = RegionId::new(3);
     let removed_store = if leader == 3 { 2 } else { 3 };

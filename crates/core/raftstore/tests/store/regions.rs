@@ -224,7 +224,7 @@ fn uninitialized_peer_expires_and_can_be_recreated() {
 }
 
 #[test]
-fn two_peer_leader_transfers_before_removal() {
+fn leader_of_two_peers_transfers_leadership_before_removal() {
     let mut env = TestEnv::new(2);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
@@ -497,7 +497,7 @@ fn cross_region_batch_is_rejected_before_proposal() {
 }
 
 #[test]
-fn epoch_not_match_includes_region_of_key() {
+fn epoch_not_match_error_lists_region_containing_key() {
     let mut env = four_store_env(3);
     env.write(R1, "a", "1");
     env.split_region("m", &[11, 12, 13]);
@@ -720,7 +720,7 @@ fn raft_facts_are_emitted_while_split_write_is_pending() {
 }
 
 #[test]
-fn raft_state_limit_triggers_local_compaction() {
+fn raft_state_size_limit_triggers_local_compaction() {
     let options = StoreOptions {
         max_raft_state_bytes: 1_000,
         dialect: types::raft::Preset::Mit6824.dialect(),
@@ -779,7 +779,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
         },
     );
     env.run_ms(1_000);
-    // Both entries arrive together, so the key is not flushed yet when the split is applied.
+    // The put and the split arrive together, so the key is not yet flushed when the split applies.
     env.isolated.insert(StoreId::new(4));
     env.write(R1, "x", "2");
     env.split_region("m", &[11, 12, 13, 14]);

@@ -177,7 +177,7 @@ fn removal_notice_requires_newer_config_excluding_peer() {
 }
 
 #[test]
-fn removed_peer_votes_until_removal_commit_is_known() {
+fn removed_peer_helps_elect_leader_before_it_is_destroyed() {
     let mut env = TestEnv::with_options(4, 4, options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
@@ -315,7 +315,7 @@ fn removed_leader_is_destroyed_via_scheduler() {
 }
 
 #[test]
-fn uninitialized_peer_ignores_older_membership() {
+fn uninitialized_peer_ignores_stale_removal_notice() {
     let mut env = TestEnv::with_options(4, 3, options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
@@ -360,7 +360,7 @@ fn pre_vote() -> MessageBody {
 }
 
 #[test]
-fn store_with_unknown_members_sends_no_tombstone() {
+fn destroyed_peer_sends_no_tombstone_to_current_members() {
     let mut env = TestEnv::with_options(6, 4, options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);

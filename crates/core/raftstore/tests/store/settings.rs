@@ -64,7 +64,7 @@ fn timeouts_and_tick_length_change_at_runtime() {
 }
 
 #[test]
-fn lease_reads_prevent_timing_changes() {
+fn timing_changes_are_ignored_with_lease_reads() {
     let leased = StoreOptions {
         read_mode: ReadMode::Lease,
         ..options()

@@ -231,7 +231,7 @@ fn small_snapshot_is_sent_inline() {
 }
 
 #[test]
-fn ten_percent_chunk_loss_resends_at_most_a_quarter() {
+fn ten_percent_chunk_loss_adds_at_most_25_percent_traffic() {
     let mut env = lagging_cluster(300);
     let seen = env.count_chunks(|before, _| before % 10 != 7);
     env.reconnect_and_catch_up();
@@ -330,7 +330,7 @@ fn flip_bit(bytes: &Bytes) -> Bytes {
 }
 
 #[test]
-fn payload_checksum_catches_chunk_with_valid_crc() {
+fn payload_checksum_detects_corrupt_chunk_with_valid_crc() {
     let mut env = lagging_cluster(40);
     env.count_chunks(|before, message| {
         if let PeerMessage::Transfer {
@@ -632,10 +632,10 @@ fn two_stores_fetch_same_snapshot_concurrently() {
 }
 
 #[test]
-fn stale_parent_snapshot_keeps_child_range_intact() {
+fn delayed_parent_snapshot_keeps_child_range_intact() {
     let mut env = lagging_cluster(40);
     env.split_region("k020", &[11, 12, 13]);
-    // The old snapshot, from before the split, is no longer available. The new region's snapshot
+    // Hold back the parent region's snapshot after two chunks, so that the child region's snapshot
     // arrives first.
     let hold_parent = |message: &mut StoreMessage| {
         message.region != R1 || as_chunk(message).is_none_or(|(nth, _)| nth < 2)
@@ -696,7 +696,7 @@ fn overlapping_stale_snapshot_is_rejected_and_resent() {
 }
 
 #[test]
-fn manual_snapshot_replaces_up_to_date_log() {
+fn manual_snapshot_is_installed_on_up_to_date_follower() {
     let mut env = lagging_cluster(12);
     env.reconnect_and_catch_up();
     let leader = env.wait_for_leader_of(R1);

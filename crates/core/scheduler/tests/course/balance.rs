@@ -23,7 +23,7 @@ use crate::{
     variant::Variant,
 };
 
-/// A cluster whose store sizes are set by the test, as in the course's mock cluster.
+/// A cluster whose store sizes are set by the test, as in TinyKV's mock cluster.
 struct MockCluster {
     variant: Variant,
     cluster: Cluster,
@@ -118,7 +118,7 @@ impl MockCluster {
         let planned = planned?;
         let info = self.cluster.map().get(planned.region)?;
         let new = PeerId::new(9_999);
-        let steps = steps::move_peer(&ctx, info, planned.from, planned.to, new);
+        let steps = steps::plan_move_peer(&ctx, info, planned.from, planned.to, new);
         let steps = steps.expect("move should be valid");
         let added = PeerMeta {
             id: new,

@@ -36,7 +36,7 @@ fn three_regions() -> Vec<RegionInfo> {
     (0..3).map(build).collect()
 }
 
-/// The expected statistics of a store, computed naively.
+/// The expected statistics of a store, recomputed from the list of regions.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct StoreTotals {
     leaders: BTreeSet<RegionId>,

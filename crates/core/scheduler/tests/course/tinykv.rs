@@ -1,4 +1,4 @@
-//! All course tests, each with the injected bugs that it must detect.
+//! The table of ported TinyKV tests, each with the injected bugs that it must detect.
 
 use std::panic::{self, AssertUnwindSafe};
 
@@ -21,7 +21,7 @@ struct Row {
 macro_rules! rows {
     ($($name:ident = $course:literal, $script:path: $description:literal,
         fails_with: [$($bug:literal),+];)*) => {
-        /// All tests, in course order.
+        /// All ported tests, in the order in which they appear in TinyKV.
         static ROWS: &[Row] = &[$(Row {
             name: stringify!($name),
             course: $course,

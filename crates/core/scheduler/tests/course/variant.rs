@@ -70,9 +70,9 @@ const fn is_older(epoch: RegionEpoch, other: RegionEpoch) -> bool {
     epoch.version < other.version || epoch.conf_ver < other.conf_ver
 }
 
-/// Rejects a heartbeat if `is_wrong` holds for its epoch and the known epoch. Otherwise defers to
-/// the correct rule.
-fn reject_if(
+/// Rejects a heartbeat as stale if `is_wrong(reported_epoch, known_epoch)` returns `true`.
+/// Otherwise applies the correct rule.
+fn reject_heartbeat_if(
     check: &HeartbeatCheck<'_>,
     is_wrong: fn(RegionEpoch, RegionEpoch) -> bool,
 ) -> HeartbeatVerdict {
@@ -105,14 +105,14 @@ macro_rules! with_rule {
 bugs! {
     "every heartbeat is accepted" = with_rule!(check_heartbeat: |_| HeartbeatVerdict::Fresh);
     "a heartbeat without a new epoch is rejected" = with_rule!(check_heartbeat: |check| {
-        reject_if(check, |epoch, known| epoch == known)
+        reject_heartbeat_if(check, |epoch, known| epoch == known)
     });
     "version and conf_ver must increase together" = with_rule!(check_heartbeat: |check| {
-        reject_if(check, |epoch, known| (epoch.version > known.version)
+        reject_heartbeat_if(check, |epoch, known| (epoch.version > known.version)
             != (epoch.conf_ver > known.conf_ver))
     });
     "version and conf_ver must not increase together" = with_rule!(check_heartbeat: |check| {
-        reject_if(check, |epoch, known| epoch.version > known.version
+        reject_heartbeat_if(check, |epoch, known| epoch.version > known.version
             && epoch.conf_ver > known.conf_ver)
     });
     "a new region must be newer than what it covers" = with_rule!(check_heartbeat: |check| {

@@ -113,7 +113,8 @@ impl<'a> IntoIterator for &'a Entries {
     }
 }
 
-/// An iterator that clones entries. Their data stays shared.
+/// An iterator that yields a clone of each entry. The clones share their payloads with the
+/// originals.
 #[derive(Debug)]
 pub struct Cloned {
     remaining: Entries,

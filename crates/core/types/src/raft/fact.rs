@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{ConfState, EntryBrief, LogIndex, LogPosition, ReadId, Role, Term};
 use crate::id::PeerId;
 
-/// The quorum counts during joint consensus. Each of the old and new configurations has a pair of
-/// (voters that agreed, all voters). A voter agrees by granting its vote or by storing an entry.
+/// The quorum tallies of the old and the new configuration during joint consensus. Each tally is
+/// `(agreeing voters, total voters)`. A voter agrees by granting its vote or by storing an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JointCount {
     pub old: (u32, u32),
@@ -64,7 +64,8 @@ pub enum RaftFact {
         yes: u32,
         /// The number of rejections so far.
         no: u32,
-        /// The size of a majority. During joint consensus, the majority of the larger voter set.
+        /// The number of votes that form a majority. During joint consensus, this refers to the
+        /// larger of the two voter sets.
         needed: u32,
         /// The votes granted by the old and new voters, or `None` outside joint consensus.
         joint: Option<JointCount>,
@@ -73,7 +74,7 @@ pub enum RaftFact {
     /// Entries were added to the end of the log.
     Appended {
         entries: Vec<EntryBrief>,
-        /// The prefix hash of the log through the last appended entry.
+        /// The hash of the log up to and including the last appended entry.
         prefix_hash: u64,
     },
     /// The entries starting at `from` were deleted because they conflict with the leader's.
@@ -111,7 +112,7 @@ pub enum RaftFact {
     /// A snapshot replaced the log up to `last`.
     SnapshotRestored {
         last: LogPosition,
-        /// The prefix hash of the leader's log up to `last`.
+        /// The hash of the leader's log up to `last`.
         prefix_hash: u64,
     },
     /// The log was compacted up to this entry.
@@ -126,7 +127,7 @@ pub enum RaftFact {
         to: PeerId,
         end: TransferEnd,
     },
-    /// A leader received a read (thesis, section 6.4).
+    /// A leader received a read request (thesis, section 6.4).
     ReadAsked {
         /// The origin of the read request: the leader itself, or the follower that forwarded it.
         from: PeerId,
@@ -134,7 +135,7 @@ pub enum RaftFact {
         /// The commit index when the read arrived. The read must reflect at least this index.
         commit: LogIndex,
     },
-    /// The leader confirmed a read.
+    /// The leader confirmed that it is still the leader, so a read request can be served.
     ReadConfirmed {
         from: PeerId,
         id: ReadId,
@@ -156,9 +157,10 @@ pub enum AppendRefusal {
     StaleTerm { term: Term, own: Term },
     /// Rule 2: the follower's log does not contain the entry before the new ones.
     Mismatch {
-        /// The entry before the new ones.
+        /// The position of the entry that precedes the new entries in the leader's log.
         prev: LogPosition,
-        /// The follower's entry at that index, or its last one if the log is shorter.
+        /// The position of the follower's entry at `prev.index`, or of its last entry if its log is
+        /// shorter.
         own: LogPosition,
     },
 }
@@ -177,7 +179,7 @@ pub enum ProgressKind {
 /// How a leadership transfer ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum TransferEnd {
-    /// This peer stepped down.
+    /// The leader that started the transfer stepped down.
     Deposed,
     /// The transfer did not complete within an election timeout.
     TimedOut,
@@ -187,7 +189,7 @@ pub enum TransferEnd {
     Removed,
 }
 
-/// How the leader confirmed a read.
+/// How the leader confirmed its leadership for a read request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadEvidence {
     /// A quorum acknowledged a heartbeat round that was sent after the read arrived.
@@ -231,9 +233,10 @@ pub enum RoleReason {
     QuorumLost,
     /// A leader or candidate is no longer a voter.
     Removed,
-    /// The candidate learned of a committed membership change that it has not applied yet.
+    /// The candidate stepped down because it learned of a committed membership change that it has
+    /// not applied yet.
     ChangeLearned,
-    /// The user cleared the peer's known leader.
+    /// The user reset the peer's known leader to none (etcd: `ForgetLeader`).
     LeaderForgotten,
 }
 
@@ -258,8 +261,9 @@ pub enum VoteVerdict {
     /// Ignored: the leader contacted this peer within the minimum election timeout, and the request
     /// is not part of a leadership transfer.
     LeaderActive {
-        /// `None` if this peer has just started. It then withholds its vote for the minimum
-        /// election timeout, because a leader's lease may still depend on it.
+        /// The active leader, or `None` if this peer has just started. After a start, a peer
+        /// ignores vote requests for the minimum election timeout, because it may have acknowledged
+        /// a leader's lease that is still valid.
         leader: Option<PeerId>,
     },
 }
@@ -271,9 +275,10 @@ pub enum CommitEvidence {
     Quorum {
         /// The match index of each voter. For the leader, this is its persisted index.
         matched: Vec<(PeerId, LogIndex)>,
-        /// The term of the entry.
+        /// The term of the entry at the new commit index.
         term: Term,
-        /// How many old and new voters have the entry, or `None` outside joint consensus.
+        /// How many old and new voters have the newly committed entry, or `None` outside joint
+        /// consensus.
         joint: Option<JointCount>,
     },
     /// The leader sent its commit index, and the log matches the leader's up to `matched`.

@@ -86,7 +86,7 @@ pub enum Transition {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ConfChange {
     pub transition: Transition,
-    /// The steps of the change. An empty list leaves the joint configuration.
+    /// The steps of the change. An empty list makes the group leave its joint configuration.
     pub changes: Vec<SingleChange>,
     /// Application data, opaque to the Raft core.
     pub context: Bytes,
@@ -102,21 +102,21 @@ impl ConfChange {
         }
     }
 
-    /// Creates the change that leaves a joint configuration.
+    /// Creates the change that makes the group leave its joint configuration.
     #[must_use]
     pub fn leave_joint() -> Self {
         Self::default()
     }
 
-    /// Whether this change leaves a joint configuration.
+    /// Whether this change makes the group leave its joint configuration.
     #[must_use]
     pub fn is_leave_joint(&self) -> bool {
         self.changes.is_empty() && self.transition == Transition::Auto
     }
 
-    /// Whether this change enters a joint configuration.
+    /// Whether this change makes the group enter a joint configuration.
     #[must_use]
-    pub fn enters_joint(&self) -> bool {
+    pub fn is_enter_joint(&self) -> bool {
         self.transition != Transition::Auto || self.changes.len() > 1
     }
 }

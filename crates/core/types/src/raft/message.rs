@@ -12,7 +12,8 @@ use crate::id::PeerId;
 pub struct Message {
     pub from: PeerId,
     pub to: PeerId,
-    /// The sender's term. A granted pre-vote has the term of the request.
+    /// The sender's term. A response that grants a pre-vote carries the term of the request
+    /// instead.
     pub term: Term,
     pub body: MessageBody,
 }
@@ -29,9 +30,9 @@ pub struct ReadId(pub u64);
 pub struct Snapshot {
     /// The last entry included in the snapshot.
     pub last: LogPosition,
-    /// The membership at that index.
+    /// The membership as of the entry at `last`.
     pub conf_state: ConfState,
-    /// The prefix hash of the log up to `last`, or zero if tracing is disabled.
+    /// The hash of the log up to `last`, or zero if tracing is disabled.
     pub prefix_hash: u64,
     /// The state machine data, opaque to the Raft core. Empty if the host transfers it separately.
     pub data: Bytes,
@@ -89,7 +90,8 @@ pub enum MessageBody {
     Heartbeat {
         /// The leader's commit index, capped at the receiver's match index.
         commit: LogIndex,
-        /// The heartbeat round number, or zero if no read or lease needs one.
+        /// The sequence number of this round of heartbeats, which the leader uses to confirm reads
+        /// and renew its lease. Zero if neither is needed.
         round: u64,
     },
     /// The response to [`MessageBody::Heartbeat`].
@@ -102,8 +104,8 @@ pub enum MessageBody {
         /// The round number of the heartbeat being acknowledged.
         round: u64,
     },
-    /// Replaces entries that the leader has already compacted (paper, section 7). The follower
-    /// responds with [`MessageBody::AppendResponse`].
+    /// Carries a snapshot to a follower that needs entries that the leader has already compacted
+    /// (paper, section 7). The follower responds with [`MessageBody::AppendResponse`].
     Snapshot {
         /// The snapshot, boxed to keep the size of the enum small.
         snapshot: Box<Snapshot>,
@@ -112,7 +114,8 @@ pub enum MessageBody {
     TimeoutNow,
     /// Asks the leader to transfer leadership to `transferee`. Sent by a follower.
     TransferLeader { transferee: PeerId },
-    /// Asks the leader for an index at which a read is up to date (thesis, section 6.4).
+    /// Asks the leader for a read index: the index that the sender must apply before it serves a
+    /// linearizable read (thesis, section 6.4).
     ReadIndex { id: ReadId },
     /// The response to [`MessageBody::ReadIndex`]. The reader must apply `index` before reading.
     ReadIndexResponse { id: ReadId, index: LogIndex },
@@ -121,8 +124,8 @@ pub enum MessageBody {
 /// The result of an append.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AppendResult {
-    /// The follower's log matches the leader's up to this index: the last entry of the message. The
-    /// follower's last index can be higher, but later entries may conflict.
+    /// The follower's log matches the leader's up to `index`, the last index that the append
+    /// covered. The follower may have later entries, but they can still conflict with the leader's.
     Matched { index: LogIndex },
     /// The follower's log does not contain the entry at the append's `prev` position.
     Rejected {
@@ -158,7 +161,8 @@ impl MessageBody {
     }
 }
 
-/// The kinds of [`MessageBody`], followed by those of the messages outside the Raft core.
+/// The type of a message between peers. There is one variant for each [`MessageBody`] variant,
+/// followed by the message types that are handled outside the Raft core.
 #[derive(
     Debug,
     Clone,
@@ -194,7 +198,8 @@ pub enum MessageKind {
     ChunkRequest,
     /// Carries a chunk of a snapshot.
     Chunk,
-    /// The requested chunk was already sent, or the sender does not have the snapshot.
+    /// Declines a chunk request, because the chunk was already sent or the snapshot is no longer
+    /// available.
     ChunkRefused,
     /// The leader of an idle region asks a follower to stop its timers.
     HibernateRequest,

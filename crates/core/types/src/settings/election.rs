@@ -5,15 +5,16 @@ use serde::{Deserialize, Serialize};
 
 use super::Settings;
 
-/// The time within which a leader is expected, in milliseconds.
+/// The time within which a new cluster is expected to elect a leader, in milliseconds.
 const ELECTION_DEADLINE_MS: u64 = 60_000;
-/// The size of a heartbeat or vote on a link, in bytes.
+/// The assumed size of a heartbeat or vote message, in bytes.
 const MESSAGE_BYTES: u64 = 64;
 /// The maximum extra delay of a reordered message, as a multiple of the maximum latency.
 const REORDER_FACTOR: u64 = 6;
-/// A probability of 1. Probabilities are expressed in millionths.
+/// A probability of 1, in parts per million (ppm). All probabilities in this module are in ppm.
 const PPM_ONE: u64 = 1_000_000;
-/// Warn if the probability of not electing a leader in time exceeds this value.
+/// The highest probability of missing [`ELECTION_DEADLINE_MS`] that does not cause a warning, in
+/// parts per million.
 const MAX_FAILURE_PPM: u64 = 50;
 
 /// A reason why electing a leader may take a long time.
@@ -73,7 +74,7 @@ impl Settings {
         let uncontested = probability_pow(PPM_ONE - request_ms * PPM_ONE / timeout_ms, others);
         let round_trip_ok = probability_pow(PPM_ONE - self.loss_permille * 1_000, 2);
         let quorum_responds = probability_pow(
-            probability_at_least(others.div_ceil(2), others, round_trip_ok),
+            binomial_tail_probability(others.div_ceil(2), others, round_trip_ok),
             rounds.into(),
         );
         let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
@@ -92,7 +93,8 @@ impl Settings {
     }
 }
 
-/// Raises `probability` to the power of `exponent`.
+/// Raises `probability` to the power of `exponent`. Both `probability` and the result are in parts
+/// per million.
 fn probability_pow(probability: u64, exponent: u64) -> u64 {
     let mut power = PPM_ONE;
     for _ in 0..exponent {
@@ -106,7 +108,7 @@ fn probability_pow(probability: u64, exponent: u64) -> u64 {
 
 /// The probability that at least `needed` of `count` independent events happen, if each has the
 /// probability `each`.
-fn probability_at_least(needed: u64, count: u64, each: u64) -> u64 {
+fn binomial_tail_probability(needed: u64, count: u64, each: u64) -> u64 {
     let exactly = |successes: u64| {
         let combinations = (0..successes).fold(1, |combinations, nth| {
             combinations * (count - nth) / (nth + 1)
@@ -132,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn reasonable_settings_produce_no_warning() {
+    fn reasonable_settings_produce_no_election_warning() {
         for overrides in [
             &[][..],
             &[("preset", "mit6824")],
@@ -148,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn unworkable_settings_produce_matching_warning() {
+    fn warning_names_the_cause_of_slow_elections() {
         use ElectionWarning::{TimeoutTooLong, TooLossy, TooSlow};
         assert!(matches!(
             warning_for(&[("tick_ms", "1")]),

@@ -1,10 +1,10 @@
-//! Setting value types and their numeric representation in forms, links and recordings.
+//! Setting value types and their numeric representation in forms, share links and recordings.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{link::LatencyShape, raft::Preset, store::ReadMode};
 
-/// A setting that follows the preset by default.
+/// The value of an on/off setting that can override the cluster's Raft preset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Override {
     Off,
@@ -83,7 +83,7 @@ impl Value for u64 {
 pub(super) trait Choice: Copy + PartialEq + 'static {
     /// All values, indexed by their numeric representation.
     const VALUES: &'static [Self];
-    /// The names of the values in files, links and URLs.
+    /// The names of the values in files, share links and URL parameters.
     const NAMES: &'static [&'static str];
 }
 

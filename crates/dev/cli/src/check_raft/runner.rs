@@ -18,7 +18,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Startup timeout, long enough for Node to compile the program on a busy machine.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// A subprocess that executes runs sequentially. It is killed on drop.
+/// A Node subprocess that runs one test at a time. It is killed on drop.
 pub(super) struct Runner {
     process: Child,
     stdin: ChildStdin,
@@ -54,7 +54,7 @@ impl Runner {
         });
         let opened = match responses.recv_timeout(STARTUP_TIMEOUT) {
             Ok(FromRunner::Opened(opened)) => opened,
-            // Node has already printed the error.
+            // The runner failed to start. Node has already printed the reason to stderr.
             _ => Err(Refusal::NoModule),
         };
         Ok(Self {

@@ -10,7 +10,7 @@ use simulator::soak::Totals;
 
 use super::Soak;
 
-/// Returns the totals and the parameters needed to reproduce the soak.
+/// Serializes the totals as JSON, along with the options needed to reproduce the soak.
 pub(super) fn to_json(totals: &Totals, options: &Soak) -> Result<Value> {
     let mut value = serde_json::to_value(totals)?;
     value["engine_version"] = json!(ENGINE_VERSION);

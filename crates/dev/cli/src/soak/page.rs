@@ -59,12 +59,13 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.heal_faults();
     checks::check_no_pending_requests(session)?;
     checks::check_regions_recover(session)?;
-    // After data loss, a valid request can cause a region to lose its quorum.
-    if checks::has_lost_store(session) {
+    // Skip the last phase after data loss, because even a valid request could then cost a region
+    // its quorum.
+    if checks::has_lost_data(session) {
         return Ok(());
     }
     for _ in 0..HEALTHY_ROUNDS {
-        let goals = user.request_while_healthy(session)?;
+        let goals = user.send_admin_requests(session)?;
         checks::check_requests_complete(session, goals)?;
         checks::check_regions_recover(session)?;
     }

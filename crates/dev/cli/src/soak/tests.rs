@@ -32,7 +32,7 @@ fn totals_do_not_depend_on_the_number_of_threads() {
 }
 
 #[test]
-fn fails_on_violation_or_missed_threshold() {
+fn soak_fails_on_violation_or_low_coverage() {
     let mut totals = Totals::new(Profile::All);
     totals.seeds = 10;
     assert!(check_totals(&totals).is_ok());

@@ -1,12 +1,12 @@
 //! Benchmarks our Raft core against raft-rs using `tests/core-bench`.
 //!
-//! Timings and allocation counts come from separate builds, because counting penalizes the core
-//! that allocates more. Each round runs a case in the order ours, reference, reference, ours, and
-//! yields one ratio. The result is the median over all rounds.
+//! Timings and allocation counts come from separate builds, because counting allocations slows down
+//! the implementation that allocates more. Each round runs a case four times (ours, reference,
+//! reference, ours) and yields one ratio. The result is the median over all rounds.
 //!
 //! The reference is raft-rs, used as its documentation recommends. The `instrumentation` row
-//! compares two setups of our core instead: peers without instrumentation, and instrumented peers
-//! that use the correct rules and record no facts.
+//! instead measures the overhead of instrumentation in our core. It compares plain peers with
+//! instrumented peers that have no injected bugs and record no events.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -35,7 +35,8 @@ const BENCHMARK_ROWS: [(&str, &str, &str, &str); 6] = [
     ("instrumentation", "singles3", "instrumented", "proposal"),
 ];
 
-/// One run of one case with one core, as printed by the benchmark program.
+/// One measurement of a benchmark case on one Raft implementation, as printed by the benchmark
+/// program.
 #[derive(Clone, Debug, Deserialize)]
 struct Sample {
     /// The Raft implementation that was measured: `ours`, or the name of the reference.
@@ -86,12 +87,12 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
 fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
     ensure_same_work(samples)?;
     let speed = |ours: bool| {
-        let speeds =
-            filter_by_core(samples, ours).map(|sample| sample.operations as f64 / sample.seconds);
+        let speeds = filter_by_implementation(samples, ours)
+            .map(|sample| sample.operations as f64 / sample.seconds);
         median(speeds.collect())
     };
     let seconds = |round: &[Sample], ours: bool| -> f64 {
-        let seconds = filter_by_core(round, ours).map(|sample| sample.seconds);
+        let seconds = filter_by_implementation(round, ours).map(|sample| sample.seconds);
         seconds.sum()
     };
     let rounds = samples.chunks(4);
@@ -108,7 +109,7 @@ fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figu
 fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
     ensure_same_work(samples)?;
     let allocations = |ours: bool| {
-        let sample = filter_by_core(samples, ours).next();
+        let sample = filter_by_implementation(samples, ours).next();
         let counted = sample.and_then(|sample| Some((sample.allocations?, sample.operations)));
         let (allocations, operations) = counted.context("no allocations were counted")?;
         anyhow::Ok(allocations as f64 / operations as f64)
@@ -124,12 +125,12 @@ fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Resul
     })
 }
 
-fn filter_by_core(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
+fn filter_by_implementation(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
     let is_wanted = move |sample: &&Sample| (sample.core == "ours") == ours;
     samples.iter().filter(is_wanted)
 }
 
-/// Checks that both cores did the same work and applied the same entries.
+/// Checks that both Raft implementations did the same work and applied the same entries.
 fn ensure_same_work(samples: &[Sample]) -> Result<()> {
     let first = samples.first().context("there are no samples")?;
     for sample in samples {
@@ -149,8 +150,8 @@ fn ensure_same_work(samples: &[Sample]) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// Builds one round for each pair of times `(ours, reference)`.
-    fn make_rounds(times: &[(f64, f64)]) -> Vec<Sample> {
+    /// Builds the samples of one benchmark round for each `(ours, reference)` pair of durations.
+    fn make_samples(times: &[(f64, f64)]) -> Vec<Sample> {
         let sample = |core: &str, seconds| Sample {
             core: core.to_owned(),
             operations: 1_000,
@@ -172,7 +173,7 @@ mod tests {
 
     #[test]
     fn ratio_is_median_of_round_ratios() {
-        let samples = make_rounds(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
+        let samples = make_samples(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
         let figure = compare_speed("a", "proposal", &samples).expect("samples should be valid");
         assert_eq!((figure.value, figure.reference), (1_000.0, Some(200.0)));
         assert_eq!(figure.ratio, Some(4.0));
@@ -183,7 +184,7 @@ mod tests {
 
     #[test]
     fn rejects_samples_with_different_hashes() {
-        let mut samples = make_rounds(&[(1.0, 3.0)]);
+        let mut samples = make_samples(&[(1.0, 3.0)]);
         samples[2].hash = "00fe".to_owned();
         assert!(compare_speed("a", "proposal", &samples).is_err());
     }

@@ -11,7 +11,8 @@ use crate::steps::Steps;
 use crate::tools::{InstalledTools, WASM_TARGET};
 
 const PACKAGE: &str = "core-bench";
-/// Loads the module and prints what its `run` function returns.
+/// A Node script that loads the benchmark's WebAssembly module and prints the result of its `run`
+/// function.
 const NODE_SCRIPT: &str = "const [path, name, reference, rounds] = process.argv.slice(1); \
     console.log(require(path).run(name, reference, Number(rounds)));";
 
@@ -97,7 +98,7 @@ impl Program {
         Ok(Self { platform, path })
     }
 
-    /// Runs a case and reads its samples.
+    /// Runs a benchmark case and parses the samples that it prints.
     pub(super) fn collect_samples<T: DeserializeOwned>(
         &self,
         arguments: &[&str],

@@ -26,7 +26,7 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     mdbook.arg("build").arg(staging);
     steps.run_command("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
 
-    // The page hides its link to the book unless it has this attribute.
+    // The page shows its link to the documentation only if `<html>` has the `data-docs` attribute.
     let mut page = Files::from_dir(dist)?;
     let html = page.index_html()?.replacen("<html ", "<html data-docs ", 1);
     page.add("index.html", html.into_bytes());

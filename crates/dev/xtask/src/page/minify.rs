@@ -64,7 +64,8 @@ fn ends_in_hash(text: &[u8]) -> bool {
     (rest.ends_with(b"_") || rest.ends_with(b"_h")) && hash.iter().all(is_digit)
 }
 
-/// Returns the hashed names in a script, each truncated after its hash.
+/// Returns the identifiers in `script` that contain a hash, without any suffix that follows the
+/// hash.
 fn find_hashed_names(script: &[u8]) -> BTreeSet<Vec<u8>> {
     let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$');
     let words = script.split(|byte| !is_name_byte(byte));
@@ -75,8 +76,9 @@ fn find_hashed_names(script: &[u8]) -> BTreeSet<Vec<u8>> {
     words.filter_map(to_hash).collect()
 }
 
-/// Replaces each name's hash with a shared prefix and the name's index among those with the same
-/// stem. The length is preserved, so the module's length fields stay valid.
+/// Replaces the hash of each of `names` in `bytes` with a common prefix and a counter. The counter
+/// distinguishes names that differ only in their hash. Names keep their length, so the module's
+/// length fields stay valid.
 fn replace_hashes(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     let all: Vec<u8> = names.iter().flatten().copied().collect();
     let mut shared = hex_digest(&all);

@@ -17,7 +17,8 @@ use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 
-/// The file name suffix of a WebAssembly module. Its script has the suffix `.js` instead.
+/// The file name suffix of a WebAssembly module. The module's JavaScript bindings have the same
+/// name with the suffix `.js`.
 const MODULE_SUFFIX: &str = "_bg.wasm";
 
 /// Cargo arguments that select the page's programs and the WebAssembly tests. The tests then reuse
@@ -80,8 +81,9 @@ impl Trunk {
         steps.run_command("trunk", self.command("build")?.arg("--dist").arg(dir))
     }
 
-    /// Builds a page with the next engine version, for the release tests.
-    pub(crate) fn build_next_engine(&self, steps: &mut Steps) -> Result<Files> {
+    /// Builds a page whose engine version is one higher than the current one, so that the release
+    /// tests can simulate an upgrade.
+    pub(crate) fn build_next_engine_page(&self, steps: &mut Steps) -> Result<Files> {
         let dir = exec::report_dir("page/next-engine")?;
         let mut command = self.command("build")?;
         command.args(["--features", "next-engine", "--dist"]);
@@ -92,9 +94,9 @@ impl Trunk {
         Ok(page)
     }
 
-    /// Builds `hooks`, which end-to-end tests use to control the conductor, into
-    /// `target/page/hooks`. It is served only by the test server and is not part of the page.
-    pub(crate) fn build_hooks(&self, steps: &mut Steps) -> Result<()> {
+    /// Builds the `hooks` program into `target/page/hooks`. End-to-end tests use it to control the
+    /// simulation. Only the test server serves it, and it is not part of the page.
+    pub(crate) fn build_test_hooks(&self, steps: &mut Steps) -> Result<()> {
         let mut compile = cargo_build_command("quick");
         steps.run_command(
             "hooks",
@@ -112,7 +114,8 @@ impl Trunk {
     }
 }
 
-/// Compiles the page's programs ahead of Trunk, which would link them one at a time.
+/// Compiles the page's WebAssembly binaries in parallel before Trunk runs, because Trunk would link
+/// them one at a time.
 pub(crate) fn compile_programs(profile: Profile, steps: &mut Steps) -> Result<()> {
     let name = match profile {
         Profile::Quick => "quick",

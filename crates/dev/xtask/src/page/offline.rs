@@ -13,8 +13,8 @@ use crate::files::{Files, hex_digest};
 const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
 const MANIFEST_FILE: &str = "files.json";
-/// The manifest lists this file separately, because some hosts redirect this name to the directory
-/// URL.
+/// The manifest lists `index.html` separately from the other files, because some hosts redirect it
+/// to the directory URL.
 const INDEX_HTML: &str = "index.html";
 /// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
 const UNCACHED_PREFIXES: [&str; 6] = [

@@ -1,5 +1,6 @@
-//! Generates `raftkit.go`, the single Go file that students run. It contains the builder from
-//! `crates/lab/raftkit` as code, and embeds the packages that its hooks call as strings.
+//! Generates `raftkit.go`, the single Go file that students run. It contains the code of the
+//! builder in `crates/lab/raftkit`. The packages that the instrumented student code calls are
+//! embedded in it as strings.
 
 use std::collections::BTreeSet;
 

@@ -85,10 +85,11 @@ fn write_release(site: &Files, dir: &Path) -> Result<()> {
         .context("cannot write the checksums")
 }
 
-/// Builds two sites for the end-to-end tests and returns their parent directory. Both contain the
-/// next engine version. `both` also contains the engine of `page`, while `newest` does not.
+/// Builds two sites for the end-to-end tests and returns their parent directory. The site in
+/// `newest/` contains only the next engine version. The site in `both/` also contains the engine
+/// version of `page`.
 pub(crate) fn build_test_sites(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
-    let next = trunk.build_next_engine(steps)?;
+    let next = trunk.build_next_engine_page(steps)?;
     let dir = exec::report_dir("releases")?;
     steps.run("releases", |_| {
         exec::remove_dir(&dir)?;

@@ -38,7 +38,8 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// Combines `page` with the older engines from `earlier`. Later sites take precedence.
+    /// Combines `page` with the older engine versions from the `earlier` sites. If several sites
+    /// have the same engine version, the last one is used.
     pub(super) fn new(page: Files, earlier: &[Files]) -> Result<Self> {
         let newest = page.engine_version()?;
         let mut pages: BTreeMap<u32, Files> = earlier.iter().flat_map(extract_pages).collect();
@@ -113,7 +114,8 @@ impl Site {
         Ok(files)
     }
 
-    /// Renders the template for page `name`. `purpose` is the attribute that controls `front.js`.
+    /// Renders the template for page `name`. `purpose` is the HTML attribute that selects what
+    /// `front.js` does: `data-forward` redirects, and `data-gone` reports a missing engine version.
     fn render_front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
         let engines: Vec<String> = self
             .engine_versions()

@@ -22,7 +22,7 @@ fn read_text<'a>(site: &'a Files, name: &str) -> &'a str {
     str::from_utf8(site.get(name).expect(name)).expect(name)
 }
 
-fn clean_dir(test: &str) -> PathBuf {
+fn fresh_test_dir(test: &str) -> PathBuf {
     let dir = exec::report_dir("release-tests").expect("failed to create directory");
     exec::remove_dir(&dir.join(test)).expect("failed to remove directory");
     dir.join(test)
@@ -67,7 +67,7 @@ fn rejects_engine_downgrade() {
 
 #[test]
 fn archive_and_npm_package_have_same_files() {
-    let (site, dir) = (build_site(fake_page(14, ""), &[]), clean_dir("same"));
+    let (site, dir) = (build_site(fake_page(14, ""), &[]), fresh_test_dir("same"));
     write_release(&site, &dir).expect("failed to write release");
     let packed = checksums::read_verified(&dir).expect("checksums should match");
     assert_eq!(packed.names().count(), 2);
@@ -89,7 +89,10 @@ fn corrupt_archive_error_names_the_file() {
         ("e13/embed.js", "changed", "e13/embed.js does not match"),
         (checksums::FILE_NAME, &outside, "invalid line"),
     ] {
-        let (mut site, dir) = (build_site(fake_page(13, ""), &[]), clean_dir("damaged"));
+        let (mut site, dir) = (
+            build_site(fake_page(13, ""), &[]),
+            fresh_test_dir("damaged"),
+        );
         site.add(name, content.into());
         site.write(&dir.join(PACKAGE_NAME))
             .expect("failed to create site");

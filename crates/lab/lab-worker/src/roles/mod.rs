@@ -10,7 +10,7 @@ mod reader;
 mod runner;
 mod trace;
 
-/// Runs the role selected by the worker's name.
+/// Starts the kind of worker that the web worker's name specifies.
 pub fn start() {
     match port::role().as_str() {
         "runner" => runner::run(),

@@ -1,4 +1,4 @@
-//! The child workers that run the schedules of a search.
+//! A pool of child workers that run the tests in parallel during a bug search.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -17,8 +17,8 @@ const RUNNER_ROLE: &str = "runner";
 const MAX_WORKERS: usize = 8;
 /// Interval between checks for unresponsive workers, in wall-clock milliseconds.
 const WATCHDOG_INTERVAL_MS: u32 = 1_000;
-/// A worker that stays silent for this many checks is terminated. Counting checks instead of
-/// elapsed time avoids false timeouts after the computer sleeps.
+/// Number of watchdog checks without a message after which a worker is terminated. Counting checks
+/// instead of elapsed time avoids false timeouts after the computer sleeps.
 const MAX_MISSED_CHECKS: u32 = 30;
 
 #[derive(Debug)]
@@ -54,7 +54,7 @@ struct State {
     /// Whether a worker has died because the browser ran out of memory.
     is_memory_full: bool,
     is_stopped: bool,
-    /// A run requested by the page. It is scheduled next.
+    /// A run that the page wants to show. It takes priority over the runs of the search.
     wanted: Option<Schedule>,
     workers: Vec<Worker>,
     watchdog: Option<Interval>,
@@ -63,7 +63,7 @@ struct State {
 /// A worker and its current run.
 struct Worker {
     client: Client<ToRunner, FromRunner>,
-    /// Distinguishes workers that have occupied the same slot.
+    /// Identifies the worker in callbacks, because its index in `workers` can change.
     id: u32,
     run: Option<Running>,
 }
@@ -78,8 +78,9 @@ struct Running {
 }
 
 impl Pool {
-    /// Opens a file. Runs that exposed a bug in the `earlier` pool are scheduled first. That pool
-    /// is closed once this file has been validated.
+    /// Creates a pool for the WebAssembly program in `file`. Runs that exposed a bug in the
+    /// `earlier` pool are scheduled first. The `earlier` pool is closed once `file` has been
+    /// validated.
     pub(super) fn open(
         file: &[u8],
         earlier: Option<&Self>,
@@ -109,7 +110,8 @@ impl Pool {
         Self(inner)
     }
 
-    /// Terminates all workers and returns the state that the next build needs.
+    /// Terminates all workers. Returns the program and its search results, so that the next build
+    /// can rerun the failed schedules first.
     fn close(&self) -> Option<(Rc<Program>, Search)> {
         let mut state = self.0.state.borrow_mut();
         state.workers.clear();
@@ -324,7 +326,8 @@ impl Inner {
         (self.emit)(event);
     }
 
-    /// Handles a worker that died because the browser ran out of memory. Its run is requeued.
+    /// Removes a crashed worker and requeues its run. The crash is assumed to mean that the browser
+    /// ran out of memory.
     fn on_worker_crashed(self: &Rc<Self>, id: u32) {
         let state = &mut *self.state.borrow_mut();
         let lost = state.workers.iter().position(|worker| worker.id == id);

@@ -8,8 +8,8 @@ use web_sys::Blob;
 /// The port to the page. Requests arrive as plain arrays, because files cannot be serialized.
 const PAGE_PORT: port::Server<(), Answer> = port::Server::NEW;
 
-/// The example log.
-const EXAMPLE: &str = include_str!("../../../log-check/data/example.log");
+/// The log that is checked when the user asks for an example.
+const EXAMPLE_LOG: &str = include_str!("../../../log-check/data/example.log");
 /// Bytes read at a time.
 const CHUNK_BYTES: f64 = 1_048_576.0;
 /// Interval between progress updates, in wall-clock milliseconds.
@@ -45,11 +45,11 @@ pub(crate) fn run() {
 fn check_example() {
     let mut check = LogCheck::new();
     check.start_file("example.log");
-    check.read(EXAMPLE.as_bytes());
+    check.read(EXAMPLE_LOG.as_bytes());
     check.finish_file();
     send_report(100, &check, |place: Place| {
         let from = usize::try_from(place.at).unwrap_or(0);
-        let line = EXAMPLE.as_bytes().iter().skip(from);
+        let line = EXAMPLE_LOG.as_bytes().iter().skip(from);
         line.take(place.length as usize).copied().collect()
     });
 }

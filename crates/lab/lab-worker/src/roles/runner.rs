@@ -16,7 +16,8 @@ struct Opened {
     program: Program,
 }
 
-/// Waits for the module, then serves run requests.
+/// Starts the runner, which receives the student's WebAssembly module and then runs its tests on
+/// request.
 pub(crate) fn run() {
     let mut opened = None;
     port::listen(move |data| {

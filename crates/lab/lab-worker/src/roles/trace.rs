@@ -54,7 +54,8 @@ pub(crate) fn run() {
     port::listen(|data| {
         WORKER.with_borrow_mut(|worker| {
             if let Some(module) = data.dyn_ref::<Module>() {
-                // Node has neither files nor child workers, so it sends the compiled program.
+                // Node supports neither file objects nor child workers, so under Node the caller
+                // sends the compiled module directly.
                 worker.set_program(module);
             } else if let Some(file) = data.dyn_ref::<Blob>() {
                 worker.open_file(file.clone());
@@ -111,7 +112,8 @@ impl Worker {
         self.opening = None;
     }
 
-    /// Cancels the current load, and passes `bytes` to `then` unless another load has begun.
+    /// Starts a new load and cancels the previous one. Calls `then` when `bytes` resolves, unless
+    /// this load has been canceled in the meantime.
     fn start_load(
         &mut self,
         bytes: impl Future<Output = Vec<u8>> + 'static,

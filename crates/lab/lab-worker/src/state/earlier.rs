@@ -20,7 +20,7 @@ pub(crate) struct OldBug<'a> {
     pub bug: &'a Bug,
     /// Number of the bug's failing runs that are rerun with the current build.
     pub runs: usize,
-    /// Its status in the current build.
+    /// The status of the bug in the current build.
     pub status: BugStatus,
 }
 

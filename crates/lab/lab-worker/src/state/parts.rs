@@ -13,10 +13,11 @@ pub(crate) struct Part {
     pub tests: Vec<usize>,
 }
 
-/// The first test of the Raft lab. It identifies that lab, since later labs reuse the part names.
+/// Name prefix of the first test in the Raft lab. It distinguishes that lab from later labs, which
+/// reuse the same part names.
 const FIRST_RAFT_TEST: &str = "TestInitialElection";
 
-/// Identifies the snapshot part of a key/value service lab.
+/// Name prefix of the test that identifies the snapshot part of a key/value service lab.
 const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
 
 /// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
@@ -46,7 +47,7 @@ pub(crate) fn short_name(test: &str) -> &str {
 /// The parts of the lab, ordered by their first test. Tests without a part come last.
 pub(crate) fn parts(program: &Program) -> Vec<Part> {
     let tests = &program.tests;
-    let added = program.added_test().map(usize::from);
+    let added = program.kit_test_index().map(usize::from);
     let is_raft = tests.iter().any(|test| test.starts_with(FIRST_RAFT_TEST));
     let snapshots = tests.iter().find(|test| test.starts_with(SNAPSHOT_TEST));
     let snapshots = snapshots.map(|test| part_name(test));
@@ -59,7 +60,7 @@ pub(crate) fn parts(program: &Program) -> Vec<Part> {
             continue;
         }
         let title = match name.chars().last() {
-            _ if program.is_tinykv() => project_title(name),
+            _ if program.is_tinykv() => project_title_key(name),
             _ if !is_raft => snapshots.map(|part| match part == name {
                 true => "part-snapshots",
                 false => "part-service",
@@ -93,7 +94,7 @@ pub(crate) fn parts(program: &Program) -> Vec<Part> {
 }
 
 /// The locale key of a TinyKV project's title.
-fn project_title(name: &str) -> Option<&'static str> {
+fn project_title_key(name: &str) -> Option<&'static str> {
     match name {
         "2A" => Some("project-raft"),
         "2B" => Some("project-store"),

@@ -15,7 +15,7 @@ use crate::{rows::format_value, state::ShownRun};
 const MAX_OPERATIONS_SHOWN: usize = 50;
 const MAX_RESULT_CHARS: usize = 2_000;
 /// Number of trailing output lines that are searched for a panic message.
-const MAX_PANIC_LINES: usize = 300;
+const PANIC_SEARCH_LINES: usize = 300;
 
 /// Builds the client panel. Returns `None` unless the run has stores that the user can control.
 pub(super) fn client_panel(program: &Program, shown: &ShownRun) -> Option<Panel> {
@@ -37,7 +37,7 @@ pub(super) fn client_panel(program: &Program, shown: &ShownRun) -> Option<Panel>
 /// The panic or fatal error line, if the program crashed after the user's actions.
 fn panic_line(shown: &ShownRun, now: u64) -> Option<String> {
     let is_end = |line: &str| line.starts_with("panic: ") || line.starts_with("fatal error: ");
-    let lines = shown.output.iter().rev().take(MAX_PANIC_LINES);
+    let lines = shown.output.iter().rev().take(PANIC_SEARCH_LINES);
     let mut lines = lines.filter(|(us, _)| shown.is_taken_over && *us <= now);
     lines.find_map(|(_, line)| is_end(line).then(|| line.clone()))
 }
@@ -74,7 +74,8 @@ fn operation_view(op: &Operation, now: u64) -> view::Operation {
     }
 }
 
-/// What was read, or why the operation failed. `None` for a successful write.
+/// Formats the values that an operation read, or the reason why it failed. Returns `None` if the
+/// operation succeeded and was not a read.
 fn format_result(action: &Action, end: &OperationEnd) -> Option<Text> {
     let command = match action {
         Action::Submit { command, .. } => Some(command),

@@ -1,4 +1,4 @@
-//! The rows in the databases of the selected TinyKV store.
+//! The panel that shows the database rows of the selected TinyKV store.
 
 use i18n::format::seconds;
 use lab::DiskRow;
@@ -35,7 +35,8 @@ pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     }))
 }
 
-/// The raft, apply and region states, ordered by region.
+/// Decodes the Raft state, apply state and region state rows, ordered by region ID. Each result is
+/// a description of the row and its `(field, value)` pairs.
 fn state_rows(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
     let with_region =
         |(row, _): &Row<'_>| Some((RowKind::from_key(&row.key).state_region_id()?, decode(row)));

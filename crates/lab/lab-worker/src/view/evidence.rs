@@ -1,4 +1,5 @@
-//! The facts of a step: what a server receives, changes, has persisted and sends.
+//! Builds the evidence shown for an explanation step: what a server received, changed, persisted
+//! and sent.
 
 use i18n::{Arg, format::seconds};
 use lab_protocol::view::{self, Fact, Span, Text};
@@ -8,9 +9,10 @@ use log_check::trace::{
 
 use super::{server_name, t, tr};
 
-/// Maximum number of terms shown for a log. For the entries in a message, one more is shown.
+/// Maximum number of terms whose entries are shown for a server's log. The limit is one higher for
+/// the entries in a message.
 const MAX_TERMS_SHOWN: usize = 2;
-/// Messages at least this old, in microseconds, also show when their request was sent.
+/// If a request was sent at least this many microseconds ago, the view also shows its send time.
 const LATE_MESSAGE_US: u64 = 100_000;
 
 pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
@@ -135,7 +137,7 @@ fn change_span(change: &Change) -> Span {
     field_span(&change.name, Some(&change.from), &change.to, false)
 }
 
-/// A persisted value that differs from the one in memory.
+/// Builds the span for a persisted value that differs from the value in memory.
 pub(super) fn persisted_span(difference: &SavedDifference) -> Span {
     field_span(&difference.name, None, &difference.value, true)
 }
@@ -199,7 +201,7 @@ fn applied_label(message: Option<&Applied>) -> Text {
     }
 }
 
-/// Builds the spans for the apply message at index `now` and for those before and after it.
+/// Builds the spans for the `ApplyMsg` at `all[now]`, and for the messages before and after it.
 fn applied_spans(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, some: Option<&[Applied]>| {
         let names = some.filter(|some| !some.is_empty())?.iter();

@@ -1,4 +1,4 @@
-//! The faults that the test injected before the shown moment.
+//! The panel that lists the faults that the test injected up to the current playback time.
 
 use std::collections::BTreeSet;
 

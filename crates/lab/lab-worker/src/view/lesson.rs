@@ -1,4 +1,4 @@
-//! The code of the lesson *Find the line*, and the feedback on the chosen line.
+//! The source listing for the lesson *Find the line*, and the feedback on the user's guess.
 
 use lab::Program;
 use lab_protocol::{
@@ -12,9 +12,9 @@ use crate::lesson::{self, Guess, Lesson};
 /// After this many wrong guesses, the page offers the answer.
 const GUESSES_BEFORE_REVEAL: usize = 2;
 
-pub(super) fn listing_panel(program: &Program, lesson: &Lesson) -> Panel {
+pub(super) fn source_listing_panel(program: &Program, lesson: &Lesson) -> Panel {
     let guess = lesson.last_guess(program);
-    let mut functions = lesson::listing(program);
+    let mut functions = lesson::listed_source_lines(program);
     for lines in &mut functions {
         lines.retain(|line| !line.text.trim().is_empty());
         for line in lines {

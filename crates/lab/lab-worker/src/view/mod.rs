@@ -122,6 +122,6 @@ fn quote(program: &Program, code: &Code, label: impl Into<Text>, around: u32) ->
     Quote {
         location: (code.line > 0).then(|| format_location(code)),
         label: label.into(),
-        lines: source::quote(program, code, around),
+        lines: source::source_excerpt(program, code, around),
     }
 }

@@ -11,7 +11,7 @@ use trace::{Code, MAX_STORES};
 
 use super::{
     button, client::client_panel, count, disk::disk_panel, evidence, faults::faults_panel,
-    lesson::listing_panel, new_step, quote, search, server, server_name, t, tr,
+    lesson::source_listing_panel, new_step, quote, search, server, server_name, t, tr,
 };
 use crate::{
     lesson::Lesson,
@@ -21,7 +21,7 @@ use crate::{
 
 /// Source lines shown before and after the line of an expanded step.
 const CONTEXT_LINES: u32 = 3;
-/// Lines of output shown before and after the selected moment.
+/// Number of output lines shown before and after the selected time.
 const OUTPUT_LINES_BEFORE: usize = 14;
 const OUTPUT_LINES_AFTER: usize = 4;
 
@@ -94,7 +94,8 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
         disk_panel(shown),
         server::fields_panel(shown),
         faults_panel(shown, program),
-        // A saved run rarely includes output, and the user cannot rebuild its program.
+        // For a saved run, hide the output panel if it is empty. Also hide the reload panel,
+        // because the user cannot rebuild that run's program.
         (is_own || !shown.output.is_empty()).then(|| output_panel(shown, at)),
         is_own.then_some(Panel::Reload),
         (shown.bytes_read > Some(0)).then_some(Panel::Save),
@@ -130,7 +131,7 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     Card {
         ending: ending_remark(state, shown, last_us),
         can_play: is_staged && last_us.is_some(),
-        buttons: other_run_buttons(state),
+        buttons: run_navigation_buttons(state),
         is_taken_over: shown.is_taken_over,
         advice,
         steps,
@@ -180,7 +181,7 @@ fn function_label(code: &Code) -> Text {
     Arg::join("pair-comma", [name, callers])
 }
 
-fn other_run_buttons(state: &State) -> Vec<Button> {
+fn run_navigation_buttons(state: &State) -> Vec<Button> {
     let shorter = state.shorter_run().map(|(length, schedule)| {
         let length = [
             ("time", format_short_duration(length.ms).into()),
@@ -194,7 +195,8 @@ fn other_run_buttons(state: &State) -> Vec<Button> {
     shorter.into_iter().chain(next).collect()
 }
 
-/// How the test ended, and how long after the last step.
+/// Describes how the test ended. For a failed test, this includes the time between the last
+/// explanation step (`last_us`) and the failure.
 fn ending_remark(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
     let (text, output) = match &shown.result {
         // Until the rerun finishes, use the message that the search stored for the bug's first run.
@@ -272,7 +274,7 @@ fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
     };
     let panels = vec![
         server::answer_panel(shown, &Program::default()),
-        Some(listing_panel(program, lesson)),
+        Some(source_listing_panel(program, lesson)),
         faults_panel(shown, program),
     ];
     base_view(RunKind::Lesson, shown, card, panels)

@@ -1,4 +1,4 @@
-//! The progress of the search, its bugs, and all tests.
+//! The view of the search: its progress, the bugs found, and the results of all tests.
 
 use i18n::{Arg, Message};
 use lab::{Bug, BugTest, Cause, Crash, TestCount, Verdict, Waiting};
@@ -42,7 +42,7 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         }),
         progress: (progress.runs, progress.planned),
         time_left: time_left(search),
-        control: control_button(search),
+        control: search_control_button(search),
         is_memory_full: search.is_memory_full,
         earlier: build.old_bugs().iter().map(old_bug_status).collect(),
         bugs: bugs.collect(),
@@ -99,7 +99,7 @@ pub(super) fn time_left(search: &Search) -> Text {
     }
 }
 
-fn control_button(search: &Search) -> Button {
+fn search_control_button(search: &Search) -> Button {
     if search.is_running {
         button("own-stop", "pause", t("tests-stop"), Command::Stop)
     } else if search.is_done() {
@@ -124,7 +124,7 @@ fn old_bug_status(old: &OldBug<'_>) -> Status {
     status(style, old.bug.cause.kind().into(), summary)
 }
 
-/// The visible items of a list, and the button that shows the others.
+/// Returns the visible items of a collapsible list, and a button to expand it if any are hidden.
 fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
     let (limit, key) = match fold {
         Fold::Tests(_) => (MAX_TESTS_SHOWN, "more-tests"),
@@ -159,7 +159,8 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         _ => (Vec::from_iter(line), Some(cause.detail().into())),
     };
     let reason = bug.reason.clone().map(|reason| Remark {
-        // Label the message as a later failure, since another bug may have caused it.
+        // After an invariant violation, label the test's message as a later failure, because a
+        // different bug may have caused it.
         text: matches!(cause, Cause::Rule(_)).then(|| t("bug-later")),
         output: Some(reason),
     });

@@ -1,4 +1,5 @@
-//! The selected server: its fields, its log entries, and the answer to *Why?*.
+//! Panels for the selected server: its fields, its log entries, and the answer to a *Why?*
+//! question.
 
 use lab::Program;
 use lab_protocol::view::{Answer, Field, Fields, Panel, Step};

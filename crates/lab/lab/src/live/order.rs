@@ -15,7 +15,7 @@ const MAX_DELAY_US: u32 = 600_000_000;
 /// A control command for the servers. Server IDs are the same as in the lab's tests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
-    /// Blocks exactly these directed `(from, to)` links and restores all others.
+    /// Blocks the listed directed `(from, to)` links and restores all others.
     Cut(Vec<(u32, u32)>),
     /// Crashes a server. Its disk is preserved.
     Crash(u32),
@@ -37,7 +37,7 @@ pub enum Order {
     Unreliable(bool),
     /// Holds, releases, drops or delays an in-flight message.
     Message {
-        /// The number of the request in the trace. Its reply has the same number.
+        /// The ID of the request in the trace. Its reply has the same ID.
         request: u64,
         /// What to do with the message.
         order: MessageOrder,
@@ -60,7 +60,7 @@ pub enum MessageOrder {
 /// Why an order was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum OrderError {
-    /// The run has not reached the takeover time.
+    /// The test still controls the servers, because the run has not reached the takeover time.
     #[error("the test still controls the servers; wait for the takeover")]
     TestInControl,
     /// The run has ended.

@@ -139,7 +139,8 @@ fn first_violation_stops_run() {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
-    // The checker reports a state's violation only on the next line with a later time.
+    // The checker reports a violation in a state line only after it reads a line with a later
+    // timestamp.
     assert_eq!(lines.lines().count(), line);
     live.ignore_violation();
     run_until(&mut live, 20_000);

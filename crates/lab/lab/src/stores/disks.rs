@@ -37,14 +37,14 @@ type Versions = Vec<(u64, Option<DiskRow>)>;
 /// A key, and whether it is in the Raft log database.
 type DiskKey = (Box<[u8]>, bool);
 
-/// How the rows of all stores change in a run.
+/// The history of every store's database rows during a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DiskHistory {
     stores: BTreeMap<u32, BTreeMap<DiskKey, Versions>>,
 }
 
 impl DiskHistory {
-    /// Applies the next event of a run.
+    /// Records the database writes in a trace event, if any.
     pub fn apply(&mut self, timed: &Timed<'_>) {
         let Line::DiskWrite {
             store,

@@ -19,13 +19,14 @@ use crate::{MAX_COMMAND_LEN, OrderError};
 struct Fields<'a> {
     verb: &'a str,
     region: u64,
-    /// The target store, or the only store that a client may contact.
+    /// The store that a region operation targets. For a client command, the only store that the
+    /// client may contact, or 0 for any store.
     store: u64,
     /// The limit of a scan, or the store to which a peer moves.
     other: u64,
     cf: ColumnFamily,
     key: &'a [u8],
-    /// The value of a put, or the end of a scan.
+    /// The value of a put, or the end key of a scan.
     value: &'a [u8],
 }
 

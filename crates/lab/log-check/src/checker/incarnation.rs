@@ -1,5 +1,5 @@
-//! Tracks server incarnations. A restarted server has only its persisted state, which the log does
-//! not show, so lines are rarely compared across a restart.
+//! Tracks server incarnations. A restarted server keeps only its persisted state, which the log
+//! file does not show, so most checks do not compare lines from different incarnations.
 
 use trace::ServerState;
 
@@ -25,9 +25,10 @@ impl OldIncarnation {
     }
 
     /// Records a line from this incarnation, and returns whether the line shows that it still
-    /// receives messages. Tests disconnect stopped servers, so it must then be a server with the
-    /// same name in another group. `is_other` is true if the line reports a vote for another
-    /// server.
+    /// receives messages. Tests disconnect stopped servers, so such a line must come from a
+    /// different server that has the same name in another group.
+    ///
+    /// `is_other` is true if the line reports a vote for another server.
     pub(crate) fn detect_activity(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
         let is_more = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new > old);
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
@@ -58,7 +59,9 @@ impl Server {
 }
 
 impl Group {
-    /// Detects a server start or restart. Returns whether the line can be checked.
+    /// Updates the current incarnation of server `id` if `claim` shows a start or restart. Returns
+    /// `false` if the line must not be checked, because it comes from an old incarnation or from
+    /// one that has lost its state.
     pub(super) fn enter_incarnation(&mut self, id: usize, claim: &Claim<'_>) -> bool {
         let is_traced = self.is_traced;
         let server = &mut self.servers[id];
@@ -89,7 +92,7 @@ impl Group {
             return false;
         }
         if let Some(name) = server.incarnation.replace(incarnation.into()) {
-            let old = self.old_incarnation(id, name);
+            let old = self.capture_incarnation(id, name);
             let server = &mut self.servers[id];
             server.old.push(old);
             server.is_blank = claim.term < Some(server.term) && is_initial_state(claim);
@@ -99,7 +102,7 @@ impl Group {
     }
 
     /// Captures the final state of a server's current incarnation.
-    pub(super) fn old_incarnation(&self, id: usize, name: Box<[u8]>) -> OldIncarnation {
+    pub(super) fn capture_incarnation(&self, id: usize, name: Box<[u8]>) -> OldIncarnation {
         let server = &self.servers[id];
         let state = server.state.as_ref();
         let vote = server.votes.last_key_value();

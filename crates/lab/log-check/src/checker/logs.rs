@@ -29,7 +29,8 @@ pub(super) struct Committed {
     line_term: u64,
 }
 
-/// A leader's commit index in its term. In `leader_commits`, it increases with the term.
+/// The commit index that a leader reached in its term. In `leader_commits`, both the terms and the
+/// commit indexes are increasing.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LeaderCommit {
     term: u64,
@@ -78,7 +79,7 @@ impl Group {
         }
     }
 
-    /// R3: the entries of a term start at the same index in every log.
+    /// Checks log matching (R3): the entries of a term start at the same index in every log.
     fn check_term_start(&mut self, span: TermSpan, line: LogLine) {
         let start = self.term_starts.entry(span.term).or_insert(TermStart {
             first: None,
@@ -103,11 +104,11 @@ impl Group {
                 false => (span.from, first),
             };
             let term = span.term;
-            self.report_pair(Anomaly::TermBeginsTwice { term, at }, earlier, line);
+            self.report_line_pair(Anomaly::TermBeginsTwice { term, at }, earlier, line);
         }
     }
 
-    /// R7: committed entries never change on any server.
+    /// Checks that committed entries never change on any server (R7).
     fn check_committed(&mut self, span: TermSpan, line: LogLine, line_term: u64) {
         let mut at = self.committed.partition_point(|known| known.to < span.from);
         let mut next = span.from;
@@ -124,7 +125,7 @@ impl Group {
                         true => Anomaly::CommittedReplaced { index, terms },
                         false => Anomaly::CommittedTwice { index, terms },
                     };
-                    self.report_pair(anomaly, known.line, line);
+                    self.report_line_pair(anomaly, known.line, line);
                     return;
                 }
                 next = known.to + 1;
@@ -158,8 +159,9 @@ impl Group {
         }
     }
 
-    /// R7 for traces: a server never loses an entry that was committed in its current term or
-    /// earlier. A leader from an earlier term may still overwrite it (Figure 8 of the paper).
+    /// Checks that a server never loses an entry that was committed in its current term or earlier
+    /// (R7). Only used for raftkit traces. An entry committed in a later term is exempt, because a
+    /// leader from an earlier term may still overwrite it (Figure 8 of the Raft paper).
     fn check_committed_not_lost(
         &mut self,
         term: u64,
@@ -185,14 +187,15 @@ impl Group {
         if before.commit >= Some(index) {
             self.report_transition(Anomaly::CommittedLost { index }, line);
         } else if committed.server == line.server {
-            self.report_pair(Anomaly::CommittedLost { index }, committed, line);
+            self.report_line_pair(Anomaly::CommittedLost { index }, committed, line);
         } else {
             let by = committed.server;
-            self.report_pair(Anomaly::OthersCommittedLost { index, by }, committed, line);
+            self.report_line_pair(Anomaly::OthersCommittedLost { index, by }, committed, line);
         }
     }
 
-    /// R2 and R11: a leader only appends to its log and only commits entries from its own term.
+    /// Checks that a leader only appends to its log (R2) and only advances its commit index to
+    /// entries from its own term (R11).
     fn check_leader_log(&mut self, before: &ServerState, claim: &Claim<'_>, line: LogLine) {
         let term = before.term;
         let lost = before.last.zip(claim.last).filter(|(was, is)| is < was);
@@ -210,7 +213,7 @@ impl Group {
         }
     }
 
-    /// R4: a leader has every entry that an earlier leader committed.
+    /// Checks leader completeness (R4): a leader has every entry that an earlier leader committed.
     fn check_leader_completeness(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {
         let after = self
             .leader_commits
@@ -231,11 +234,12 @@ impl Group {
                 leader: line.server,
                 before: known.line.server,
             };
-            self.report_pair(anomaly, known.line, line);
+            self.report_line_pair(anomaly, known.line, line);
         }
     }
 
-    /// Returns the first committed index up to `to` at which the log of `server` conflicts.
+    /// Returns the first index, up to `to`, at which the log of `server` conflicts with a committed
+    /// entry.
     fn find_committed_conflict(&self, log: &Log, to: u64, server: usize) -> Option<u64> {
         self.committed.iter().find_map(|known| {
             let from = known.from.max(log.first() + 1);
@@ -265,11 +269,12 @@ impl Group {
         });
     }
 
-    /// R5: applying the same entries produces the same state.
+    /// Checks state machine safety (R5): servers with the same applied index have the same
+    /// checksum.
     fn check_applied_data(&mut self, applied: u64, sum: u64, line: LogLine) {
         match self.sums.get(&applied).copied() {
             Some((other, first)) if other != sum => {
-                self.report_pair(Anomaly::DataDiffer { applied }, first, line);
+                self.report_line_pair(Anomaly::DataDiffer { applied }, first, line);
             }
             Some(_) => {}
             None => {

@@ -34,7 +34,8 @@ const MAX_VOTES: usize = 4_096;
 /// The reason why a group's lines cannot be checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Ambiguity {
-    /// The term of an etcd or TiKV server decreased even though it is persisted.
+    /// The term of an etcd or TiKV server decreased. These systems persist the term, so the lines
+    /// probably come from different clusters.
     TermDecreased { server: usize, from: u64, to: u64 },
     /// Two servers with the same name are running concurrently.
     SameName { server: usize },
@@ -64,7 +65,7 @@ struct Vote {
     line: LogLine,
 }
 
-/// A server in a group, or a name that has only appeared as a vote.
+/// A server in a group, or a name that has so far only appeared as the target of a vote.
 #[derive(Debug, Default)]
 struct Server {
     name: Box<[u8]>,
@@ -118,9 +119,11 @@ pub(crate) struct Group {
     sums: SortedMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
     pub(crate) ambiguity: Option<Ambiguity>,
-    /// The first line from a server that lost its term. Later lines may belong to another cluster.
+    /// The first line from a server that restarted with empty state. Later lines may belong to
+    /// another cluster.
     state_lost_at: Option<Place>,
-    /// Whether log indexes restart after a snapshot, which disables index-based checks.
+    /// Whether the implementation renumbers its log entries after a snapshot. If so, index-based
+    /// checks are disabled.
     pub(crate) is_renumbered: bool,
     /// Whether the group exceeded `MAX_SERVERS`.
     pub(crate) has_too_many_servers: bool,
@@ -138,10 +141,10 @@ impl Group {
         }
     }
 
-    /// Processes a claim. Returns `false` if all servers have restarted with empty state, in which
-    /// case the line belongs to a new run.
+    /// Checks the server state that one log line reports. Returns `false` if all servers have
+    /// restarted with empty state, in which case the line belongs to a new run.
     pub(crate) fn process(&mut self, claim: &Claim<'_>, place: Place) -> bool {
-        let Some(id) = self.find_or_add(claim.server) else {
+        let Some(id) = self.find_or_add_server(claim.server) else {
             self.has_too_many_servers = true;
             return true;
         };
@@ -164,7 +167,7 @@ impl Group {
             let author = ServerInfo {
                 server: id,
                 incarnation: line.incarnation,
-                vote: claim.vote.and_then(|name| self.find_or_add(name)),
+                vote: claim.vote.and_then(|name| self.find_or_add_server(name)),
             };
             let has_finding = !self.findings.is_empty();
             self.timeline.process(author, claim, place, has_finding);
@@ -190,7 +193,7 @@ impl Group {
         if let Some([own, candidate]) = claim.compared
             && candidate < own
         {
-            self.report_single(Anomaly::VotedForOlderLog { own, candidate }, line);
+            self.report_single_line(Anomaly::VotedForOlderLog { own, candidate }, line);
         }
         let before = self.servers[line.server].state.take();
         self.check_indexes(before.as_ref(), claim, line);
@@ -205,7 +208,7 @@ impl Group {
     }
 
     /// Returns the index of a server, adding it if necessary, or `None` if the group is full.
-    fn find_or_add(&mut self, name: &[u8]) -> Option<usize> {
+    fn find_or_add_server(&mut self, name: &[u8]) -> Option<usize> {
         let known = self.servers.iter().position(|server| *server.name == *name);
         known.or_else(|| {
             (self.servers.len() < MAX_SERVERS).then(|| {
@@ -244,7 +247,7 @@ impl Group {
                 self.counts.wins += 1;
             }
             Some(first) if first.server != line.server => {
-                self.report_pair(Anomaly::TwoLeaders { term }, first, line);
+                self.report_line_pair(Anomaly::TwoLeaders { term }, first, line);
             }
             Some(_) => {}
         }
@@ -255,7 +258,7 @@ impl Group {
             && to != line.server
             && self.servers[to].is_known
         {
-            self.report_pair(Anomaly::LeadsOnOthersVotes { term, to }, voted, line);
+            self.report_line_pair(Anomaly::LeadsOnOthersVotes { term, to }, voted, line);
         }
     }
 
@@ -265,9 +268,10 @@ impl Group {
         votes.get(&(line.incarnation, term)).copied()
     }
 
-    /// Records a server's vote. `to` may be a placeholder for "no vote".
+    /// Records a server's vote, and reports a violation if it conflicts with an earlier vote in the
+    /// same term. `to` may be a placeholder for "no vote".
     fn check_vote(&mut self, term: u64, to: &[u8], source: Source, line: LogLine) {
-        let Some(to) = self.find_or_add(to) else {
+        let Some(to) = self.find_or_add_server(to) else {
             return;
         };
         let name = &self.servers[to].name;
@@ -299,12 +303,13 @@ impl Group {
         };
         if !self.servers[to].is_known {
             let to = before.to;
-            // A forgotten vote is only a possible violation, unless the server votes again.
+            // Clearing a vote is only a possible violation. It becomes a definite one if the server
+            // then votes for another candidate.
             let line = LogLine {
                 grade: Grade::Possible,
                 ..line
             };
-            self.report_pair(Anomaly::VoteForgotten { term, to }, before.line, line);
+            self.report_line_pair(Anomaly::VoteForgotten { term, to }, before.line, line);
             return;
         }
         let anomaly = Anomaly::VotedTwice {
@@ -312,7 +317,7 @@ impl Group {
             to: before.to,
             then: to,
         };
-        self.report_pair(anomaly, before.line, line);
+        self.report_line_pair(anomaly, before.line, line);
     }
 
     fn record_first_vote(&mut self, vote: Vote) {
@@ -333,12 +338,12 @@ impl Group {
             && vote.to != line.server
         {
             let to = vote.to;
-            self.report_pair(Anomaly::LeadsOnOthersVotes { term, to }, win, line);
+            self.report_line_pair(Anomaly::LeadsOnOthersVotes { term, to }, win, line);
         }
     }
 
     /// Records a violation proved by two contradictory lines.
-    fn report_pair(&mut self, anomaly: Anomaly, one: LogLine, other: LogLine) {
+    fn report_line_pair(&mut self, anomaly: Anomaly, one: LogLine, other: LogLine) {
         let kind = std::mem::discriminant(&anomaly);
         let same = |finding: &&Finding| std::mem::discriminant(&finding.anomaly) == kind;
         if self.findings.iter().filter(same).count() >= MAX_FINDINGS {
@@ -359,27 +364,30 @@ impl Group {
     /// Records a violation proved by a line and the previous state of the same server.
     fn report_transition(&mut self, anomaly: Anomaly, line: LogLine) {
         let previous = self.servers[line.server].state_line;
-        self.report_pair(anomaly, previous.unwrap_or(line), line);
+        self.report_line_pair(anomaly, previous.unwrap_or(line), line);
     }
 
     /// Records a violation proved by a single line.
-    fn report_single(&mut self, anomaly: Anomaly, line: LogLine) {
-        self.report_pair(anomaly, line, line);
+    fn report_single_line(&mut self, anomaly: Anomaly, line: LogLine) {
+        self.report_line_pair(anomaly, line, line);
     }
 
     /// Returns the proven violations, ordered by their second line. `is_single_group` is true if
     /// the test is known to have a single group.
     pub(crate) fn findings(&self, is_single_group: bool) -> Vec<Finding> {
-        self.contradictions(|finding| is_single_group || self.is_certain(finding))
+        self.contradictions(|finding| is_single_group || self.is_within_one_group(finding))
     }
 
-    /// The first contradiction between lines that may belong to two groups.
+    /// Returns the first contradiction between two lines that may come from different Raft groups,
+    /// and that therefore proves nothing.
     pub(crate) fn ambiguous_finding(&self, is_single_group: bool) -> Option<Finding> {
-        let open = self.contradictions(|finding| !is_single_group && !self.is_certain(finding));
+        let open =
+            self.contradictions(|finding| !is_single_group && !self.is_within_one_group(finding));
         open.first().copied()
     }
 
-    /// Returns the contradictions that match the predicate `counts`.
+    /// Returns the findings for which `counts` returns true, ordered by their second line. Omits
+    /// findings that are unreliable because the group is ambiguous or renumbers its entries.
     fn contradictions(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
         let counts = |finding: &&Finding| {
             let uses_indexes = finding.anomaly.depends_on_indexes();
@@ -390,8 +398,8 @@ impl Group {
         findings
     }
 
-    /// Whether both lines are known to belong to the same group.
-    fn is_certain(&self, finding: &Finding) -> bool {
+    /// Whether both lines of `finding` are known to come from the same Raft group.
+    fn is_within_one_group(&self, finding: &Finding) -> bool {
         let (one, other) = finding.servers;
         let is_before = self
             .state_lost_at
@@ -401,12 +409,12 @@ impl Group {
 
     /// Whether two servers are known to belong to the same group.
     fn are_in_same_group(&self, one: usize, other: usize) -> bool {
-        one == other || self.is_single_group || self.are_connected(one, other)
+        one == other || self.is_single_group || self.are_connected_by_votes(one, other)
     }
 
-    /// Whether a chain of votes connects two servers. Peers of other regions log to the same file,
-    /// and their terms are unrelated.
-    fn are_connected(&self, one: usize, other: usize) -> bool {
+    /// Whether a chain of votes connects two servers, which proves that they are in the same group.
+    /// This is needed because peers of unrelated regions may log to the same file.
+    fn are_connected_by_votes(&self, one: usize, other: usize) -> bool {
         let known = |(id, server): (usize, &Server)| u64::from(server.is_known) << id;
         let known = self.servers.iter().enumerate().map(known).sum::<u64>();
         let mut reached = 1_u64 << one;
@@ -451,14 +459,14 @@ impl Group {
         known.count()
     }
 
-    /// Takes all observed incarnations, each with its server's name.
+    /// Removes and returns all observed incarnations, each with its server's name.
     pub(crate) fn take_incarnations(&mut self) -> Vec<(Box<[u8]>, OldIncarnation)> {
         let mut incarnations = Vec::new();
         for id in 0..self.servers.len() {
             // An incarnation that started empty may belong to the next run.
             let name = self.servers[id].incarnation.clone();
             let name = name.filter(|_| !self.servers[id].is_blank);
-            let newest = name.map(|name| self.old_incarnation(id, name));
+            let newest = name.map(|name| self.capture_incarnation(id, name));
             let server = &mut self.servers[id];
             let all = std::mem::take(&mut server.old).into_iter().chain(newest);
             incarnations.extend(all.map(|incarnation| (server.name.clone(), incarnation)));

@@ -37,11 +37,12 @@ impl Group {
             self.check_commit_beyond_log(before, claim, (commit, last), line);
         }
         if !self.is_traced {
-            self.check_applied(before, claim, commit, line);
+            self.check_applied_index(before, claim, commit, line);
         }
     }
 
-    /// Handles a commit index beyond the end of the log.
+    /// Handles a commit index beyond the end of the log: either reports a violation, or concludes
+    /// that the implementation renumbers its entries.
     fn check_commit_beyond_log(
         &mut self,
         before: Option<&ServerState>,
@@ -51,11 +52,11 @@ impl Group {
     ) {
         let anomaly = Anomaly::CommitBeyondLog { commit, last };
         if claim.source == Source::Core {
-            self.report_single(anomaly, line);
+            self.report_single_line(anomaly, line);
             return;
         }
         if self.is_traced {
-            // A truncated log is a different violation.
+            // Skip this if the log became shorter, because another check reports lost entries.
             if before.is_some_and(|state| state.commit <= state.last && state.last <= Some(last)) {
                 self.report_transition(anomaly, line);
             }
@@ -72,7 +73,9 @@ impl Group {
             Some(state) if state.last == claim.last && state.log == claim.log && last > 0 => {
                 self.report_transition(anomaly, line);
             }
-            Some(state) if state.last > Some(last) && have_common_term(&state.log, &claim.log) => {
+            Some(state)
+                if state.last > Some(last) && have_common_term_start(&state.log, &claim.log) =>
+            {
                 let index = last + 1;
                 self.report_transition(Anomaly::CommittedLost { index }, line);
             }
@@ -82,7 +85,7 @@ impl Group {
 
     /// Reports an applied index above the commit index. Installing a snapshot can briefly cause
     /// this, so the check requires the log's first index to be unchanged.
-    fn check_applied(
+    fn check_applied_index(
         &mut self,
         before: Option<&ServerState>,
         claim: &Claim<'_>,
@@ -106,7 +109,7 @@ impl Group {
 }
 
 /// Whether some term starts at the same index in both logs, ignoring their first entries.
-fn have_common_term(before: &Log, now: &Log) -> bool {
+fn have_common_term_start(before: &Log, now: &Log) -> bool {
     let own = now.terms.iter().skip(1);
     let mut own = own.filter(|(from, _)| *from > now.first() + 1);
     own.any(|start| before.terms.iter().skip(1).any(|other| other == start))
@@ -125,7 +128,7 @@ fn is_renumbered(state: &ServerState, claim: &Claim<'_>) -> bool {
     if by.is_some() && by == decreased(state.commit, claim.commit) {
         return true;
     }
-    if before.first() != now.first() || have_common_term(before, now) {
+    if before.first() != now.first() || have_common_term_start(before, now) {
         return false;
     }
     let end = |log: &Log| log.terms.last().map(|(_, term)| *term);

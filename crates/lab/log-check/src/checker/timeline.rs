@@ -7,9 +7,10 @@ use crate::place::Place;
 
 use super::progress::LineStamp;
 
-/// Maximum changes kept per group. Until there is a finding, the older half is evicted when full.
+/// Maximum number of state changes kept per group. At this limit, the older half is evicted. Once a
+/// violation has been found, new changes are dropped instead.
 const MAX_CHANGES: usize = 1_000;
-/// Maximum terms kept per log. The stage displays fewer entries than this.
+/// Maximum number of terms kept per log, which is more than the playback view can display.
 const MAX_TERMS: usize = 64;
 
 /// A line that changes the known state of a server.
@@ -19,8 +20,8 @@ pub(crate) struct StateChange {
     /// The incarnation number.
     pub(crate) incarnation: u32,
     pub(crate) at: LineStamp,
-    /// The last known state. Its vote is an index in the group, which may refer to a placeholder
-    /// for "no vote".
+    /// The last known state. Its vote is an index into the group's servers, and may refer to a
+    /// placeholder for "no vote".
     pub(crate) state: ServerState,
 }
 
@@ -37,7 +38,7 @@ pub(crate) struct Timeline {
     has_multiple_files: bool,
 }
 
-/// What the checker knows about a line's server beyond the contents of the line.
+/// The server that wrote a line and the server that it voted for, as indexes in the group.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ServerInfo {
     pub(super) server: usize,
@@ -46,7 +47,8 @@ pub(super) struct ServerInfo {
 }
 
 impl Timeline {
-    /// Records a claim. Once there is a finding, old changes are no longer evicted.
+    /// Records the state change in `claim`, if any. If `has_finding` is true, old changes are not
+    /// evicted, so that the events leading up to the violation are kept.
     pub(super) fn process(
         &mut self,
         by: ServerInfo,
@@ -70,7 +72,7 @@ impl Timeline {
         let newest = newest.get_or_insert_default();
         if has_started {
             (newest.server, newest.incarnation) = (by.server, by.incarnation);
-            newest.state.restart();
+            newest.state.clear_volatile_state();
             newest.state.vote = None;
         }
         if !merge_claim(&mut newest.state, term, by.vote, claim) && !has_started {
@@ -107,8 +109,8 @@ impl Timeline {
         change.filter(|_| self.end.is_none_or(|end| place < end))
     }
 
-    /// Orders changes by timestamp if possible, otherwise by line number. Returns `None` if
-    /// timestamps are missing and the lines come from several files.
+    /// Returns how to order the changes: by timestamp if every line has one, otherwise by line
+    /// number. Returns `None` if timestamps are missing and the lines come from several files.
     pub(crate) const fn axis(&self) -> Option<Axis> {
         match (self.lacks_time, self.has_multiple_files) {
             (false, _) => Some(Axis::Time),

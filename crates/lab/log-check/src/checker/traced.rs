@@ -21,12 +21,12 @@ impl Group {
     /// Grows the group to `size` servers.
     pub(crate) fn grow_to(&mut self, size: usize) {
         for id in self.servers.len()..size.min(MAX_SERVERS) {
-            self.find_or_add(id.to_string().as_bytes());
+            self.find_or_add_server(id.to_string().as_bytes());
             self.servers[id].is_known = true;
         }
     }
 
-    /// Records a vote for `to` that was observed in messages.
+    /// Records that `server` granted its vote to `to` in `term`, as observed in a raftkit trace.
     pub(crate) fn record_grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
         let line = LogLine {
             server,
@@ -48,7 +48,7 @@ impl Group {
                     false => (to, before.to),
                 };
                 let anomaly = Anomaly::VotedTwice { term, to, then };
-                self.report_pair(anomaly, before.line, line);
+                self.report_line_pair(anomaly, before.line, line);
             }
             Some(_) => {}
         }

@@ -27,7 +27,7 @@ pub(super) struct InvalidResponse {
 /// The kind of anomaly.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Flaw {
-    /// A read does not reflect a write that completed earlier.
+    /// A read does not reflect a put that completed before the read started.
     MissesPut,
     MissesAppend,
     /// A read returns an older value than an earlier read did.
@@ -76,8 +76,8 @@ pub(super) fn explain_invalid_response<'a>(
     let found = match (wrong.call, wrong.version) {
         _ if rejected.is_some() => rejected.map(|(_, put)| (Flaw::RefusedPut, put)),
         (Call::Get, Some(version)) => explain_versioned_read(wrong, version, others),
-        (Call::Get | Call::Scan, None) => explain_read(wrong, others),
-        (_, Some(version)) => explain_put(wrong, version, others),
+        (Call::Get | Call::Scan, None) => explain_unversioned_read(wrong, others),
+        (_, Some(version)) => explain_versioned_put(wrong, version, others),
         _ => None,
     };
     let (flaw, proof) = found.map_or((Flaw::NoOrder, None), |(flaw, proof)| (flaw, Some(proof)));
@@ -119,17 +119,21 @@ fn most_recent_request<'a>(
 }
 
 /// Explains a non-linearizable read of a key without versions, as in the labs before 2025.
-fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
+fn explain_unversioned_read<'a>(
+    wrong: &ClientRequest,
+    others: &'a [&'a ClientRequest],
+) -> Proof<'a> {
     let writes = || others.iter().filter(|req| req.can_write());
     let appends = || writes().filter(|req| req.call == Call::Append);
-    // Whether only appends can have changed the key after `since`.
+    // Whether every put or delete other than `since` completed before it, so that only appends can
+    // have changed the key afterward.
     let is_last_put = |since: &ClientRequest| {
         let mut puts = writes().filter(|req| req.call != Call::Append && req.id != since.id);
         puts.all(|put| put.is_before(since))
     };
     let earlier = || others.iter().filter(|req| req.is_before(wrong));
     let is_missed = |req: &&&ClientRequest| {
-        req.can_write() && req.call != Call::Delete && !contains(&wrong.text, &req.text)
+        req.can_write() && req.call != Call::Delete && !contains_bytes(&wrong.text, &req.text)
     };
     if let Some(missed) =
         most_recent_request(earlier().filter(|req| is_missed(req) && is_last_put(req)))
@@ -143,7 +147,7 @@ fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> P
     let is_twice = |req: &&&ClientRequest| {
         let others = || writes().filter(|other| other.id != req.id);
         count_occurrences(&wrong.text, &req.text) > 1
-            && !others().any(|other| contains(&other.text, &req.text))
+            && !others().any(|other| contains_bytes(&other.text, &req.text))
     };
     if let Some(twice) = most_recent_request(appends().filter(is_twice)) {
         return Some((Flaw::AppendedTwice, twice));
@@ -207,7 +211,8 @@ fn explain_versioned_read<'a>(
     Some((Flaw::Unwritten, most_recent_request(earlier())?))
 }
 
-/// Returns the put that wrote the value of `read`, if that put was reported as rejected.
+/// Returns the put that wrote the value returned by `read`, but only if the server reported that
+/// put as rejected.
 fn find_rejected_put<'a>(
     read: &ClientRequest,
     all: &[&'a ClientRequest],
@@ -227,7 +232,7 @@ fn find_rejected_put<'a>(
 }
 
 /// Explains the non-linearizable result of a put that expected `version`.
-fn explain_put<'a>(
+fn explain_versioned_put<'a>(
     wrong: &ClientRequest,
     version: u64,
     others: &'a [&'a ClientRequest],
@@ -259,7 +264,7 @@ fn explain_put<'a>(
         .then_some((Flaw::PutFits, known))
 }
 
-fn contains(text: &[u8], part: &[u8]) -> bool {
+fn contains_bytes(text: &[u8], part: &[u8]) -> bool {
     part.is_empty() || count_occurrences(text, part) > 0
 }
 
@@ -348,8 +353,8 @@ impl InvalidResponse {
         message!(text, request, client, other, version, key)
     }
 
-    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
-    /// it.
+    /// Returns the message keys for a generic summary of this kind of violation and for advice on
+    /// fixing it.
     pub(super) const fn summary_keys(&self) -> (&'static str, &'static str) {
         match self.flaw {
             Flaw::MissesPut if matches!(self.call, Call::Scan) => {

@@ -30,8 +30,8 @@ impl Cluster {
                     && last > snapshot
                     && service.step > 0
                 {
-                    // If the server received the snapshot only later, or the service already had
-                    // it, then the snapshot is stale rather than reordered.
+                    // The snapshot is stale rather than reordered if the service already had it, or
+                    // if the server received it after applying the entry.
                     let is_known = service.newest_snapshot >= snapshot;
                     let (anomaly, second) = if is_known || service.snapshot_at_apply < snapshot {
                         let (index, commit) = (snapshot, last);
@@ -63,7 +63,9 @@ impl Cluster {
         let starts_at_one = self.servers[id]
             .current()
             .is_some_and(|now| now.log.is_known() && now.log.first() == 0);
-        let snapshot = self.servers[id].current().map_or(0, Observation::snapshot);
+        let snapshot = self.servers[id]
+            .current()
+            .map_or(0, Observation::snapshot_index);
         let service = &mut self.servers[id].service;
         let old = *service;
         service.snapshot_at_apply = snapshot;
@@ -101,11 +103,12 @@ impl Cluster {
         }
     }
 
-    /// Classifies a gap in the applied entries. The server may have a snapshot that covers the gap
-    /// but was not delivered to the service.
+    /// Returns the anomaly for a server that applied entry `index` when entry `next` was expected.
+    /// If the server has a snapshot that covers `next`, the bug is that the snapshot was not
+    /// delivered to the service first.
     fn classify_gap(&self, id: usize, next: u64, index: u64) -> Anomaly {
         let state = self.servers[id].current();
-        let snapshot = state.map_or(0, Observation::snapshot);
+        let snapshot = state.map_or(0, Observation::snapshot_index);
         match snapshot >= next && snapshot < index {
             true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
             false => Anomaly::AppliedGap {
@@ -143,7 +146,9 @@ impl Cluster {
         // Ignore an apparent duplicate: the tester's apply goroutine from before a restart can
         // overwrite the expected index. `check_apply_order` already detects real duplicates.
         let state = self.servers[id].current();
-        let snapshot = state.map_or(0, Observation::snapshot).max(service.snapshot);
+        let snapshot = state
+            .map_or(0, Observation::snapshot_index)
+            .max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
             return;
         }
@@ -174,8 +179,9 @@ impl Cluster {
         }
     }
 
-    /// Flags an entry that may have been applied before it was committed. The check is deferred,
-    /// because the state line comes later if the server applies while holding its lock.
+    /// Schedules a check for an entry that appears to have been applied before it was committed.
+    /// The check waits for the next state line, because a server that applies entries while holding
+    /// its lock reports its new commit index only afterward.
     fn defer_commit_check(&mut self, id: usize, index: u64, step: u32) {
         let server = &mut self.servers[id];
         let commit = server.current().and_then(|now| now.commit);

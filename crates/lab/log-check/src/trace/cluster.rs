@@ -50,8 +50,8 @@ pub(super) struct Cluster {
     pub(super) now: u64,
     /// Servers whose latest state has not been checked yet.
     unchecked: Vec<usize>,
-    /// Whether the traced log indexes match the index that `Start` returned. Element 0 is for logs
-    /// without a snapshot, and element 1 is for logs with one.
+    /// Whether the traced log indexes match the index that the student's `Start` method returned.
+    /// Element 0 is for logs without a snapshot, and element 1 is for logs with one.
     is_confirmed: [bool; 2],
     /// Whether the reported commit index is reliable.
     has_commits: bool,
@@ -63,15 +63,18 @@ pub(super) struct Cluster {
     has_late_logs: bool,
     /// Whether any response has been recognized as a granted vote.
     pub(super) knows_grants: bool,
-    /// Whether a server has confirmed the last index of a log with decreasing terms. Until then,
-    /// such entries may be truncated leftovers beyond the end of the log.
+    /// Whether logs with decreasing terms are known to be real, because a server itself reported
+    /// the last index of such a log. Otherwise, the out-of-order entries may be leftovers from a
+    /// truncation, beyond the actual end of the log.
     has_unordered_logs: bool,
-    /// Whether any server granted a vote without entering a new term at the same time. If none did,
-    /// an unpersisted vote is harmless as long as the term is persisted.
+    /// Whether any server granted a vote in a term that it had already entered. If every vote
+    /// coincides with a term change, an unpersisted vote is harmless as long as the term is
+    /// persisted.
     pub(super) votes_in_known_terms: bool,
     /// A deferred violation: the term was persisted, but the vote was not persisted or restored.
     pub(super) unsaved_vote: Option<Violation>,
-    /// Whether a leader's messages carry its term.
+    /// Whether a leader has been seen to send its current term in a request, which shows that the
+    /// term field of requests is parsed correctly.
     pub(super) knows_terms: bool,
     /// The first command applied at each index, as `(hash, server, step)`.
     pub(super) commands: BTreeMap<u64, (u64, usize, u32)>,
@@ -118,7 +121,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the index of a server, or `None` if it exceeds `MAX_SERVERS`.
+    /// Returns the index of server `id` in `servers`, adding the server if necessary. Returns
+    /// `None` if `id` is not below `MAX_SERVERS`.
     pub(super) fn server_index(&mut self, id: u32) -> Option<usize> {
         let id = usize::try_from(id).ok().filter(|id| *id < MAX_SERVERS);
         self.has_unchecked |= id.is_none();
@@ -127,8 +131,9 @@ impl Cluster {
         Some(id)
     }
 
-    /// Returns the index of a server, or `None` unless `incarnation` is current and running.
-    fn running_index(&mut self, id: u32, incarnation: u64) -> Option<usize> {
+    /// Returns the index of server `id`, or `None` if `incarnation` is not the server's current,
+    /// running incarnation.
+    fn running_server_index(&mut self, id: u32, incarnation: u64) -> Option<usize> {
         let id = self.server_index(id)?;
         self.servers[id].sync_incarnation(incarnation).then_some(id)
     }
@@ -148,7 +153,7 @@ impl Cluster {
     fn apply_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::State(ref state) => {
-                let id = self.running_index(state.server, state.incarnation)?;
+                let id = self.running_server_index(state.server, state.incarnation)?;
                 self.on_state(id, state, text);
             }
             Line::Request(ref request) => {
@@ -190,14 +195,14 @@ impl Cluster {
                 ..
             } => {
                 let id = self.server_index(server)?;
-                self.on_command(id, (index, term));
+                self.on_proposal(id, (index, term));
             }
             Line::Applied {
                 server,
                 incarnation,
                 message,
             } => {
-                let id = self.running_index(server, incarnation)?;
+                let id = self.running_server_index(server, incarnation)?;
                 self.on_applied(id, message, text);
             }
             Line::Saved {
@@ -205,7 +210,7 @@ impl Cluster {
                 incarnation,
                 disk,
             } => {
-                let id = self.running_index(server, incarnation)?;
+                let id = self.running_server_index(server, incarnation)?;
                 self.on_saved(id, disk);
             }
             _ => return self.handle_rare_event(line, text),
@@ -235,7 +240,9 @@ impl Cluster {
                 let (id, follower) = (self.server_index(server)?, self.server_index(follower)?);
                 // Entries in a snapshot are already committed, so a stale match index within the
                 // snapshot is harmless.
-                let snapshot = self.servers[id].current().map_or(0, Observation::snapshot);
+                let snapshot = self.servers[id]
+                    .current()
+                    .map_or(0, Observation::snapshot_index);
                 if self.servers[id].sync_incarnation(incarnation)
                     && !(1..=snapshot).contains(&index)
                 {
@@ -247,7 +254,7 @@ impl Cluster {
                 incarnation,
                 causes,
             } => {
-                let id = self.running_index(server, incarnation)?;
+                let id = self.running_server_index(server, incarnation)?;
                 self.on_timer_reset(id, causes.function, text);
             }
             Line::Store(StoreLine {
@@ -290,7 +297,8 @@ impl Cluster {
         }
     }
 
-    /// Records that a server has persisted its state, so it may send its pending responses.
+    /// Records the state that a server has persisted, and marks the requests that it is handling as
+    /// safe to acknowledge.
     fn on_saved(&mut self, id: usize, disk: Disk) {
         self.servers[id].disk = Some(disk);
         for rpc in &self.servers[id].open {
@@ -305,7 +313,8 @@ impl Cluster {
         self.advance_clock(self.now.saturating_add(1));
     }
 
-    /// Advances the clock and checks the pending states, which can no longer be partial updates.
+    /// Advances the clock to `us` and checks the pending states. Once time has advanced, those
+    /// states cannot be partial updates.
     fn advance_clock(&mut self, us: u64) {
         if us > self.now {
             self.now = us;
@@ -316,7 +325,6 @@ impl Cluster {
         }
     }
 
-    /// Handles a state line.
     fn on_state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
         let handled = self.handled_request(id, state.causes.function);
         let before = self.servers[id].current().map_or(0, |now| now.step);
@@ -331,18 +339,19 @@ impl Cluster {
             // TinyKV reports its log indexes directly.
             self.is_confirmed = [true; 2];
         }
-        self.enter_term(id, old.as_ref(), &now);
+        self.track_term_and_role(id, old.as_ref(), &now);
         if let Some(old) = &old {
             self.on_log_change(id, old, &now);
         }
         let voted = self.decode_vote(now.vote);
         let server = &mut self.servers[id];
-        server.unverified.clear_satisfied(&now, voted);
+        server.unverified.clear_verified(&now, voted);
         server
             .promises
             .entry
             .take_if(|(index, term, _)| !now.has_entry(*index, *term));
-        // A vote cleared at runtime must not be reported later as lost in a restart.
+        // If the running server cleared its vote, stop tracking that vote, so that a later restart
+        // is not blamed for losing it.
         let changes = |old: &Observation| (old.term, old.vote) != (now.term, now.vote);
         if old.as_ref().is_some_and(changes) {
             let promised = &mut server.promises.vote;
@@ -372,8 +381,9 @@ impl Cluster {
         }
     }
 
-    /// Disables the commit checks if the traced field is not a true commit index, because it is
-    /// relative to the snapshot or points to the next entry.
+    /// Disables the commit checks if the traced commit field does not hold an absolute commit
+    /// index. Some implementations store it relative to the snapshot, or store the index of the
+    /// next entry.
     fn check_commit_field(
         &mut self,
         id: usize,
@@ -388,15 +398,15 @@ impl Cluster {
         server.has_lost_committed = is_beyond(now) && (truncates || server.has_lost_committed);
         let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_lost_committed;
         let starts_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
-        // While handling a message, a decrease may instead come from a stale snapshot.
+        // Ignore a decrease inside a request handler, because a stale snapshot may have caused it.
         let decreases =
-            by.is_none() && old.is_some_and(|old| now.commit_decreased_by_snapshot(old));
+            by.is_none() && old.is_some_and(|old| now.is_commit_relative_to_snapshot(old));
         if leads_beyond || starts_beyond || decreases {
             self.disable_commit_checks();
         }
     }
 
-    fn enter_term(&mut self, id: usize, old: Option<&Observation>, now: &Observation) {
+    fn track_term_and_role(&mut self, id: usize, old: Option<&Observation>, now: &Observation) {
         let server = &mut self.servers[id];
         if old.is_none_or(|old| old.term != now.term) {
             server.term_step = now.step;
@@ -461,7 +471,7 @@ impl Cluster {
             us: Some(now.us),
             ..Claim::default()
         };
-        let place = step_position(now.step);
+        let place = step_to_place(now.step);
         if !self.rules.process(&claim, place) {
             // All servers have restarted with empty state.
             self.rules = Group::for_trace(self.servers.len());
@@ -471,16 +481,18 @@ impl Cluster {
         self.collect_findings();
     }
 
-    /// Records a vote that was granted at `step`.
+    /// Records that server `id` voted for server `to` in `term`. `step` identifies the trace line
+    /// that shows the vote, or is 0 if there is none.
     pub(super) fn record_grant(&mut self, id: usize, term: u64, to: usize, step: u32) {
         self.check_state(id);
         if step > 0 {
-            self.rules.record_grant(id, term, to, step_position(step));
+            self.rules.record_grant(id, term, to, step_to_place(step));
             self.collect_findings();
         }
     }
 
-    /// Collects new findings from `rules`.
+    /// Reports the findings that the state checker (`rules`) has added since the last call, except
+    /// for known false positives.
     fn collect_findings(&mut self) {
         let found = self.rules.all_findings();
         let new: Vec<_> = found[self.processed.min(found.len())..].to_vec();
@@ -510,8 +522,8 @@ impl Cluster {
         }
     }
 
-    /// Whether a server rolled back to a snapshot between two states. If only the commit index
-    /// decreased, the snapshot itself was harmless.
+    /// Whether installing a snapshot decreased the applied index or last log index of server `id`
+    /// between the states `before` and `step`. A decrease of the commit index alone does not count.
     fn is_snapshot_rollback(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let has_snapshot = match handled {
@@ -573,11 +585,12 @@ impl Cluster {
         }
     }
 
-    /// Returns the earliest of the most severe definite violations.
-    pub(super) fn first_violation(&self) -> Option<&Violation> {
+    /// Returns the most severe violation, or the earliest one if several are equally severe.
+    /// Ignores violations that depend on unconfirmed log indexes.
+    pub(super) fn most_severe_violation(&self) -> Option<&Violation> {
         let is_certain = |violation: &&Violation| {
             let uses_indexes = match violation.anomaly {
-                // Indexes are irrelevant if the terms differ.
+                // The up-to-date check only compares indexes if the last terms are equal.
                 Anomaly::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
                 anomaly => anomaly.depends_on_indexes(),
             };
@@ -597,8 +610,9 @@ impl Cluster {
         })
     }
 
-    /// Validates the traced log indexes against the index and term that `Start` returned.
-    fn on_command(&mut self, id: usize, (index, term): (u64, u64)) {
+    /// Handles a command proposed to server `id`. Uses the index and term that the student's
+    /// `Start` method returned to validate the traced log indexes.
+    fn on_proposal(&mut self, id: usize, (index, term): (u64, u64)) {
         self.confirm_last_index(id, Some(index));
         let Some(now) = self.servers[id].current() else {
             return;
@@ -609,10 +623,11 @@ impl Cluster {
             self.is_confirmed[has_snapshot] = is_right;
             self.confirm_leader(id, term);
         }
-        self.progress.on_command(index, self.now);
+        self.progress.on_proposal(index, self.now);
     }
 
-    /// Records the last index that a server itself reported.
+    /// Compares `last`, the last log index that server `id` itself reported, with its traced log. A
+    /// match confirms that any out-of-order terms in that log are real.
     pub(super) fn confirm_last_index(&mut self, id: usize, last: Option<u64>) {
         let unordered = self.servers[id]
             .current()
@@ -709,8 +724,8 @@ impl Cluster {
         }
     }
 
-    /// Finds a stale response that may have made the leader count a follower as having the entry,
-    /// although the follower lacks it.
+    /// Finds a stale response that may have led the leader to wrongly assume that a follower has
+    /// the entry at `index`.
     fn find_stale_response(&self, leader: usize, index: u64, term: u64) -> Option<StaleResponse> {
         let late = self.servers[leader].stale_responses.iter();
         let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));
@@ -721,8 +736,8 @@ impl Cluster {
         late.find(lacks).copied()
     }
 
-    /// Whether every member known to server `id` has the entry. If so, every future leader has it
-    /// too, regardless of its term (section 5.4.2 of the paper).
+    /// Whether every member known to server `id` has the entry with this `index` and `term`. If so,
+    /// every future leader also has that entry (section 5.4.2 of the Raft paper).
     fn is_on_all_members(&self, id: usize, index: u64, term: u64) -> bool {
         let members = self.servers.iter().enumerate();
         let members = members.filter(|(member, _)| self.is_member(*member, id));
@@ -730,8 +745,8 @@ impl Cluster {
         states.filter(|now| now.has_entry(index, term)).count() >= self.group_size(id)
     }
 
-    /// Returns the number of servers that have the entry if they are definitely not a majority of
-    /// the members known to server `id`, and `None` otherwise.
+    /// Returns the number of servers that have the entry with this `index` and `term`. Returns
+    /// `None` unless they are definitely not a majority of the members known to server `id`.
     pub(super) fn minority_replica_count(&self, id: usize, index: u64, term: u64) -> Option<u64> {
         let size = self.group_size(id);
         let lacks = |server: &&Server| {
@@ -751,7 +766,7 @@ impl Cluster {
 }
 
 /// Converts a step number to the position that `Group` uses to identify a line.
-fn step_position(step: u32) -> Place {
+fn step_to_place(step: u32) -> Place {
     Place {
         line: step,
         ..Place::default()

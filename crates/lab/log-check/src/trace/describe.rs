@@ -1,4 +1,4 @@
-//! The messages that describe events and stalls.
+//! Builds the localizable messages that describe trace events and stalls.
 
 use i18n::{Arg, Message};
 use trace::Kind;

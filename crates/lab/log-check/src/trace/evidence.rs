@@ -11,8 +11,9 @@ use self::lines::{LineIndex, Lines};
 use super::history::{SavedDifference, diff_saved_state};
 use super::outcome::{Event, Moment};
 
-/// Number of apply messages shown before and after the one that an event refers to.
+/// Number of apply messages shown before the one that an event refers to.
 const APPLY_CONTEXT_BEFORE: usize = 2;
+/// Number of apply messages shown after the one that an event refers to.
 const APPLY_CONTEXT_AFTER: usize = 1;
 
 /// What a server received, changed, persisted and sent at one [`Moment`] of a violation.
@@ -43,7 +44,7 @@ pub struct Evidence {
     pub entry: Option<u64>,
 }
 
-/// The part of the evidence that a moment refers to.
+/// The part of an [`Evidence`] that is highlighted, because it shows the event itself.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Subject {
     /// One of the field changes.
@@ -74,8 +75,8 @@ pub struct TracedMessage {
     pub other: u32,
     /// When the request was sent, in virtual microseconds since the start of the run.
     pub requested_us: u64,
-    /// When the server sent this response, in virtual microseconds. Only set if the event is the
-    /// response itself.
+    /// When the server sent this response, in virtual microseconds. Only set if sending the
+    /// response is the event being explained.
     pub responded_us: Option<u64>,
     /// The numeric and Boolean fields, named as in the student's code.
     pub fields: Vec<(String, String)>,
@@ -122,8 +123,8 @@ pub enum Effect {
     RestartsTimer,
     /// The leader sets the given follower's match index to the given index.
     Counts(u32, u64),
-    /// The server delivers these apply messages to its service. The number is the position in the
-    /// list of the message that the event refers to.
+    /// The server delivers these apply messages to its service. The second field is the index of
+    /// the highlighted message.
     Applies(Vec<Applied>, usize),
     /// A TinyKV peer responds before persisting the state that it acknowledges.
     HasNotSaved,
@@ -136,7 +137,7 @@ pub enum Effect {
 /// Returns the evidence for each moment. An item is `None` if the moment belongs to a client or its
 /// line is not in `trace`.
 #[must_use]
-pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
+pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     if moments.is_empty() {
         return Vec::new();
     }
@@ -149,7 +150,7 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
         let mut evidence = reader.read_evidence(&moment.event);
-        // Show a received message only once if two moments share a step.
+        // If two moments were triggered by the same message, show that message only once.
         evidence
             .received
             .take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
@@ -192,6 +193,7 @@ enum Source {
     Store,
 }
 
+/// Returns the kind of trace line that records `event`.
 const fn event_source(event: &Event) -> Source {
     match event {
         Event::Votes { .. } | Event::ClearsVote { .. } | Event::LostVote { .. } => {
@@ -267,24 +269,24 @@ impl<'a> Reader<'a> {
         let mut matching = all(wanted).filter(Reader::matches_source);
         // If no line shows the change, fall back to any state line of the server at that time, and
         // then to a response that it sent.
-        let any_state = || all(wanted).rfind(|it| it.own_state().is_some());
+        let any_state = || all(wanted).rfind(|it| it.current_state_line().is_some());
         let found = matching.clone().find(|it| it.matches_event(&moment.event));
         let found = found.or_else(|| matching.next()).or_else(any_state);
         found.or_else(|| all(Source::SentResponse).find(Reader::matches_source))
     }
 
-    fn own_state(&self) -> Option<StateLine<'a>> {
+    fn current_state_line(&self) -> Option<StateLine<'a>> {
         match self.lines.line(self.place)? {
             Line::State(state) if state.server == self.server => Some(state),
             _ => None,
         }
     }
 
-    /// Whether the line belongs to this server and has the expected kind.
+    /// Whether the current line belongs to this server and is of the kind given by `self.source`.
     fn matches_source(&self) -> bool {
         let (lines, place) = (self.lines, self.place);
         match (self.source, lines.line(place)) {
-            (Source::State(field), _) => self.own_state().is_some_and(|state| {
+            (Source::State(field), _) => self.current_state_line().is_some_and(|state| {
                 let before = lines.state_before(place, self.server);
                 before.is_none_or(|before| field_differs(field, &before, &state))
             }),
@@ -305,13 +307,15 @@ impl<'a> Reader<'a> {
             | (Source::Timer, Some(Line::Timer { .. }))
             | (Source::Start, Some(Line::Start { .. }))
             | (Source::Applied, Some(Line::Applied { .. }))
-            | (Source::Store, Some(Line::Store(_))) => lines.actor(place) == Some(self.server),
+            | (Source::Store, Some(Line::Store(_))) => {
+                lines.acting_server(place) == Some(self.server)
+            }
             _ => false,
         }
     }
 
-    /// Whether the line has the index, term or server named in `event`. Returns `true` for kinds of
-    /// events that are not compared.
+    /// Whether the current line has the index, term or server that `event` refers to. Returns
+    /// `true` if there is nothing to compare for this kind of event.
     fn matches_event(&self, event: &Event) -> bool {
         match (event, self.lines.line(self.place)) {
             (Event::Commits { index }, Some(Line::State(state))) => state.commit >= Some(*index),
@@ -340,7 +344,7 @@ impl<'a> Reader<'a> {
     fn read_evidence(&mut self, event: &Event) -> Evidence {
         let lines = self.lines;
         let mut evidence = Evidence {
-            effect: self.effect(),
+            effect: self.side_effect(),
             entry: event_entry_index(event),
             ..Evidence::default()
         };
@@ -363,7 +367,7 @@ impl<'a> Reader<'a> {
                     .map(|it| TracedMessage { responded_us, ..it });
                 evidence.subject = Subject::Sent;
                 evidence.effect = lines
-                    .is_unsaved(self.place, rpc)
+                    .has_unpersisted_response(self.place, rpc)
                     .then_some(Effect::HasNotSaved);
                 self.arrival = lines.find_arrival(self.place, rpc);
             }
@@ -372,7 +376,7 @@ impl<'a> Reader<'a> {
             }
             Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
             _ => {
-                let responded = lines.response_after(self.place, self.server);
+                let responded = lines.rpc_answered_after(self.place, self.server);
                 evidence.sent = responded.and_then(|rpc| self.response_to(rpc));
                 let arrival = responded.and_then(|rpc| lines.find_arrival(self.place, rpc));
                 self.arrival = arrival.or_else(|| lines.arrival_before(self.place, self.server));
@@ -389,7 +393,7 @@ impl<'a> Reader<'a> {
 
     fn read_state(&self, evidence: &mut Evidence) {
         let before = self.lines.state_before(self.place, self.server);
-        let own = self.own_state();
+        let own = self.current_state_line();
         let Some(now) = own.as_ref().or(before.as_ref()) else {
             return;
         };
@@ -397,8 +401,8 @@ impl<'a> Reader<'a> {
             return;
         }
         evidence.role = Some((now.term, now.leads));
-        evidence.log = term_runs(now);
-        let disk = self.lines.disk_before(self.place, self.server);
+        evidence.log = log_to_term_runs(now);
+        let disk = self.lines.persisted_state_before(self.place, self.server);
         evidence.saved = disk.map_or_else(Vec::new, |disk| diff_saved_state(disk, now, self.names));
         let (Some(before), Some(now), Source::State(subject)) = (&before, &own, self.source) else {
             return;
@@ -406,8 +410,8 @@ impl<'a> Reader<'a> {
         let leads = before.leads.zip(now.leads);
         evidence.leads =
             leads.filter(|(led, leads)| led != leads || *leads && before.term != now.term);
-        evidence.old_log =
-            term_runs(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
+        evidence.old_log = log_to_term_runs(before)
+            .filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
             let (from, to) = (before.format_field(field)?, format_new_value(field, now)?);
@@ -427,7 +431,7 @@ impl<'a> Reader<'a> {
         };
     }
 
-    fn effect(&self) -> Option<Effect> {
+    fn side_effect(&self) -> Option<Effect> {
         Some(match self.lines.line(self.place)? {
             Line::Start { .. } => Effect::Starts,
             Line::Timer { .. } => Effect::RestartsTimer,
@@ -452,7 +456,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the message that arrives at `place`.
+    /// Returns the request or response whose arrival is recorded at line `place`.
     fn received_message(&self, place: LineIndex) -> Option<TracedMessage> {
         let Line::Progress { rpc, step } = self.lines.line(place)? else {
             return None;
@@ -464,7 +468,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the server's response to a request. Its fields are only traced if it is delivered.
+    /// Returns the server's response to request `rpc`. The response has no fields if it was lost,
+    /// because the trace only records them on delivery.
     fn response_to(&self, rpc: u64) -> Option<TracedMessage> {
         let (us, request) = self.lines.find_request(self.place, rpc)?;
         let reply = self.lines.find_reply(self.place, rpc);
@@ -491,7 +496,7 @@ fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
     Some(format!("{dots}{}", state.format_field(field)?))
 }
 
-fn term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
+fn log_to_term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
     let log = state.known_log()?;
     // A peer's log starts with a term 0 placeholder for its snapshot.
     let runs: Vec<_> = log

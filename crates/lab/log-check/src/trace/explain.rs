@@ -21,11 +21,12 @@ struct ExplanationBuilder<'a> {
     blamed: u32,
 }
 
+/// Converts a server index to a server ID.
 fn to_id(server: usize) -> u32 {
     u32::try_from(server).unwrap_or(u32::MAX)
 }
 
-fn to_cause(handled: Option<HandledRpc>) -> Option<Cause> {
+fn rpc_to_cause(handled: Option<HandledRpc>) -> Option<Cause> {
     handled.map(|handled| Cause {
         from: to_id(handled.from),
         kind: handled.kind,
@@ -74,14 +75,16 @@ impl Cluster {
         }
     }
 
-    /// Returns the earliest of the consecutive states up to `number` for which `holds` is true.
+    /// Walks back through the server's state lines before step `number` while `holds` returns true.
+    /// Returns the earliest matching step, or `number` if there is none.
     fn earliest_state(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
         let states = self.steps.states_before(number);
         let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
         held.last().unwrap_or(number)
     }
 
-    /// Returns a server's latest state before step `end`, including earlier incarnations.
+    /// Returns the step number of a server's latest state line before step `end`, or 0 if there is
+    /// none. Also searches earlier incarnations.
     fn latest_state(&self, server: usize, end: u32) -> u32 {
         let earlier = (0..end).rev();
         let mut earlier = earlier.map_while(|number| Some((number, self.steps.get(number)?)));
@@ -130,7 +133,7 @@ impl ExplanationBuilder<'_> {
     }
 
     fn triggering_message(&self, number: u32) -> Option<Cause> {
-        to_cause(self.cluster.steps.get(number)?.handled)
+        rpc_to_cause(self.cluster.steps.get(number)?.handled)
     }
 
     fn explain_violation(&mut self, violation: &Violation) {
@@ -166,10 +169,10 @@ impl ExplanationBuilder<'_> {
             }
             Anomaly::LeadsWithoutVotes { term, .. } => {
                 if first != second {
-                    self.add_response(first, false);
+                    self.add_response_arrival(first, false);
                 }
                 self.add_leader_moment(second, term);
-                // Point to the caller that decides to become leader, where votes are counted.
+                // Blame the calling function, which counts the votes and decides to become leader.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::into_caller);
                 }
@@ -186,7 +189,8 @@ impl ExplanationBuilder<'_> {
             }
             Anomaly::SentNewerEntry { term, of } => {
                 let has = |state: &StateLine<'_>| state.log.terms.iter().any(|(_, has)| *has == of);
-                // The request can be sent while the lock that added the entry is still held.
+                // The state line may not show the entry yet, because the server can append the
+                // entry and send the request without releasing its lock.
                 let reported = self.cluster.steps.get(first).and_then(Step::state);
                 if reported.is_some_and(|state| has(&state)) {
                     let had = self.cluster.earliest_state(first, has);
@@ -198,8 +202,8 @@ impl ExplanationBuilder<'_> {
         }
     }
 
-    /// Adds the moment at which the server stepped down or, if it was not leader before, the moment
-    /// at which it entered `term`.
+    /// Adds the moment that shows that the server is not leader. This is when it stepped down, or
+    /// when it entered `term` if it was not leader before.
     fn add_non_leader_moment(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
         let deposed = cluster.earliest_state(number, |state| state.leads == Some(false));
@@ -248,7 +252,7 @@ impl ExplanationBuilder<'_> {
                 self.blamed = self.moments.last().map_or(second, |(number, _)| *number);
             }
             Anomaly::CommittedByFew { index, .. } => {
-                self.add_lost_replicas(violation, index);
+                self.add_entry_loss_moments(violation, index);
                 self.add_proof(second, Event::Commits { index }, Field::Commit);
             }
             Anomaly::TermBeginsTwice { term, at } => {
@@ -295,16 +299,16 @@ impl ExplanationBuilder<'_> {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::CommittedAfterOldAnswer { index, .. } => {
-                self.add_response(first, true);
+                self.add_response_arrival(first, true);
                 self.add_proof(second, Event::Commits { index }, Field::Commit);
-                // Point to the caller that decides to advance the commit index.
+                // Blame the calling function, which decides to advance the commit index.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::into_caller);
                 }
             }
             Anomaly::OutdatedAnswer { .. } => {
                 if first != second {
-                    self.add_response(first, true);
+                    self.add_response_arrival(first, true);
                 }
                 let counted = self.cluster.steps.get(second).and_then(Step::line);
                 if let Some(Line::StaleMatch {
@@ -322,12 +326,12 @@ impl ExplanationBuilder<'_> {
                 self.add_proof(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
-            _ => self.explain_restart_or_apply(violation),
+            _ => self.explain_restart_or_apply_violation(violation),
         }
     }
 
     /// Explains violations that involve persistence, restarts or applied entries.
-    fn explain_restart_or_apply(&mut self, violation: &Violation) {
+    fn explain_restart_or_apply_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VoteNotSaved { term, to } | Anomaly::VoteNotRestored { term, to } => {
@@ -387,7 +391,7 @@ impl ExplanationBuilder<'_> {
                     self.add_apply_moment(first, Event::Applies { index: earlier });
                 }
                 self.add_apply_moment(second, Event::Applies { index });
-                self.explain_reapply(violation);
+                self.explain_repeated_apply(violation);
             }
             Anomaly::CommandsDiffer { index } => {
                 self.add_apply_moment(first, Event::Applies { index });
@@ -398,7 +402,7 @@ impl ExplanationBuilder<'_> {
         }
     }
 
-    /// Explains store violations.
+    /// Adds the moments that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
@@ -423,7 +427,8 @@ impl ExplanationBuilder<'_> {
             },
             Field::Log,
         );
-        // For these violations, the second line only exposes an omission in an earlier function.
+        // These violations are caused by an update missing from a function that ran earlier, so
+        // blame that function instead of the line that exposed the problem.
         if let StoreViolation::MembersDiffer { .. } | StoreViolation::LogBeforeSnapshot { .. } =
             violation
             && let Some((_, moment)) = self.moments.last_mut()
@@ -456,14 +461,16 @@ impl ExplanationBuilder<'_> {
             .is_some()
     }
 
-    /// Explains a snapshot that was delivered at step `number`, after a newer entry was delivered
-    /// at step `entry`. Blames the code that installed the snapshot, whose state line follows the
-    /// delivery if the lock was still held.
+    /// Explains a stale snapshot that was delivered at step `number`, after a newer entry was
+    /// delivered at step `entry`.
+    ///
+    /// Blames the code that installed the snapshot. Its state line comes after the delivery if the
+    /// server held its lock throughout.
     fn explain_stale_snapshot(&mut self, (entry, number): (u32, u32), snapshot: u64) {
         let steps = &self.cluster.steps;
         let has = |step: &Step| {
             let state = step.state();
-            state.is_some_and(|state| Observation::new(&state, 0, 0).snapshot() >= snapshot)
+            state.is_some_and(|state| Observation::new(&state, 0, 0).snapshot_index() >= snapshot)
         };
         let taken = match steps.get(self.prev_state(number)).is_some_and(has) {
             true => Some(self.find_snapshot_install(number, snapshot)),
@@ -486,14 +493,16 @@ impl ExplanationBuilder<'_> {
             Event::AppliesSnapshot { index: snapshot },
             Field::Applied,
         );
-        // If the snapshot changed no field, its handler is missing a check.
+        // If no state line shows the snapshot being installed, blame the snapshot handler, which
+        // should have rejected it.
         if let Some((_, moment)) = self.moments.last_mut().filter(|_| self.blamed == number) {
             let server = self.cluster.servers.get(moment.server as usize);
             moment.code = server.and_then(|server| Code::from_function(&server.snapshot_handler));
         }
     }
 
-    /// Returns the same server's previous state line, or `number` if there is none.
+    /// Returns the step number of the state line that precedes step `number` on the same server, or
+    /// `number` if there is none.
     fn prev_state(&self, number: u32) -> u32 {
         let step = self.cluster.steps.get(number);
         step.map_or(
@@ -518,7 +527,7 @@ impl ExplanationBuilder<'_> {
     }
 
     /// Adds the arrival of the response recorded at step `number`.
-    fn add_response(&mut self, number: u32, is_proof: bool) {
+    fn add_response_arrival(&mut self, number: u32, is_proof: bool) {
         let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
         if let Some(handled) = handled {
             let event = Event::HasAnswer {
@@ -531,7 +540,8 @@ impl ExplanationBuilder<'_> {
 
     /// Finds the state line in which a server installed a snapshot.
     fn find_snapshot_install(&self, number: u32, snapshot: u64) -> u32 {
-        let has = |state: &StateLine<'_>| Observation::new(state, 0, 0).snapshot() >= snapshot;
+        let has =
+            |state: &StateLine<'_>| Observation::new(state, 0, 0).snapshot_index() >= snapshot;
         self.cluster.earliest_state(self.prev_state(number), has)
     }
 
@@ -550,7 +560,10 @@ impl ExplanationBuilder<'_> {
         let cleared = between.take_while(|(number, _)| *number > first);
         let cleared =
             cleared.take_while(|(_, step)| step.state().is_some_and(|state| is_kept(&state)));
-        if let Some((number, _)) = cleared.last().filter(|(_, step)| self.clears_vote(step)) {
+        if let Some((number, _)) = cleared
+            .last()
+            .filter(|(_, step)| self.is_vote_cleared(step))
+        {
             let by = self.triggering_message(number);
             self.add_moment(number, Event::ClearsVote { by }, Field::Vote, false);
             self.blamed = number;
@@ -574,8 +587,8 @@ impl ExplanationBuilder<'_> {
         self.add_proof(second, Event::Votes { to: to_id(then) }, Field::Vote);
     }
 
-    /// Whether a state changes the vote to anything other than the requesting candidate.
-    fn clears_vote(&self, step: &Step) -> bool {
+    /// Whether the vote field changes at `step` for any reason other than granting a vote request.
+    fn is_vote_cleared(&self, step: &Step) -> bool {
         let vote = |step: &Step| step.state()?.vote;
         let before = self.cluster.steps.get(step.before).and_then(vote);
         let request = step.handled.filter(|by| by.kind == Kind::Vote);
@@ -590,8 +603,9 @@ impl ExplanationBuilder<'_> {
         state.is_some_and(|state| state.causes.assignment(Field::Clear).is_some())
     }
 
-    /// Finds the state and code that cleared a vote under the same lock that granted it. In that
-    /// case, only the response at `first` shows the vote, while `second` records a different one.
+    /// Finds the step and source location at which a server cleared a vote that it had just
+    /// granted, without releasing its lock. No state line shows such a vote: it only appears in the
+    /// response at step `first`. `second` is the step of the next vote.
     fn find_clear_under_lock(&self, first: u32, second: u32) -> Option<(u32, Code)> {
         let steps = &self.cluster.steps;
         let response = steps.get(first).filter(|step| step.state().is_none())?;
@@ -629,8 +643,9 @@ impl ExplanationBuilder<'_> {
         Some(start)
     }
 
-    /// Adds the followers that had the entry but lost it before the leader committed it.
-    fn add_lost_replicas(&mut self, violation: &Violation, index: u64) {
+    /// Adds a moment for each follower that had the entry at `index` but lost it before the leader
+    /// committed it.
+    fn add_entry_loss_moments(&mut self, violation: &Violation, index: u64) {
         let (commit, leader) = (violation.steps.1, violation.servers.0);
         let leads = self.cluster.steps.get(commit).and_then(Step::state);
         let term = leads.map_or(0, |state| state.term);
@@ -649,8 +664,9 @@ impl ExplanationBuilder<'_> {
         }
     }
 
-    /// Explains a repeated apply: the applied index decreased, or two code paths apply entries.
-    fn explain_reapply(&mut self, violation: &Violation) {
+    /// Adds the likely cause of an entry being applied twice: either the applied index decreased,
+    /// or two code paths apply entries.
+    fn explain_repeated_apply(&mut self, violation: &Violation) {
         let number = violation.steps.1;
         let first = self.moments.first().map_or(number, |(first, _)| *first);
         let states = self.cluster.steps.states_before(number);
@@ -685,7 +701,8 @@ impl ExplanationBuilder<'_> {
             let moment = self
                 .cluster
                 .build_moment(state, event, Field::Rewind, false);
-            // If the entry was sent under the same lock, the state line follows it.
+            // The state line comes after the delivery if the server held its lock throughout, so
+            // order this moment before the delivery.
             self.blamed = state.min(number.saturating_sub(1));
             self.moments.push((self.blamed, moment));
         } else if let Anomaly::AppliedAgain { last, .. } = violation.anomaly
@@ -706,8 +723,9 @@ impl ExplanationBuilder<'_> {
         near.find_map(|(state, step)| decreased(step).map(|_| state))
     }
 
-    /// Finds the code that applied the entry at step `second` while holding the lock, in which case
-    /// the state line follows the apply. `last` is the index applied at step `first`.
+    /// Finds the code that applied the entry at step `second`, if the server held its lock at the
+    /// time. That location is only reported in the next state line. `last` is the index applied at
+    /// step `first`.
     fn find_apply_under_lock(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
         let steps = &self.cluster.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);

@@ -17,7 +17,7 @@ const RECORDED_FIELDS: [Field; 6] = [
     Field::Log,
 ];
 
-/// A server's field at a point in time.
+/// The value of one field of a server's Raft state at a point in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerField {
     /// The name in the student's code, such as `currentTerm`.
@@ -58,7 +58,8 @@ pub struct FieldHistory {
     changes: BTreeMap<(u32, Field), Vec<FieldChange>>,
     /// Each server's logs in chronological order, with timestamps in microseconds.
     logs: BTreeMap<u32, Vec<(u64, Log)>>,
-    /// Commands keyed by index and term. `None` if two leaders in one term proposed different ones.
+    /// Proposed commands, keyed by index and term. A value is `None` if two leaders proposed
+    /// different commands with the same index and term.
     commands: BTreeMap<(u64, u64), Option<String>>,
     /// The last persisted state of each server.
     disks: BTreeMap<u32, Disk>,
@@ -76,7 +77,7 @@ struct FieldChange {
 impl FieldHistory {
     /// Builds the history from the output of one run. Lines that are not trace events are skipped.
     #[must_use]
-    pub fn read(lines: &[u8]) -> Self {
+    pub fn from_trace(lines: &[u8]) -> Self {
         let mut history = Self::default();
         trace::events(lines).for_each(|timed| history.record(&timed));
         history
@@ -234,7 +235,7 @@ pub(super) fn diff_saved_state(
     all.into_iter().filter_map(difference).collect()
 }
 
-/// Formats a log by term, such as `1–4: T1, 5: T3`.
+/// Formats a log as index ranges with their terms, such as `1–4: T1, 5: T3`.
 fn format_log(log: &Log) -> String {
     /// Number of recent terms shown.
     const MAX_DISPLAYED_TERMS: usize = 3;
@@ -264,7 +265,7 @@ mod tests {
 
     #[test]
     fn tracks_field_name_value_and_source_line() {
-        let history = FieldHistory::read(SAMPLE_TRACE.replace(",\n", ",").as_bytes());
+        let history = FieldHistory::from_trace(SAMPLE_TRACE.replace(",\n", ",").as_bytes());
         let at = |us| -> Vec<String> {
             let fields = history.fields_at(3, us).into_iter();
             let describe = |field: ServerField| {
@@ -294,7 +295,8 @@ mod tests {
 {"us":61,"command":5,"to":1,"in":1,"is":105}
 {"us":62,"command":3,"to":1,"in":1,"is":103}
 {"us":63,"command":3,"to":2,"in":1,"is":999}"#;
-        let history = FieldHistory::read((SAMPLE_TRACE.replace(",\n", ",") + commands).as_bytes());
+        let history =
+            FieldHistory::from_trace((SAMPLE_TRACE.replace(",\n", ",") + commands).as_bytes());
         let entries = history.entries_at(3, 70, 3).into_iter();
         let entries: Vec<_> = entries.map(|it| (it.index, it.term, it.command)).collect();
         let known = Some("104".to_owned());

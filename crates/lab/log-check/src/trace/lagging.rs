@@ -27,7 +27,8 @@ enum Lag {
 }
 
 impl Cluster {
-    /// Returns the lagging followers, or `None` if a majority may have the entry.
+    /// Returns the followers that lack the entry after the leader's commit index, or `None` if a
+    /// majority may already have that entry.
     pub(super) fn lagging_followers(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
         let (members, index) = (state.members?, state.commit?.checked_add(1)?);
@@ -55,7 +56,7 @@ impl Cluster {
 }
 
 impl Lagging {
-    /// Describes the stall.
+    /// Returns a message that names the leader and the entry that it cannot commit.
     pub(super) fn title(&self) -> Message {
         message!(
             "stall-lagging",

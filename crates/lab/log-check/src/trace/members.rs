@@ -16,7 +16,8 @@ impl Cluster {
         fewest.unwrap_or(self.size)
     }
 
-    /// Whether server `id` is a member according to server `of`.
+    /// Whether server `id` is a member in the configuration of server `of`. Returns `true` if that
+    /// configuration is unknown.
     pub(super) fn is_member(&self, id: usize, of: usize) -> bool {
         let members = self.servers[of].current().and_then(|now| now.members);
         members.is_none_or(|members| members.contains(id))

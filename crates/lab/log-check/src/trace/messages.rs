@@ -9,7 +9,7 @@ use super::server::{Observation, StaleResponse};
 use super::steps::HandledRpc;
 
 /// Maximum number of in-flight requests tracked. Most complete within milliseconds.
-const MAX_MESSAGES: usize = 50_000;
+const MAX_IN_FLIGHT_REQUESTS: usize = 50_000;
 
 /// The function that handles all messages in TinyKV.
 const TINYKV_HANDLER: &str = "Step";
@@ -26,12 +26,12 @@ pub(super) struct Message {
     is_empty: bool,
     /// The request's `prevLogIndex`, if known.
     pub(super) previous: Option<i64>,
-    /// The index of the last entry, if known.
+    /// The index of the last entry in the request, if known.
     last: Option<u64>,
     /// The source location that sent the request.
     pub(super) code: Option<Code>,
     /// Whether the request has a Boolean flag, in which case it may be a pre-vote.
-    pub(super) has_flag: bool,
+    pub(super) has_boolean_field: bool,
     /// The candidate's last `(term, index)`, and the step at which it entered its term.
     candidate: (Option<(u64, u64)>, u32),
     /// The step at which the receiver voted for the sender.
@@ -109,7 +109,7 @@ impl Cluster {
             previous,
             last: before.map(|before| before.saturating_add(count)),
             code: request.causes.location(),
-            has_flag: fields.has_flag(),
+            has_boolean_field: fields.has_boolean_field(),
             candidate: (server.log_end.filter(|_| is_current), server.term_step),
             vote: 0,
             vote_term: None,
@@ -120,7 +120,7 @@ impl Cluster {
             is_unsaved: false,
             response: None,
         };
-        if self.messages.len() >= MAX_MESSAGES {
+        if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {
             self.messages.pop_first();
         }
         self.messages.insert(request.rpc, message);
@@ -173,7 +173,7 @@ impl Cluster {
         }
     }
 
-    /// Handles a progress event for request `rpc`.
+    /// Handles an event in the life cycle of request `rpc`, such as its delivery, response or loss.
     pub(super) fn on_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
             Step::Delivered => {
@@ -219,8 +219,8 @@ impl Cluster {
         };
         let (to, handled) = (message.to, Some(message.to_handled_rpc()));
         let server = &self.servers[to];
-        // The contents of a response are only known on arrival, but explanations need its send
-        // time.
+        // Store the line now, because explanations need the time at which the response was sent.
+        // Its contents are only traced when it arrives.
         let state = server.current().map_or(0, |now| now.step);
         let step = match message.kind == Kind::Vote || message.is_unsaved {
             true => self.steps.push((self.now, to), state, handled, text),
@@ -239,8 +239,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the step at which a request was answered. If that was not recorded, uses the current
-    /// line, at which the response arrives.
+    /// Returns the step at which the response to `message` was sent. If that step was not recorded,
+    /// stores the current line (the arrival of the response) and returns its step instead.
     fn response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
         let recorded = message.response.map(|response| response.step);
         recorded.filter(|step| *step > 0).unwrap_or_else(|| {
@@ -249,7 +249,8 @@ impl Cluster {
         })
     }
 
-    /// Records a vote that is visible in the voter's state even though the response was lost.
+    /// Handles a lost request or response. A vote that appears in the voter's state is still
+    /// recorded.
     fn on_message_lost(&mut self, message: &Message) {
         if message.vote > 0 && message.response.is_some() {
             self.record_vote(message, message.vote);
@@ -276,8 +277,8 @@ impl Cluster {
         let is_late = message.term.is_some_and(|term| term < own);
         let is_ack = message.kind != Kind::Snapshot && success == Some(true);
         if message.kind == Kind::Vote || is_late && is_ack {
-            // Record the step on the request's sender, with the responder as the origin of the
-            // message.
+            // Record the response as a message that the original sender receives from the
+            // responder.
             let handled = Some(HandledRpc {
                 from: receiver,
                 ..message.to_handled_rpc()
@@ -349,8 +350,8 @@ impl Cluster {
         }
     }
 
-    /// Reports a leader that updates a follower's match index from a response to a request from an
-    /// earlier term (invariant R6).
+    /// Reports that a leader updated a follower's match index based on the response to a request
+    /// from an earlier term (invariant R6).
     pub(super) fn on_stale_match(
         &mut self,
         (leader, follower): (usize, usize),
@@ -396,7 +397,7 @@ impl Cluster {
                 self.report_violation(older, steps, (message.to, message.from));
             }
         } else if success == Some(true)
-            && !message.has_flag
+            && !message.has_boolean_field
             && let Some(response) = message.response
             && response.voted != Some(message.from)
             && message.term == Some(response.term)
@@ -445,7 +446,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the request that a server is handling in `function`, unless that is ambiguous.
+    /// Returns the request that server `id` is handling in `function`, or `None` unless exactly one
+    /// request matches.
     pub(super) fn handled_request(&self, id: usize, function: &str) -> Option<HandledRpc> {
         let open = self.servers[id].open.iter();
         let open = open.filter_map(|rpc| self.messages.get(rpc));
@@ -475,8 +477,8 @@ impl Cluster {
         }
     }
 
-    /// Handles a change of vote, which only counts if the candidate requested it in this term.
-    /// `old` is the previous state.
+    /// Handles a change to the vote field of server `id`. The change only counts as a vote if the
+    /// candidate requested it in this term. `old` is the previous state.
     pub(super) fn on_vote_change(
         &mut self,
         id: usize,
@@ -491,7 +493,8 @@ impl Cluster {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let is_from_leader = |by: HandledRpc| matches!(by.kind, Kind::Append | Kind::Snapshot);
         if handled.is_some_and(|by| by.from == to && is_from_leader(by)) {
-            // Some implementations store the leader as their vote, then grant its delayed request.
+            // Some implementations store the leader in their vote field, and later grant that
+            // leader's delayed vote request.
             self.servers[to].add_voter(term, id);
             return;
         }
@@ -585,7 +588,8 @@ impl Cluster {
         }
     }
 
-    /// Checks that a restarted server still has the state that it acknowledged before.
+    /// Checks that a restarted server still has the term, vote and entry that it acknowledged
+    /// before the restart.
     pub(super) fn check_state_after_restart(&mut self, id: usize) {
         let server = &mut self.servers[id];
         if !server.has_reported || server.unverified.is_empty() {

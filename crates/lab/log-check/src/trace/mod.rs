@@ -38,12 +38,14 @@ use self::stores::Stores;
 // Trace types that appear in verdicts and evidence.
 pub use trace::{Applied, Code};
 
-pub use self::evidence::{Change, Effect, Evidence, Subject, TermRuns, TracedMessage, evidence};
+pub use self::evidence::{
+    Change, Effect, Evidence, Subject, TermRuns, TracedMessage, extract_evidence,
+};
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
-pub(crate) use self::report::report;
+pub(crate) use self::report::build_report;
 pub(crate) use self::stores::StoreViolation;
 
 /// Maximum number of Raft groups checked.
@@ -63,10 +65,10 @@ pub struct TraceChecker {
     stores: Stores,
     /// Regions that are no longer checked. See [`Line::SharedId`].
     ambiguous: BTreeSet<u32>,
-    /// The first violation whose group is no longer tracked, or the first linearizability
-    /// violation.
+    /// A violation stored outside `groups`: either a linearizability violation, or one from a group
+    /// that has since been dropped.
     violation: Option<TraceViolation>,
-    /// The stall in the first failed test that had one.
+    /// The first stall that was detected when a test failed.
     stall: Option<Stall>,
     /// Whether any server reported its state. Most rules cannot be checked otherwise.
     pub(crate) has_states: bool,
@@ -75,15 +77,15 @@ pub struct TraceChecker {
 }
 
 impl TraceChecker {
-    /// Creates a checker with no input.
+    /// Creates an empty checker.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Checks one line of a run, without its line break. Returns the event, so that the caller need
-    /// not parse it again, or `None` if the line is program output.
-    pub fn read<'a>(&mut self, line: &'a [u8]) -> Option<Timed<'a>> {
+    /// Checks one line of output, given without its line terminator. Returns the parsed trace event
+    /// so that the caller can reuse it, or `None` if the line is ordinary program output.
+    pub fn check_line<'a>(&mut self, line: &'a [u8]) -> Option<Timed<'a>> {
         let timed = Timed::parse(line);
         match &timed {
             Some(timed) if timed.line.is_auxiliary() => {}
@@ -154,7 +156,7 @@ impl TraceChecker {
             // lines that advance its clock.
             Line::Unserved(failure) => self.outages.record(number, timed.us, failure),
             Line::Start { server, .. } => self.stores.on_start((number, *server), group),
-            // A store that was able to stop is no longer blocked.
+            // A store can only shut down once its worker is no longer blocked.
             Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
             }
@@ -189,13 +191,14 @@ impl TraceChecker {
     #[must_use]
     pub fn has_violation(&self) -> bool {
         let mut groups = self.groups.values();
-        self.violation.is_some() || groups.any(|group| group.first_violation().is_some())
+        self.violation.is_some() || groups.any(|group| group.most_severe_violation().is_some())
     }
 
     fn first_violation(&self) -> Option<TraceViolation> {
         self.violation.clone().or_else(|| {
             let groups = self.groups.values();
-            let broken = groups.filter_map(|group| Some(group.explain(group.first_violation()?)));
+            let broken =
+                groups.filter_map(|group| Some(group.explain(group.most_severe_violation()?)));
             broken.min_by_key(|broken| broken.moments.last().map(|moment| moment.us))
         })
     }

@@ -49,8 +49,8 @@ impl Outages {
         self.0.remove(&region);
     }
 
-    /// Returns the stall behind the oldest ongoing outage. Prefers a stall in the region's Raft
-    /// group, and falls back to the errors that clients received.
+    /// Returns the stall that explains the oldest ongoing outage. If the region's Raft group is not
+    /// stalled, the result describes the errors that clients received instead.
     pub(super) fn find_stall(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Stall> {
         let now = groups.values().map(|group| group.now).max()?;
         let ongoing = self.0.values();

@@ -86,7 +86,8 @@ impl TraceViolation {
             Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
                 title.key = "rule-term-twice-in-log".into();
             }
-            // Do not mention index 0, because the trace also reports negative indexes as 0.
+            // Use a message without the new index, because a traced 0 may stand for a negative
+            // index.
             Anomaly::CommitDecreased { to: 0, .. } => {
                 title.key = "rule-commit-decreased-to-none".into();
             }
@@ -100,7 +101,7 @@ impl TraceViolation {
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn summary(&self) -> Message {
-        Message::new(self.message_keys().0)
+        Message::new(self.summary_and_advice_keys().0)
     }
 
     /// Whether the violation is minor, so that the test's own failure may be more informative.
@@ -117,17 +118,18 @@ impl TraceViolation {
     /// Returns advice on how to fix the bug.
     #[must_use]
     pub fn advice(&self) -> Message {
-        Message::new(self.message_keys().1)
+        Message::new(self.summary_and_advice_keys().1)
     }
 
-    fn message_keys(&self) -> (&'static str, &'static str) {
+    fn summary_and_advice_keys(&self) -> (&'static str, &'static str) {
         let anomaly = match &self.kind {
             ViolationKind::Servers(anomaly, _) => *anomaly,
             ViolationKind::Answer(response) => return response.summary_keys(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
         let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
-            // The leader counted correctly, but a follower removed an entry that it had accepted.
+            // The leader counted the replicas correctly, but a follower removed an entry that it
+            // had accepted.
             (Anomaly::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
                 "advice-truncate-conflicts"
             }
@@ -139,13 +141,13 @@ impl TraceViolation {
             (Anomaly::AppliedAgain { .. }, Some(Event::LowersCommit { .. })) => {
                 "advice-take-larger"
             }
-            _ if self.blames_save_ready_state() => "advice-save-ready",
+            _ if self.is_blamed_on_save_ready_state() => "advice-save-ready",
             _ => default_advice,
         };
         (kind, advice)
     }
 
-    fn is_unsaved(&self) -> bool {
+    fn is_unpersisted_ack(&self) -> bool {
         matches!(
             self.kind,
             ViolationKind::Servers(
@@ -155,14 +157,15 @@ impl TraceViolation {
         )
     }
 
-    fn blames_save_ready_state(&self) -> bool {
-        self.is_unsaved()
+    fn is_blamed_on_save_ready_state(&self) -> bool {
+        self.is_unpersisted_ack()
             && self
                 .location()
                 .is_some_and(|code| code.function == sources::SAVE_READY_STATE)
     }
 
-    /// Returns the likely faulty source line. Runs with the same kind and line have the same bug.
+    /// Returns the source location that most likely contains the bug. Violations of the same kind
+    /// at the same location are treated as the same bug.
     #[must_use]
     pub fn location(&self) -> Option<&Code> {
         self.blamed_moment()?.code.as_ref()
@@ -180,7 +183,7 @@ impl TraceViolation {
             sources::complete_location(moment.code.as_mut(), files);
         }
         // In TinyKV, the store is responsible for persisting before it sends the response.
-        if self.is_unsaved()
+        if self.is_unpersisted_ack()
             && let Some(saver) = sources::find_save_ready_state(files)
             && let Some(response) = self.moments.last_mut()
         {
@@ -194,7 +197,7 @@ impl TraceViolation {
             return;
         };
         if !self.call.is_empty() {
-            sources::move_to_request_builder(&mut moment.code, &self.call, files);
+            sources::blame_request_builder(&mut moment.code, &self.call, files);
         }
         let is_not_restored = matches!(
             anomaly,
@@ -209,28 +212,28 @@ impl TraceViolation {
         };
         match (anomaly, &moment.event) {
             (Anomaly::LeadsWithoutVotes { .. }, _) => {
-                sources::move_to_deciding_caller(code, files);
-                sources::move_to_vote_check(code, files);
+                sources::blame_deciding_caller(code, files);
+                sources::blame_vote_check(code, files);
             }
             (
                 Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. },
                 Event::Votes { .. },
             )
             | (Anomaly::LeadsWithoutRegion { .. }, _)
-            | (_, Event::Commits { .. }) => sources::move_to_deciding_caller(code, files),
+            | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
             (Anomaly::VotedTwice { .. }, _) => {
-                sources::move_to_setter_caller(code, files);
-                sources::move_to_guard(code, files);
+                sources::blame_setter_caller(code, files);
+                sources::blame_guard_condition(code, files);
             }
             (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
-                sources::move_to_value_origin(code, files);
+                sources::blame_value_origin(code, files);
             }
             (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
-            (Anomaly::SentNewerEntry { .. }, _) => sources::move_to_uncopied_slice(code, files),
+            (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
             (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
-                sources::move_to_apply_sender(code, files);
+                sources::blame_apply_sender(code, files);
             }
-            _ => sources::move_to_setter_caller(code, files),
+            _ => sources::blame_setter_caller(code, files),
         }
     }
 }
@@ -470,7 +473,8 @@ impl Stall {
         }
     }
 
-    /// Whether this stall is impossible in a correct implementation, regardless of message delays.
+    /// Whether this stall is certainly a bug, because no message delay could cause it in a correct
+    /// implementation.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         matches!(self.kind, StallKind::WorkerWaits { .. })
@@ -511,7 +515,7 @@ impl Stall {
         });
         sources::complete_location(self.code.as_mut(), files);
         if let Some(handler) = refusal {
-            sources::move_to_request_builder(&mut self.code, &handler.function, files);
+            sources::blame_request_builder(&mut self.code, &handler.function, files);
         }
         for moment in &mut self.moments {
             sources::complete_location(moment.code.as_mut(), files);

@@ -18,7 +18,7 @@ fn format_location(code: &Code) -> String {
     }
 }
 
-fn format_step(moment: &Moment) -> Message {
+fn format_moment(moment: &Moment) -> Message {
     let seconds = format!("{}.{:03}", moment.us / 1_000_000, moment.us / 1_000 % 1_000);
     let event = moment.title();
     match &moment.code {
@@ -48,7 +48,7 @@ fn build_proof(violation: &TraceViolation) -> Proof {
 }
 
 fn describe_stall(stall: &Stall) -> Vec<Message> {
-    let steps = stall.moments.iter().map(format_step);
+    let steps = stall.moments.iter().map(format_moment);
     [stall.title(), stall.detail()]
         .into_iter()
         .chain(steps)
@@ -57,7 +57,7 @@ fn describe_stall(stall: &Stall) -> Vec<Message> {
 
 /// Builds the `check-log` report for a trace. `facts` describes the size of the log, and `fallback`
 /// is the verdict to use if there is no violation.
-pub(crate) fn report(
+pub(crate) fn build_report(
     outcome: &Outcome,
     files: Vec<String>,
     facts: Vec<Message>,
@@ -66,7 +66,7 @@ pub(crate) fn report(
     let broken = outcome.broken.as_ref();
     let stall = outcome.standstill.as_ref().filter(|_| broken.is_none());
     let steps = broken.map(|broken| &broken.moments);
-    let steps = steps.into_iter().flatten().map(format_step);
+    let steps = steps.into_iter().flatten().map(format_moment);
     let stall = stall.map(describe_stall);
     let (verdict, headline) = match broken {
         Some(_) => (

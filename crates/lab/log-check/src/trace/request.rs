@@ -31,7 +31,7 @@ pub(super) struct Instant {
 /// The result of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// The request may have taken effect, may do so later, or may never do so.
+    /// It is unknown whether the request took effect. It may still do so later.
     Unknown,
     Done,
     /// The request was rejected because of a version mismatch.

@@ -10,8 +10,9 @@ use super::cluster::MAX_SERVERS;
 use super::outcome::TraceViolation;
 use super::request::{ClientRequest, Instant, Outcome};
 
-/// Limits on the number and total size of checked requests. Later requests are ignored.
+/// Maximum number of client requests checked. Later requests are ignored.
 const MAX_REQUESTS: usize = 50_000;
+/// Maximum total size of the recorded keys and values. Later requests are ignored.
 const MAX_BYTES: usize = 32 << 20;
 /// The search budget for a linearizability check. It keeps the check under one second, even in a
 /// browser. Most checks need about 1% of these steps.
@@ -66,9 +67,11 @@ impl Requests {
         }
     }
 
-    /// Drops completed requests if all servers start without persisted state, which indicates a new
-    /// cluster. Pending requests are kept, because this may also be a restart of a cluster that had
-    /// not persisted anything yet.
+    /// Detects a new cluster from the first state line of each server, and drops the completed
+    /// requests if no server has persisted state.
+    ///
+    /// Pending requests are kept, because the same cluster may have restarted before persisting
+    /// anything.
     fn on_state(&mut self, state: &StateLine<'_>) {
         if self.starting.get(&state.server) != Some(&state.incarnation) {
             return;
@@ -146,7 +149,7 @@ impl Requests {
         found.ok()
     }
 
-    /// Reconstructs a value, which may share a prefix with that of an earlier request.
+    /// Decodes a prefix-compressed value, which may refer to the value of an earlier request.
     fn decode_value(&mut self, key: &[u8], text: Text<'_>) -> Vec<u8> {
         let value = match text {
             Text::Absent => Some(Vec::new()),
@@ -255,7 +258,8 @@ fn to_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
         }
     };
     let operation = |(nth, request): (usize, &&ClientRequest)| Operation {
-        // Line order fully determines precedence, so give each request its own client.
+        // Give each request its own client ID, because the line numbers alone determine the order
+        // of requests.
         client: nth as u64,
         key: request.key.to_vec(),
         action: action(request),

@@ -10,7 +10,8 @@ use crate::finding::Anomaly;
 /// Maximum number of terms for which voters are kept.
 const MAX_VOTED_TERMS: usize = 8;
 
-/// A reported state, with its log prepared for comparisons.
+/// A server state from the trace, with its log normalized so that it can be compared with other
+/// logs.
 #[derive(Debug, Clone)]
 pub(super) struct Observation {
     pub(super) state: ServerState,
@@ -61,8 +62,8 @@ impl Observation {
         }
     }
 
-    /// Returns the last index that is only in the snapshot, or 0 if there is none.
-    pub(super) fn snapshot(&self) -> u64 {
+    /// Returns the index of the last compacted entry, or 0 if the log has not been compacted.
+    pub(super) fn snapshot_index(&self) -> u64 {
         match self.log.first() {
             0 if self.log.is_known() => 0,
             0 => self.last.unwrap_or(0),
@@ -72,8 +73,8 @@ impl Observation {
 
     /// Whether the commit index decreased by exactly the number of compacted entries, which means
     /// that it is relative to the snapshot.
-    pub(super) fn commit_decreased_by_snapshot(&self, old: &Self) -> bool {
-        let removed = self.snapshot().saturating_sub(old.snapshot());
+    pub(super) fn is_commit_relative_to_snapshot(&self, old: &Self) -> bool {
+        let removed = self.snapshot_index().saturating_sub(old.snapshot_index());
         let commits = old.commit.zip(self.commit);
         removed > 0 && commits.is_some_and(|(old, new)| old.checked_sub(new) == Some(removed))
     }
@@ -106,7 +107,7 @@ impl Promises {
 
     /// Clears each acknowledged term, vote or entry that is still present in the state `now`.
     /// `voted` is the decoded vote of `now`.
-    pub(super) fn clear_satisfied(&mut self, now: &Observation, voted: Option<usize>) {
+    pub(super) fn clear_verified(&mut self, now: &Observation, voted: Option<usize>) {
         self.term.take_if(|(term, _)| now.term >= *term);
         self.vote.take_if(|(term, to, _)| {
             now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
@@ -127,7 +128,7 @@ pub(super) struct StaleResponse {
     pub(super) step: u32,
 }
 
-/// The apply progress of a server's service.
+/// Tracks the entries and snapshots that a server has delivered to its service (the state machine).
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Service {
     /// The last index applied in this incarnation, if known.
@@ -170,7 +171,7 @@ pub(super) struct Server {
     pub(super) is_removed: bool,
     /// Requests that the server is currently handling.
     pub(super) open: Vec<u64>,
-    /// Whether the server has reported a non-leader role throughout its current term.
+    /// Whether every state line in the current term has reported the server as not being leader.
     pub(super) never_led: bool,
     /// The term in which this server has acted as leader, or `None` if it is not a confirmed
     /// leader.
@@ -182,7 +183,8 @@ pub(super) struct Server {
     pub(super) has_lost_committed: bool,
     /// The function that handled the latest snapshot from a leader, or empty if there was none.
     pub(super) snapshot_handler: Box<str>,
-    /// The previous term, if the server was leader in it and did not step down on the term change.
+    /// The term in which the server was leader, if it entered its current term without stepping
+    /// down.
     pub(super) led_before: Option<u64>,
     /// The steps at which the term and the vote last changed.
     pub(super) term_step: u32,
@@ -211,7 +213,8 @@ pub(super) struct Server {
     pub(super) disk: Option<Disk>,
     /// State acknowledged before the last restart that has not yet appeared in a state line since.
     pub(super) unverified: Promises,
-    /// The term and step of entries sent while the server did not appear to be leader.
+    /// The term and step of an append or snapshot request that the server sent while it did not
+    /// appear to be leader.
     pub(super) suspect_send: Option<(u64, u32)>,
     /// The index and step of an entry applied while it did not appear to be committed.
     pub(super) early: Option<(u64, u32)>,
@@ -229,8 +232,8 @@ impl Server {
         incarnation == self.incarnation && self.is_up
     }
 
-    /// Starts a new incarnation, which must still have the state that the previous one
-    /// acknowledged.
+    /// Resets the tracked state for a new incarnation. Keeps the state that the previous
+    /// incarnation acknowledged, to check later that it survived the restart.
     pub(super) fn start(&mut self, incarnation: u64) {
         let old = std::mem::take(self);
         let was_stopped = old.incarnation > 0 && !old.is_up;
@@ -294,8 +297,8 @@ impl Server {
         }
     }
 
-    /// Removes a rejected vote request, so that it does not count as a vote if the server later
-    /// stores that candidate in its vote field as the leader.
+    /// Removes a rejected vote request. The server may later store that candidate in its vote field
+    /// to track the leader, which must not count as a vote.
     pub(super) const fn remove_vote_request(&mut self, candidate: usize, term: u64) {
         if term == self.requested_by.0 {
             self.requested_by.1 &= !(1 << candidate);

@@ -2,7 +2,8 @@
 
 use trace::Code;
 
-/// Fills in the function name for a line, or the line for a function name.
+/// Completes a source location: looks up the function name if the line number is known, and the
+/// file and line number otherwise.
 pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, String)]) {
     let Some(code) = code else {
         return;
@@ -26,10 +27,12 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, Strin
     }
 }
 
-/// Moves `code` from the line that sends a request to the line that builds it. `call` is the RPC
-/// method. If several functions build such requests, picks the one on the sender's call stack. If
-/// none is on the stack, only moves `code` out of trivial send helpers.
-pub(super) fn move_to_request_builder(
+/// Updates the source location `code` to point to the line that builds the request for the RPC
+/// method `call`, rather than the line that sends it.
+///
+/// If only one function builds such requests, that function is used. If several do, the one on the
+/// call stack is used. If none is on the stack, this falls back to [`blame_setter_caller`].
+pub(super) fn blame_request_builder(
     code: &mut Option<Code>,
     call: &str,
     files: &[(String, String)],
@@ -55,7 +58,7 @@ pub(super) fn move_to_request_builder(
     });
     match built {
         Some(built) => code.clone_from(built),
-        None => move_to_setter_caller(code, files),
+        None => blame_setter_caller(code, files),
     }
 }
 
@@ -68,7 +71,8 @@ fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
     (is_method && !type_name.is_empty()).then_some(type_name)
 }
 
-fn builds_struct(line: &str, name: &str) -> bool {
+/// Whether the Go source `line` creates a value of the struct type `name`.
+fn is_struct_construction(line: &str, name: &str) -> bool {
     // Function and type declarations can match the same patterns.
     let is_declaration = line.starts_with("func ") || line.starts_with("type ");
     let builds = [
@@ -81,7 +85,7 @@ fn builds_struct(line: &str, name: &str) -> bool {
 
 /// Whether `line` builds a TinyKV message of type `kind`. All messages share one struct, so this
 /// looks for a field such as `MsgType: pb.MessageType_MsgAppend`.
-fn builds_tinykv_message(line: &str, kind: &str) -> bool {
+fn is_tinykv_message_construction(line: &str, kind: &str) -> bool {
     let value = line
         .split_once("MsgType:")
         .or(line.split_once("MsgType = "));
@@ -96,8 +100,8 @@ fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
     let mut lines = sources.clone().flat_map(|(_, text)| text.lines());
     let request = lines.find_map(|line| request_type(line, call));
     let builds = |line: &str| match request {
-        Some(request) => builds_struct(line, request),
-        None => builds_tinykv_message(line, call),
+        Some(request) => is_struct_construction(line, request),
+        None => is_tinykv_message_construction(line, call),
     };
     let built = sources.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
@@ -116,10 +120,12 @@ fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
     built.collect()
 }
 
-/// Moves `code` from the line that builds a request to the line that slices the log without copying
-/// it. Looks for a unique match in the same function first, unless that function makes a copy, and
-/// then in all files.
-pub(super) fn move_to_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code` to point to the line that slices the log for a request
+/// without copying it.
+///
+/// The enclosing function is searched first, unless it makes a copy, and then all files. A match is
+/// only used if it is unique.
+pub(super) fn blame_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
     let body = enclosing_function(code, files);
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
@@ -149,9 +155,9 @@ pub(super) fn move_to_uncopied_slice(code: &mut Code, files: &[(String, String)]
     }
 }
 
-/// Moves `code` from the line that makes a server leader to the preceding check for a granted vote
-/// in the same function, if any.
-pub(super) fn move_to_vote_check(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code`, at which a server becomes leader, to point to the preceding
+/// check for a granted vote. Does nothing if the enclosing function has no such check.
+pub(super) fn blame_vote_check(code: &mut Code, files: &[(String, String)]) {
     let checks_grant = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
     let body = enclosing_function(code, files);
     let mut before = body.iter().filter(|(line, _)| *line <= code.line);
@@ -160,19 +166,20 @@ pub(super) fn move_to_vote_check(code: &mut Code, files: &[(String, String)]) {
     }
 }
 
-/// Moves `code` up the call stack to the first function in which a condition precedes the
-/// statement. That is where the server decides to vote, become leader or commit, so a missing check
-/// belongs there.
-pub(super) fn move_to_deciding_caller(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code` to the innermost stack frame whose statement comes after an
+/// `if` or `case`. That function decides whether to vote, become leader or commit, so a missing
+/// check belongs there.
+pub(super) fn blame_deciding_caller(code: &mut Code, files: &[(String, String)]) {
     walk_callers_while(code, files, |body, statement| {
         let mut before = body.iter().filter(|(line, _)| *line <= statement);
         !before.any(|(_, text)| has_condition(text))
     });
 }
 
-/// Moves `code` up the call stack, out of setters: functions with no condition and no other
-/// assignment. A setter is not the cause, and blaming it would merge unrelated bugs.
-pub(super) fn move_to_setter_caller(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code` to the innermost stack frame that is not a setter. A setter
+/// is a function with no condition and no other assignment. Blaming one would group unrelated bugs
+/// together.
+pub(super) fn blame_setter_caller(code: &mut Code, files: &[(String, String)]) {
     let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
     walk_callers_while(code, files, |body, statement| {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
@@ -180,10 +187,11 @@ pub(super) fn move_to_setter_caller(code: &mut Code, files: &[(String, String)])
     });
 }
 
-/// Moves `code` up the call stack while the assigned value is just a forwarded parameter. For
-/// example, the bug is not in `becomeFollower(term)` but in the caller that passes a stale term.
-pub(super) fn move_to_value_origin(code: &mut Code, files: &[(String, String)]) {
-    move_to_setter_caller(code, files);
+/// Updates the source location `code` to the caller that supplies the assigned value, skipping
+/// functions that only forward a parameter. For example, the bug is not in `becomeFollower(term)`
+/// but in the caller that passes a stale term.
+pub(super) fn blame_value_origin(code: &mut Code, files: &[(String, String)]) {
+    blame_setter_caller(code, files);
     walk_callers_while(code, files, |body, statement| {
         let text = body.iter().find(|(line, _)| *line == statement);
         let value = text.and_then(|(_, text)| text.split_once(" = ").or(text.split_once('(')));
@@ -219,9 +227,10 @@ pub(super) fn find_save_ready_state(files: &[(String, String)]) -> Option<Code> 
     code.filter(|code| code.line > 0)
 }
 
-/// Moves `code` to the nearest send to the apply channel on the call stack, if the sources contain
-/// more than one such send. Concurrent senders can reorder messages.
-pub(super) fn move_to_apply_sender(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code` to point to the send on the apply channel that is nearest on
+/// the call stack. Does nothing unless the sources contain several such sends, because only
+/// concurrent senders can reorder messages.
+pub(super) fn blame_apply_sender(code: &mut Code, files: &[(String, String)]) {
     let sends = |text: &str| {
         let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
         let name = channel.and_then(|channel| channel.rsplit([' ', '.', '\t']).next());
@@ -245,8 +254,8 @@ pub(super) fn move_to_apply_sender(code: &mut Code, files: &[(String, String)]) 
     }
 }
 
-/// Moves `code` up the call stack while `is_helper` returns true. `is_helper` receives the lines of
-/// the enclosing function and the line number of the statement.
+/// Replaces the source location `code` with its caller for as long as `is_helper` returns true.
+/// `is_helper` receives the lines of the enclosing function and the line number of the statement.
 fn walk_callers_while(
     code: &mut Code,
     files: &[(String, String)],
@@ -296,9 +305,9 @@ fn find_unique_line(lines: &[(u32, &str)], predicate: impl Fn(&str) -> bool) -> 
     found.next().is_none().then_some(*line)
 }
 
-/// Moves `code` from a statement to an `if` that guards only that statement. If the statement
-/// should not have run, the bug is in the condition.
-pub(super) fn move_to_guard(code: &mut Code, files: &[(String, String)]) {
+/// Updates the source location `code` to point to the enclosing `if`, provided that the statement
+/// is alone in its block. If the statement should not have run, the bug is in the condition.
+pub(super) fn blame_guard_condition(code: &mut Code, files: &[(String, String)]) {
     let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
         return;
     };
@@ -353,7 +362,7 @@ mod tests {
 
     fn find_unique_builder(files: &[(String, String)]) -> Option<(u32, String)> {
         let mut code = None;
-        move_to_request_builder(&mut code, "AppendEntries", files);
+        blame_request_builder(&mut code, "AppendEntries", files);
         code.map(|code| (code.line, code.function))
     }
 
@@ -393,7 +402,7 @@ mod tests {
         let heuristic = |code: &mut Code, files: &[(String, String)]| {
             let mut location = Some(code.clone());
             complete_location(location.as_mut(), files);
-            move_to_request_builder(&mut location, "AppendEntries", files);
+            blame_request_builder(&mut location, "AppendEntries", files);
             *code = location.expect("location should be resolved");
         };
         let marked = |lines: &[u32]| apply_heuristic(heuristic, &text.concat(), lines);
@@ -409,7 +418,7 @@ mod tests {
             func answer() {\n\tm.MsgType = pb.MessageType_MsgAppendResponse\n}\n\
             func send() {\n\tm := pb.Message{MsgType: pb.MessageType_MsgAppend, To: to}\n}\n";
         let mut code = None;
-        move_to_request_builder(
+        blame_request_builder(
             &mut code,
             "MsgAppend",
             &[("raft.go".to_owned(), text.to_owned())],
@@ -425,10 +434,10 @@ mod tests {
             func (r *Raft) handle(m Message) {\n\tif isLeader {\n\
             \t\tr.follow(m.Term, m.From)\n\t}\n\tr.Term = m.Term\n}\n";
         assert_eq!(
-            apply_heuristic(move_to_value_origin, text, &[3, 7, 12, 1]),
+            apply_heuristic(blame_value_origin, text, &[3, 7, 12, 1]),
             12
         );
-        assert_eq!(apply_heuristic(move_to_value_origin, text, &[14, 1]), 14);
+        assert_eq!(apply_heuristic(blame_value_origin, text, &[14, 1]), 14);
     }
 
     #[test]
@@ -454,7 +463,7 @@ mod tests {
                 line: 3,
                 ..Code::default()
             };
-            move_to_uncopied_slice(&mut code, &files);
+            blame_uncopied_slice(&mut code, &files);
             code.line
         };
         assert_eq!(line("entries := log[next:] // copy(…) is slow"), 2);
@@ -476,7 +485,7 @@ mod tests {
                 line,
                 ..Code::default()
             };
-            move_to_vote_check(&mut code, &files);
+            blame_vote_check(&mut code, &files);
             code.line
         };
         assert_eq!((line(9), line(14)), (7, 14));
@@ -496,7 +505,7 @@ mod tests {
                 function: String::new(),
                 callers: callers.iter().map(|it| (*it).to_owned()).collect(),
             };
-            move_to_deciding_caller(&mut code, &files);
+            blame_deciding_caller(&mut code, &files);
             (code.line, code.function)
         };
         let handler = (3, "RequestVote".to_owned());
@@ -525,27 +534,27 @@ mod tests {
     }
 
     #[test]
-    fn finds_unique_uncopied_slice_in_other_function() {
+    fn finds_uncopied_slice_outside_sender_only_if_unique() {
         let send = "func send() {\n\tcall(args)\n}\n";
         let fill = "func fill() {\n\targs.Entries = rf.log[next:]\n}\n";
         assert_eq!(
-            apply_heuristic(move_to_uncopied_slice, &[send, fill].concat(), &[2]),
+            apply_heuristic(blame_uncopied_slice, &[send, fill].concat(), &[2]),
             5
         );
         assert_eq!(
-            apply_heuristic(move_to_uncopied_slice, &[send, fill, fill].concat(), &[2]),
+            apply_heuristic(blame_uncopied_slice, &[send, fill, fill].concat(), &[2]),
             2
         );
     }
 
     #[test]
-    fn skips_setters_but_not_larger_helpers() {
+    fn blame_skips_setters_but_not_helpers_with_logic() {
         let text = "func Append() {\n\tif isNewer {\n\t\tfollow(term)\n\t}\n}\n\
             func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
             func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
             var after = 1\n";
-        assert_eq!(apply_heuristic(move_to_setter_caller, text, &[11, 7, 3]), 7);
-        assert_eq!(apply_heuristic(move_to_setter_caller, text, &[11]), 11);
+        assert_eq!(apply_heuristic(blame_setter_caller, text, &[11, 7, 3]), 7);
+        assert_eq!(apply_heuristic(blame_setter_caller, text, &[11]), 11);
     }
 
     #[test]
@@ -553,9 +562,9 @@ mod tests {
         let handler = "func Install() {\n\ttake()\n\tgo func() { rf.applyCh <- snapshot }()\n}\n\
             func take() {\n\trf.applied = index\n\t<-rf.applySignal\n}\n";
         let both = format!("{handler}func apply() {{\n\trf.applyCh <- entry\n}}\n");
-        assert_eq!(apply_heuristic(move_to_apply_sender, &both, &[6, 2]), 3);
-        assert_eq!(apply_heuristic(move_to_apply_sender, &both, &[6]), 6);
-        assert_eq!(apply_heuristic(move_to_apply_sender, handler, &[6, 2]), 6);
+        assert_eq!(apply_heuristic(blame_apply_sender, &both, &[6, 2]), 3);
+        assert_eq!(apply_heuristic(blame_apply_sender, &both, &[6]), 6);
+        assert_eq!(apply_heuristic(blame_apply_sender, handler, &[6, 2]), 6);
     }
 
     #[test]
@@ -569,7 +578,7 @@ mod tests {
                 line: 3,
                 ..Code::default()
             };
-            move_to_guard(&mut code, &files);
+            blame_guard_condition(&mut code, &files);
             code.line
         };
         assert_eq!(marked("if role == Follower { // again", ""), 1);
@@ -577,27 +586,33 @@ mod tests {
         assert_eq!(marked("func follow() {", ""), 3);
     }
 
-    fn complete_in_source(mut code: Code) -> (u32, String) {
+    fn complete_location_in_sample(mut code: Code) -> (u32, String) {
         let files = [("raft.go".to_owned(), SAMPLE_SOURCE.to_owned())];
         complete_location(Some(&mut code), &files);
         (code.line, code.function)
     }
 
     #[test]
-    fn completes_function_names_and_lines() {
+    fn fills_in_missing_function_name_or_line() {
         let file = || "raft.go".to_owned();
         let line = |line| Code {
             file: file(),
             line,
             ..Code::default()
         };
-        assert_eq!(complete_in_source(line(4)), (4, "RequestVote".to_owned()));
-        assert_eq!(complete_in_source(line(8)), (8, "Make".to_owned()));
-        assert_eq!(complete_in_source(line(1)), (1, String::new()));
+        assert_eq!(
+            complete_location_in_sample(line(4)),
+            (4, "RequestVote".to_owned())
+        );
+        assert_eq!(complete_location_in_sample(line(8)), (8, "Make".to_owned()));
+        assert_eq!(complete_location_in_sample(line(1)), (1, String::new()));
         let function = Code {
             function: "RequestVote".to_owned(),
             ..Code::default()
         };
-        assert_eq!(complete_in_source(function), (3, "RequestVote".to_owned()));
+        assert_eq!(
+            complete_location_in_sample(function),
+            (3, "RequestVote".to_owned())
+        );
     }
 }

@@ -13,10 +13,10 @@ use super::outcome::{Event, Moment, Stall, StallKind};
 use super::server::Server;
 
 /// Microseconds of inactivity that count as a stall. Leaders send heartbeats about every 100 ms.
-const STALL_US: u64 = 1_000_000;
+const STALL_THRESHOLD_US: u64 = 1_000_000;
 /// Microseconds that the tester may take to stop all servers after a failure. Some testers
 /// disconnect them first.
-const CLEANUP_US: u64 = 300_000;
+const TESTER_CLEANUP_US: u64 = 300_000;
 /// Maximum number of recent leaders kept.
 const MAX_LEADERS: usize = 64;
 
@@ -151,7 +151,7 @@ impl Progress {
         self.election.campaigns.entry(id).or_default().insert(term);
     }
 
-    pub(super) fn on_command(&mut self, index: u64, us: u64) {
+    pub(super) fn on_proposal(&mut self, index: u64, us: u64) {
         if index > self.command.0 {
             self.command = (index, us);
         }
@@ -171,7 +171,8 @@ impl Progress {
             }
             let campaigns = self.election.campaigns.get(&from);
             let newest = campaigns.and_then(|terms| terms.iter().last().copied());
-            let is_vote = success == Some(true) && !message.has_flag && message.term == newest;
+            let is_vote =
+                success == Some(true) && !message.has_boolean_field && message.term == newest;
             if let Some(term) = newest.filter(|_| is_vote) {
                 let voters = self.election.granted.entry((term, from)).or_default();
                 voters.extend([from, to]);
@@ -223,9 +224,9 @@ impl Cluster {
         let is_led = |leader: &&Leader| {
             leader
                 .until
-                .is_none_or(|until| until.saturating_add(CLEANUP_US) >= self.now)
+                .is_none_or(|until| until.saturating_add(TESTER_CLEANUP_US) >= self.now)
         };
-        let reaches = |leader: &&Leader| self.reaches_majority(leader.server);
+        let reaches = |leader: &&Leader| self.can_reach_majority(leader.server);
         match leader.filter(is_led).filter(reaches) {
             Some(leader) => self
                 .detect_leader_churn()
@@ -235,7 +236,7 @@ impl Cluster {
             None => {
                 let started_us = self.progress.started_us.unwrap_or(0);
                 self.detect_no_leader(
-                    leader.map_or(started_us, |leader| self.leadership_end(leader)),
+                    leader.map_or(started_us, |leader| self.leadership_end_us(leader)),
                 )
             }
         }
@@ -243,7 +244,7 @@ impl Cluster {
 
     /// Returns the time at which a leader lost leadership. For a partitioned leader, this is when
     /// it last received a response.
-    fn leadership_end(&self, leader: &Leader) -> u64 {
+    fn leadership_end_us(&self, leader: &Leader) -> u64 {
         let last_response_us = self.progress.last_response_us.max(leader.since);
         let state = self.servers[leader.server].state.as_ref();
         if state.is_some_and(|now| now.members.is_some()) {
@@ -258,11 +259,11 @@ impl Cluster {
     }
 
     /// Whether a server is connected to a majority in both directions.
-    fn reaches_majority(&self, id: usize) -> bool {
+    fn can_reach_majority(&self, id: usize) -> bool {
         let store = |id: usize| id % MAX_STORES as usize;
         let is_cut = |from: usize, to: usize| {
             let since = self.cut.get(&(store(from), store(to)));
-            since.is_some_and(|since| since.saturating_add(CLEANUP_US) < self.now)
+            since.is_some_and(|since| since.saturating_add(TESTER_CLEANUP_US) < self.now)
         };
         let others = (0..self.servers.len()).filter(|other| self.is_member(*other, id));
         let lost =
@@ -271,19 +272,20 @@ impl Cluster {
     }
 
     fn is_recent(&self, us: u64) -> bool {
-        self.now.saturating_sub(us) < STALL_US
+        self.now.saturating_sub(us) < STALL_THRESHOLD_US
     }
 
-    /// Returns the current time if a server is running, or its stop time if it stopped within the
-    /// last `STALL_US`, as in the tester's cleanup. Returns `None` if it has been down for longer.
+    /// Returns the last time at which server `id` was running, or `None` if it has been down for at
+    /// least `STALL_THRESHOLD_US`. A recent stop is tolerated because the tester stops all servers
+    /// after a failure.
     fn last_running_time(&self, id: usize) -> Option<u64> {
         let until = self.progress.down.get(&id).copied().unwrap_or(self.now);
         self.is_recent(until).then_some(until)
     }
 
-    /// Detects frequent leader changes.
+    /// Reports a stall if at least eight leaders were elected in the last five seconds.
     fn detect_leader_churn(&self) -> Option<Stall> {
-        let since = self.now.saturating_sub(5 * STALL_US);
+        let since = self.now.saturating_sub(5 * STALL_THRESHOLD_US);
         let late = self
             .progress
             .leaders
@@ -314,7 +316,8 @@ impl Cluster {
     fn detect_stuck_leader(&self, leader: &Leader) -> Option<Stall> {
         let progress = &self.progress;
         let state = self.servers[leader.server].state.as_ref()?;
-        // TinyKV clients retry until they time out, so the latest proposal is always recent.
+        // TinyKV clients retry until they time out, so the latest proposal is always recent. Use
+        // the time since which the leader has had uncommitted entries instead.
         let proposed_us = state
             .members
             .map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
@@ -392,10 +395,11 @@ impl Cluster {
             let applied = if applied > 0 {
                 applied
             } else {
-                server.current()?.snapshot()
+                server.current()?.snapshot_index()
             };
             let updated_us = server.current()?.us.max(since);
-            let waits = self.last_running_time(id)?.saturating_sub(updated_us) >= STALL_US;
+            let waits =
+                self.last_running_time(id)?.saturating_sub(updated_us) >= STALL_THRESHOLD_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
             is_stuck.then(|| Stall {
                 since_us: updated_us,
@@ -410,8 +414,8 @@ impl Cluster {
         })
     }
 
-    /// Detects a leader that removed itself from a two-member group whose other member still needs
-    /// its vote.
+    /// Detects that the leader of a two-member group removed itself, while the remaining member
+    /// still needs its vote to be elected.
     fn detect_removed_voter(&self) -> Option<StallKind> {
         let leader = self.progress.latest_leader();
         let leader = leader.filter(|leader| self.servers[*leader].is_removed)?;
@@ -439,7 +443,8 @@ impl Cluster {
         Some(StallKind::WinnerInactive { candidate, term })
     }
 
-    /// Describes a group that has had no leader since time `since`.
+    /// Returns the stall for a group that has had no leader since the time `since`, or `None` if
+    /// that is too recent to count as a stall.
     fn detect_no_leader(&self, since: u64) -> Option<Stall> {
         if self.is_recent(since) {
             return None;
@@ -448,7 +453,7 @@ impl Cluster {
         let terms = |campaigns: &SortedSet<u64>| campaigns.len() as u64;
         // Ignore partitioned candidates, which cannot win.
         let campaigns = election.campaigns.iter();
-        let campaigns = campaigns.filter(|(id, _)| self.reaches_majority(**id));
+        let campaigns = campaigns.filter(|(id, _)| self.can_reach_majority(**id));
         let many = campaigns
             .clone()
             .filter(|(_, campaigns)| terms(campaigns) > 1);
@@ -461,7 +466,8 @@ impl Cluster {
             to_server_ids(by.filter(|voter| !election.campaigns.contains_key(voter)))
         };
         let mut last = election.last.iter();
-        let has_candidate = last.any(|(id, us)| self.reaches_majority(*id) && self.is_recent(*us));
+        let has_candidate =
+            last.any(|(id, us)| self.can_reach_majority(*id) && self.is_recent(*us));
         let (kind, code) = match most {
             _ if let Some(kind) = self.detect_removed_voter() => (kind, None),
             _ if let Some(kind) = self.detect_inactive_winner() => (kind, None),

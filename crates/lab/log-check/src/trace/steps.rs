@@ -93,14 +93,15 @@ impl Steps {
         self.all.get(usize::try_from(nth).ok()?)
     }
 
-    /// Returns the same server's states before line `number`, newest first.
+    /// Returns the state lines that precede line `number` on the same server, newest first.
     pub(super) fn states_before(&self, number: u32) -> impl Iterator<Item = (u32, &Step)> {
         let before = |number: &u32| self.get(*number).map(|step| step.before);
         let numbers = std::iter::successors(before(&number), move |number| before(number));
         numbers.map_while(|number| Some((number, self.get(number)?)))
     }
 
-    /// Returns the same server's next state within 1,000 lines after line `number`.
+    /// Returns the first state line that follows line `number` on the same server. Searches at most
+    /// 1,000 lines.
     pub(super) fn state_after(&self, number: u32) -> Option<(u32, &Step)> {
         let server = self.get(number)?.server;
         let later = (number..).skip(1).take(1_000);

@@ -49,8 +49,8 @@ struct SavedPeer {
     applied: Option<(u64, RawLine)>,
     /// The line that reported the peer's removal.
     removed: Option<RawLine>,
-    /// Data is not compared with other stores below this applied index. After a start or a
-    /// snapshot, a peer's data can be ahead of its applied index, and replaying those writes is
+    /// The applied index from which this peer's data is compared with other stores. After a start
+    /// or a snapshot, the data can be ahead of the applied index, and replaying those writes is
     /// harmless.
     replays_until: u64,
     /// Whether the peer has restarted since it last persisted its applied index.
@@ -71,7 +71,7 @@ struct Data {
 }
 
 /// Maximum number of applied indexes for which data is kept per region.
-const MAX_INDEXES: usize = 512;
+const MAX_RETAINED_INDEXES: usize = 512;
 
 /// The persisted state of all stores.
 #[derive(Debug, Default)]
@@ -98,7 +98,7 @@ impl Region {
         !ends_before(self, other) && !ends_before(other, self)
     }
 
-    /// Checks that the key range is not empty and that no two peers share a store.
+    /// Returns a violation if the key range is empty or two peers are on the same store.
     fn validate(&self, region: u32) -> Option<StoreViolation> {
         let (start, end) = &self.keys;
         if !end.is_empty() && end <= start {
@@ -149,7 +149,8 @@ impl Stores {
             return;
         };
         let is_unchanged = *conf <= 1 && peer.members_source != MembersSource::Snapshot;
-        // The first conf change reaches Raft before the disk, but never removes all members.
+        // Raft can apply the first conf change before the region is persisted, which explains a
+        // difference unless Raft has no members at all.
         let may_change = peer.members_source == MembersSource::Change
             && state.members.is_some_and(|members| members.count > 0);
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
@@ -159,7 +160,8 @@ impl Stores {
         }
     }
 
-    /// Processes an invalid response, or the first of two responses to the same request.
+    /// Reports an invalid response to a client. A valid response is only traced if a duplicate
+    /// follows, so it is kept as evidence for that duplicate.
     pub(super) fn on_response(
         &mut self,
         us: u64,
@@ -286,7 +288,8 @@ impl Stores {
         found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
 
-    /// Compares epoch and data with those of the first peer that applied the same entries.
+    /// Compares a peer's region epoch and data digest with those of the first peer that reached the
+    /// applied index `index`.
     fn compare_data(
         &mut self,
         key: (u32, u32),
@@ -298,7 +301,7 @@ impl Stores {
         let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
         let epoch = region?.epoch();
         let known = self.data.entry(key.0).or_default();
-        if known.len() > MAX_INDEXES {
+        if known.len() > MAX_RETAINED_INDEXES {
             known.pop_first();
         }
         let first = known.entry(index).or_insert(Data {
@@ -386,7 +389,8 @@ impl SavedPeer {
             saved,
             source,
         };
-        // Lag cannot explain an empty membership after a snapshot has been installed.
+        // Report an empty membership after a snapshot immediately, because it cannot be a temporary
+        // delay.
         let has_no_members =
             counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
         (lag > MAX_MEMBERS_LAG_US || has_no_members).then_some(violation)
@@ -404,8 +408,8 @@ impl SavedPeer {
             return Some((StoreViolation::RemovedApplies, removed.clone()));
         }
         let Some(index) = index else {
-            // Only committed entries are applied. If all of them are already marked as applied,
-            // this data must belong to one of those entries.
+            // The store wrote data without updating the applied index. If every committed entry is
+            // already marked as applied, the data must belong to one of those entries.
             let (index, first) = self.applied.as_ref()?;
             let violation = match self.has_restarted {
                 true => StoreViolation::AppliedAgain { index: *index },

@@ -37,7 +37,8 @@ pub struct TestAction {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TestActions {
     all: Vec<TestAction>,
-    /// Links that have been up at some point. A store's link to itself stands for all of its links.
+    /// Links that have been connected at some point. The pair `(s, s)` means that all links of
+    /// store `s` have been.
     up: BTreeSet<(u32, u32)>,
     cut: BTreeSet<(u32, u32)>,
     down: BTreeSet<u32>,
@@ -78,7 +79,7 @@ impl TestActions {
             }
             Line::Link {
                 from, to, is_up, ..
-            } if from != to => self.link_fault((from, to), is_up),
+            } if from != to => self.track_link_change((from, to), is_up),
             Line::Network {
                 setting: "Reliable",
                 is_on,
@@ -91,7 +92,7 @@ impl TestActions {
         }
     }
 
-    fn link_fault(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
+    fn track_link_change(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
         let both = [(from.min(to), from.max(to))].into();
         if is_up {
             self.up.insert((from, to));
@@ -121,7 +122,7 @@ impl TestActions {
 impl Fault {
     /// Whether this injects a fault rather than healing one.
     #[must_use]
-    pub const fn is_harmful(&self) -> bool {
+    pub const fn is_injection(&self) -> bool {
         matches!(self, Self::Crash(_) | Self::Cut(_) | Self::Unreliable(true))
     }
 }
@@ -145,7 +146,7 @@ mod tests {
 {"us":9500,"net":"Reliable","on":false}"#;
 
     #[test]
-    fn merges_actions_by_line_and_skips_setup() {
+    fn merges_faults_from_same_source_line_and_skips_setup() {
         let mut actions = TestActions::default();
         trace::events(SAMPLE_TRACE.as_bytes()).for_each(|timed| actions.record(&timed));
         let summarize = |action: &TestAction| {

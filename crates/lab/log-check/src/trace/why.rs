@@ -1,7 +1,8 @@
-//! The *Why?* feature for student implementations: explains a server's role, vote or commit index.
+//! Implements the *Why?* feature for student implementations, which explains a server's role, vote
+//! or commit index.
 //!
-//! Every sentence is backed by trace lines. A trace shows a server's inputs and actions but not its
-//! conditions or timers, so anything that depends on those is reported as unknown.
+//! Every sentence is backed by trace lines. A trace shows a server's inputs and actions, but not
+//! its branch conditions or timers. Anything that depends on those is reported as unknown.
 
 mod commit;
 mod election;
@@ -65,7 +66,7 @@ pub struct Reason {
 /// Answers a question from the output of a run. Lines that are not part of the trace are skipped.
 #[must_use]
 pub fn explain(lines: &[u8], question: Question) -> Explanation {
-    let past = Past::read(lines, question.region, question.us);
+    let past = Past::from_trace(lines, question.region, question.us);
     let mut explanation = match (past.latest_state(question.store), question.topic) {
         (None, _) => Explanation {
             summary: message!("explain-no-state", server = Name(question.store)),

@@ -2,7 +2,7 @@
 
 use log_check::{Grade, LogCheck, MAX_FILES, Verdict};
 
-use super::support::{dedent, en, find_violation, report, report_on_bytes};
+use super::support::{check_log_bytes, dedent, en, find_violation, report};
 
 /// A synthetic log of three etcd servers, one of which votes twice.
 fn etcd_log() -> String {
@@ -124,7 +124,7 @@ fn corrupt_input_does_not_panic() {
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);
         let damaged: Vec<u8> = parts.flat_map(|part| &part[1..]).copied().collect();
-        let report = report_on_bytes(&damaged);
+        let report = check_log_bytes(&damaged);
         assert!(!en(&report.headline).is_empty());
     }
 }

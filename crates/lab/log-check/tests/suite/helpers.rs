@@ -98,7 +98,7 @@ mod small_raft {
 
     /// Runs elections in which each candidate reaches some servers and the winner replicates a few
     /// entries.
-    pub(crate) fn run(clears_vote: bool, mut on_state: impl FnMut(&Raft, u64)) {
+    pub(crate) fn simulate_elections(clears_vote: bool, mut on_state: impl FnMut(&Raft, u64)) {
         let mut rafts: Vec<Raft> = (1..=5).map(|id| Raft::new(id, clears_vote)).collect();
         for round in 0..60_u64 {
             let me = usize::try_from(round * 7 % 5).expect("index should fit in usize");
@@ -176,7 +176,7 @@ fn documented_rust_helper_logs_checkable_states() {
     );
     let log = |clears_vote| {
         let mut log = String::new();
-        small_raft::run(clears_vote, |raft, us| {
+        small_raft::simulate_elections(clears_vote, |raft, us| {
             log += &format!("{}\n", state_line(raft, us));
         });
         log

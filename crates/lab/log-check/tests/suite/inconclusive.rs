@@ -5,7 +5,7 @@ use log_check::{Report, Verdict};
 use super::support::{dedent, en, find_violation, report, zh};
 
 /// Free-form debug output that describes two leaders in one term.
-const FREE_TEXT: &str = "
+const FREE_FORM_LOG: &str = "
     === RUN   TestReElection3A
     Test (3A): election after network failure ...
     000100 LEAD S0 becomes leader in term 2
@@ -15,7 +15,7 @@ const FREE_TEXT: &str = "
         config.go:400: term 2 has 2 (>1) leaders
 ";
 
-/// A correct election.
+/// State lines of a correct election between two servers.
 const CLEAN_LOG: &str = r#"
 {"id":0,"life":"a","term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":1,"life":"b","term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
@@ -35,7 +35,7 @@ fn assert_inconclusive(report: &Report) {
     );
 }
 
-fn unchecked_lines(report: &Report) -> Vec<String> {
+fn not_checked_section_lines(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
     let section = sections.find(|section| en(&section.title) == "Not checked");
     section
@@ -44,8 +44,8 @@ fn unchecked_lines(report: &Report) -> Vec<String> {
 }
 
 #[test]
-fn free_text_recommends_raftkit() {
-    let report = report(&dedent(FREE_TEXT));
+fn report_recommends_raftkit_for_free_form_log() {
+    let report = report(&dedent(FREE_FORM_LOG));
     assert_eq!(report.verdict, Verdict::NoData);
     assert_inconclusive(&report);
     // The tester's error line is still extracted, so that it can be matched against known symptoms.
@@ -105,7 +105,7 @@ const TWO_LEADERS_LOG: &str = r#"
 fn two_leaders_are_inconclusive_if_group_is_unknown() {
     let open = report(&dedent(TWO_LEADERS_LOG));
     assert_inconclusive(&open);
-    let unchecked = unchecked_lines(&open);
+    let unchecked = not_checked_section_lines(&open);
     assert!(
         unchecked[0].contains("S0 and S1 are both leaders in term 2"),
         "{unchecked:?}"
@@ -144,7 +144,7 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
 fn multi_group_tests_are_not_checked() {
     let report = report(&("Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG)));
     assert_inconclusive(&report);
-    assert!(unchecked_lines(&report)[0].contains("several Raft groups"));
+    assert!(not_checked_section_lines(&report)[0].contains("several Raft groups"));
 }
 
 #[test]
@@ -157,7 +157,8 @@ fn parallel_tests_are_not_checked() {
             .replace("vote\":0", "vote\":1")
     };
     let own = |line: &Option<String>| line.clone().unwrap_or_default();
-    // Two processes allocated their servers at the same addresses.
+    // Simulate two processes whose servers have the same memory addresses, and therefore the same
+    // incarnation IDs.
     let lines = [
         own(&first),
         other(&first),
@@ -178,7 +179,7 @@ fn parallel_tests_are_not_checked() {
         let report = report(&format!("{header}{lines}\n"));
         assert_inconclusive(&report);
         assert!(
-            unchecked_lines(&report)[0].contains("two tests"),
+            not_checked_section_lines(&report)[0].contains("two tests"),
             "{header}"
         );
     }

@@ -21,7 +21,8 @@ fn log_after_election(more: &str) -> String {
 fn detects_two_leaders_in_one_term() {
     let log = log_after_election(r#"{"id":1,"life":1,"term":1,"leads":true}"#);
     assert_eq!(find_violation(&log), Some(("R1", vec![4, 5])));
-    // Without a connecting vote, the server may be in another group, as is common in TinyKV logs.
+    // No vote links server 7 to the others, so it may belong to another Raft group, as is common in
+    // TinyKV logs.
     let other = log_after_election(r#"{"id":7,"life":1,"term":1,"vote":7,"leads":true}"#);
     assert_eq!(find_violation(&other), None);
 }
@@ -47,7 +48,7 @@ fn detects_double_and_cleared_votes() {
 }
 
 #[test]
-fn detects_leader_that_voted_for_another() {
+fn detects_leader_that_voted_for_another_server() {
     let log = log_after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
     assert_eq!(
         violation_title(&log),
@@ -133,7 +134,7 @@ fn detects_changed_or_lost_committed_entries() {
 }
 
 #[test]
-fn report_links_demo_of_matching_bug() {
+fn report_links_to_demo_of_matching_bug() {
     let bug = |lines: &str| {
         let proof = report(&log_after_election(lines))
             .proof
@@ -171,7 +172,8 @@ fn detects_decreasing_term_and_commit_index() {
            {"id":1,"life":1,"term":1,"commit":3,"last":9,"log":[[0,0],[1,1]]}"#,
     );
     assert_eq!(find_violation(&commit), Some(("R8", vec![5, 6])));
-    // Go may reuse the old server's address after a restart.
+    // A commit index of 0 with the same incarnation ID may be a restart, because Go can reuse the
+    // old server's memory address.
     let restart = log_after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":0,"last":9,"log":[[0,0],[1,1]]}"#,
@@ -236,13 +238,13 @@ fn tests_in_one_file_are_checked_separately() {
     ] {
         assert_eq!(find_violation(&log(between)), None, "{between}");
     }
-    // A stopped server keeps logging.
+    // Lines that a server from the previous test logs afterward are ignored.
     let late = log("  ... Passed --\n") + &dedent(r#"{"id":0,"life":1,"term":1,"leads":true}"#);
     assert_eq!(find_violation(&late), None);
 }
 
 #[test]
-fn new_run_starts_when_all_servers_are_empty() {
+fn new_run_starts_when_all_servers_restart_without_state() {
     let blank = |incarnation: u32| {
         (0..3).map(move |id| {
             format!(
@@ -292,7 +294,7 @@ fn converts_log_to_trace_and_marks_proof_lines() {
            {"us":40,"id":2,"life":1,"term":2,"leads":true,"last":2,"log":[[0,0],[1,1],[2,2]]}
            {"us":90,"id":0,"life":1,"term":2,"vote":1,"last":2,"log":[[0,0],[1,1]]}"#,
     );
-    let run = logged_run(&log);
+    let run = decode_reported_run(&log);
     assert!(run.has_times && run.names.is_empty());
     let moments = run.moments.iter();
     let moments = moments.map(|moment| (moment.quote.line, moment.server, moment.us));
@@ -304,8 +306,8 @@ fn converts_log_to_trace_and_marks_proof_lines() {
 }
 
 #[test]
-fn lines_without_timestamps_are_one_ms_apart() {
-    let run = logged_run(&log_after_election(r#"{"id":0,"life":2,"term":3}"#));
+fn lines_without_timestamps_are_spaced_one_ms_apart() {
+    let run = decode_reported_run(&log_after_election(r#"{"id":0,"life":2,"term":3}"#));
     assert!(!run.has_times && run.moments.is_empty());
     assert_eq!(run.end_us, 5_000);
     let trace = String::from_utf8_lossy(&run.lines);
@@ -316,8 +318,8 @@ fn lines_without_timestamps_are_one_ms_apart() {
 }
 
 #[test]
-fn numbers_named_servers_and_rebases_timestamps() {
-    let run = logged_run(&dedent(
+fn assigns_numeric_server_ids_and_rebases_timestamps() {
+    let run = decode_reported_run(&dedent(
         r#"{"us":1700000000000000,"id":"b","life":1,"term":1,"vote":"b"}
            {"us":1700000000000007,"id":"a","life":1,"term":1,"vote":"b"}"#,
     ));
@@ -326,6 +328,6 @@ fn numbers_named_servers_and_rebases_timestamps() {
     assert!(trace.contains(r#""id":1,"life":1,"term":1,"leads":false,"vote":2"#));
 }
 
-fn logged_run(log: &str) -> LoggedRun {
+fn decode_reported_run(log: &str) -> LoggedRun {
     codec::decode(&report(log).run.expect("report should have a run")).expect("run should decode")
 }

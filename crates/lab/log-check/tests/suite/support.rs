@@ -20,7 +20,7 @@ pub(crate) fn zh(message: &Message) -> String {
 }
 
 /// Checks a single file and returns the report.
-pub(crate) fn report_on_bytes(log: &[u8]) -> Report {
+pub(crate) fn check_log_bytes(log: &[u8]) -> Report {
     let mut check = LogCheck::new();
     assert!(check.start_file("test.log"));
     for slice in log.chunks(1_000) {
@@ -33,8 +33,9 @@ pub(crate) fn report_on_bytes(log: &[u8]) -> Report {
     })
 }
 
+/// Checks `log` as a single file and returns the report.
 pub(crate) fn report(log: &str) -> Report {
-    report_on_bytes(log.as_bytes())
+    check_log_bytes(log.as_bytes())
 }
 
 /// Returns the violated invariant and the line numbers that prove it.

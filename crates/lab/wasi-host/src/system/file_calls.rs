@@ -1,6 +1,6 @@
 //! WASI calls for the standard streams and the in-memory file system.
 
-use super::{MAX_LIST_LEN, System, length_u32};
+use super::{MAX_ARRAY_LEN, System, saturating_u32};
 use crate::files::{FileError, Stat};
 use crate::memory::Memory;
 
@@ -36,7 +36,7 @@ impl System {
         let mut bytes = std::mem::take(&mut self.partial[nth]);
         let before = bytes.len();
         let gathered = gather(memory, list, &mut bytes);
-        memory.write_u32(result_ptr, length_u32(bytes.len() - before));
+        memory.write_u32(result_ptr, saturating_u32(bytes.len() - before));
         let whole = bytes.iter().rposition(|byte| *byte == b'\n');
         let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
         self.append_output(&bytes);
@@ -67,7 +67,7 @@ impl System {
         let mut bytes = Vec::new();
         gather(memory, list, &mut bytes)?;
         self.files.write(file, at, &bytes, self.wall_clock_ns())?;
-        memory.write_u32(result_ptr, length_u32(bytes.len()));
+        memory.write_u32(result_ptr, saturating_u32(bytes.len()));
         Ok(())
     }
 
@@ -187,7 +187,7 @@ impl System {
             let mut entry = [0; DIRENT_SIZE];
             entry[..4].copy_from_slice(&node.number.to_le_bytes());
             entry[8..12].copy_from_slice(&node.number.to_le_bytes());
-            entry[16..20].copy_from_slice(&length_u32(name.len()).to_le_bytes());
+            entry[16..20].copy_from_slice(&saturating_u32(name.len()).to_le_bytes());
             entry[20] = if node.is_dir {
                 FILETYPE_DIRECTORY
             } else {
@@ -199,11 +199,11 @@ impl System {
         // The last entry may be truncated, in which case the program requests it again.
         bytes.truncate(size);
         memory.write(at, &bytes);
-        memory.write_u32(result_ptr, length_u32(bytes.len()));
+        memory.write_u32(result_ptr, saturating_u32(bytes.len()));
         Ok(())
     }
 
-    /// Describes the only preopened directory.
+    /// Stores the `prestat` of the only preopened directory at address `at`.
     pub fn fd_prestat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         if file != ROOT_FD {
             return Err(FileError::NotOpen);
@@ -321,7 +321,7 @@ fn read_iovecs(
     list: [u32; 2],
 ) -> std::result::Result<Vec<[u32; 2]>, FileError> {
     let [at, count] = list;
-    if count > MAX_LIST_LEN {
+    if count > MAX_ARRAY_LEN {
         return Err(FileError::Invalid);
     }
     let address = |nth: u32| at.wrapping_add(8 * nth);
@@ -345,7 +345,7 @@ fn total_size(parts: &[[u32; 2]]) -> usize {
 
 /// Copies `bytes` into the buffers and stores the byte count at address `result_ptr`.
 fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], result_ptr: u32) {
-    memory.write_u32(result_ptr, length_u32(bytes.len()));
+    memory.write_u32(result_ptr, saturating_u32(bytes.len()));
     for [to, size] in parts {
         let (part, rest) = bytes.split_at(bytes.len().min(size as usize));
         memory.write(to, part);
@@ -371,7 +371,7 @@ mod tests {
     /// Writes a name to memory and returns its address and length.
     fn write_name(memory: &mut Vec<u8>, name: &str) -> [u32; 2] {
         memory.write(NAME_ADDRESS, name.as_bytes());
-        [NAME_ADDRESS, length_u32(name.len())]
+        [NAME_ADDRESS, saturating_u32(name.len())]
     }
 
     fn open(system: &mut System, memory: &mut Vec<u8>, path: &str, flags: u32) -> u32 {

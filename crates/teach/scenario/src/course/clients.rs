@@ -19,7 +19,7 @@ use super::runner::{ELECTION_TIMEOUT_MS, Outcome, Runner, TIMEOUT_MS};
 /// Duration of the workload and its faults, in virtual milliseconds.
 const WORKLOAD_MS: u64 = 5_000;
 /// Maximum pause between a client's requests, in virtual milliseconds. It is multiplied by the
-/// number of clients to keep the total request rate low enough to watch.
+/// number of clients to keep the total request rate low enough to follow in the UI.
 const MAX_PAUSE_MS: u64 = 20;
 /// Scan limit, large enough never to be reached.
 const SCAN_LIMIT: u32 = 100_000;
@@ -27,7 +27,7 @@ const SCAN_LIMIT: u32 = 100_000;
 const APPENDS_PER_CLIENT: u64 = 10;
 /// Message loss rates of TinyKV's drop filter and of the MIT 6.824 network, in permille.
 const LOSS_PERMILLE: (u64, u64) = (101, 100);
-/// Maximum extra message delay on the unreliable MIT 6.824 network.
+/// Maximum extra message delay on the unreliable MIT 6.824 network, in virtual milliseconds.
 const MAX_DELAY_MS: u64 = 26;
 /// Timeout after which a membership change is canceled, in virtual milliseconds.
 const CONF_CHANGE_TIMEOUT_MS: u64 = 5_000;
@@ -66,7 +66,7 @@ impl Client {
         ClientId::new(UI_CLIENT.get() + self.index)
     }
 
-    fn scan_key(&self, value: u64) -> Bytes {
+    fn scan_workload_key(&self, value: u64) -> Bytes {
         Bytes::from(format!("{} {value:08}", self.index))
     }
 
@@ -81,7 +81,11 @@ impl Client {
     /// Returns a command that reads everything this client has written.
     fn read_command(&self) -> Command {
         match self.mix {
-            Mix::Scan => Command::scan(self.scan_key(0), self.scan_key(self.written), SCAN_LIMIT),
+            Mix::Scan => Command::scan(
+                self.scan_workload_key(0),
+                self.scan_workload_key(self.written),
+                SCAN_LIMIT,
+            ),
             Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.own_key()),
         }
     }
@@ -120,7 +124,8 @@ impl Client {
     }
 }
 
-/// Returns `part` of a long value with enough context to show a duplicated append.
+/// Returns the byte range `part` of `value`, with enough surrounding text to show a duplicated
+/// append in an error message.
 fn excerpt(value: &str, part: Range<usize>) -> String {
     let (from, to) = (part.start.saturating_sub(24), part.end + 12);
     let shown = value.get(from..to.min(value.len())).unwrap_or(value);
@@ -197,7 +202,7 @@ impl Runner {
                 network_at = self.change_network(faults)?;
             }
             if faults.has("members") && self.now() >= members_at {
-                members_at = self.change_members(&mut change)?;
+                members_at = self.step_membership_change(&mut change)?;
             }
             self.poll_clients(true)?;
             self.sleep_ms(5)?;
@@ -235,7 +240,7 @@ impl Runner {
             for index in 0..self.clients.len() {
                 let client = &self.clients[index];
                 if value < client.written {
-                    let command = Command::delete(client.scan_key(value));
+                    let command = Command::delete(client.scan_workload_key(value));
                     self.send_request(index, command)?;
                 }
             }
@@ -295,7 +300,7 @@ impl Runner {
         let client = &mut self.clients[index];
         let value = client.next_value();
         Some(match client.mix {
-            Mix::Scan if writes => Command::put(client.scan_key(client.written), value),
+            Mix::Scan if writes => Command::put(client.scan_workload_key(client.written), value),
             Mix::Append if writes => Command::Append {
                 key: client.own_key(),
                 value,
@@ -362,7 +367,8 @@ impl Runner {
         Ok(())
     }
 
-    /// Applies a random partition or churn. Returns the time of the next change.
+    /// Injects a random partition or churn, if `faults` enables them. Returns the time at which to
+    /// call this again.
     fn change_network(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
         if faults.has("partitions") {
             let stores = self.stores().into_iter();
@@ -419,9 +425,9 @@ impl Runner {
         Ok(())
     }
 
-    /// Adds or removes a random peer, one change at a time. Returns the time at which to call this
-    /// again.
-    fn change_members(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
+    /// Starts adding or removing a random peer, or polls the pending change in `open` if there is
+    /// one. Returns the time at which to call this again.
+    fn step_membership_change(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
         let frame = self.frame();
         let version = |id| {
             let mut regions = frame.regions.iter().map(|item| &item.region);
@@ -457,9 +463,10 @@ impl Runner {
         Ok(self.deadline_in_ms(20))
     }
 
-    /// The main loop of both Figure 8 tests. Each round submits a command to the leader, waits
-    /// briefly, and then crashes the leader or disconnects it with 50% probability. If fewer than
-    /// three stores remain, a random store is restarted or reconnected.
+    /// Runs the main loop of the Figure 8 tests. Each round submits a command to the leader and
+    /// waits briefly. In `crash` mode, the leader then crashes. Otherwise it is disconnected with
+    /// 50% probability. If fewer than three stores remain, a random store is restarted or
+    /// reconnected.
     pub(super) fn run_figure_8(&mut self, rounds: u64, mode: &str) -> Outcome {
         let crashes = mode == "crash";
         for round in 0..rounds {

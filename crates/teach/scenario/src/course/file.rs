@@ -14,8 +14,8 @@ use crate::{Changes, ReadError, file::deserialize_changes};
 struct File {
     /// The name of the course.
     course: String,
-    /// Groups of equivalent test name suffixes. Each group starts with the lab suffix used in this
-    /// file, followed by the suffixes that other years of the course use.
+    /// Groups of equivalent test name suffixes, such as `2A` and `3A`. Each group starts with the
+    /// suffix used in this file, followed by those used in other editions of the course.
     #[serde(default)]
     labs: Vec<Vec<String>>,
     /// Settings for all tests.
@@ -70,14 +70,14 @@ struct StepTemplate {
     zh: String,
     #[serde(rename = "do")]
     lines: Vec<String>,
-    /// Number of times to run the lines.
-    #[serde(default = "default_times")]
+    /// Number of times to repeat the step's script.
+    #[serde(default = "default_repeat_count")]
     times: usize,
     /// If set, the step is included only when this fault is enabled.
     only: Option<String>,
 }
 
-const fn default_times() -> usize {
+const fn default_repeat_count() -> usize {
     1
 }
 

@@ -125,7 +125,8 @@ impl Runner {
         Some(outcome)
     }
 
-    /// Expands store aliases: `A`, `A+1` (the store after `A`), `any` and `all`.
+    /// Replaces the store aliases in `line` with store IDs. The aliases are `A`, `A+1` (the store
+    /// after `A`), `any` and `all`.
     fn expand_aliases(&mut self, line: &str) -> Outcome<String> {
         let count = self.settings().stores;
         let mut out = String::new();

@@ -39,7 +39,7 @@ pub(super) struct Runner {
     pub(super) run: Run,
     /// Store aliases defined by the script.
     pub(super) names: Vec<(String, StoreId)>,
-    /// The stores that are disconnected.
+    /// The stores that the script has disconnected from the network.
     isolated: Vec<StoreId>,
     pub(super) rng: Rng,
     /// Number of commands generated so far.
@@ -48,7 +48,7 @@ pub(super) struct Runner {
     /// Pending operations of background clients.
     pub(super) waiting: Vec<(ClientId, OperationId)>,
     last_poll_at: VirtualTime,
-    /// Total number of entries in delivered messages.
+    /// Total number of log entries in delivered messages.
     entries: u64,
     /// The counters at the start of the current step.
     step: Counts,
@@ -85,7 +85,8 @@ impl Runner {
         if let Some(name) = bug {
             for store in runner.stores() {
                 let name = Some(name.to_owned());
-                // An unknown bug name is ignored here and shows up as an unexpected pass.
+                // Ignore an unknown bug name. The test then passes although it is expected to fail,
+                // which reveals the mistake.
                 drop(runner.sim().act(Action::Rule { store, name }));
             }
         }
@@ -99,7 +100,7 @@ impl Runner {
     }
 
     fn total_counts(&mut self) -> Counts {
-        // Take a frame to count the entries delivered since the last one.
+        // `frame` updates `self.entries` as a side effect.
         drop(self.frame());
         Counts {
             ms: self.now().get() / US_PER_MS,
@@ -108,7 +109,7 @@ impl Runner {
         }
     }
 
-    /// Returns the counters relative to the start of the step.
+    /// Returns how much each counter has increased since the start of the current step.
     pub(super) fn step_counts(&mut self) -> Counts {
         let (now, before) = (self.total_counts(), self.step);
         Counts {
@@ -118,7 +119,8 @@ impl Runner {
         }
     }
 
-    /// Returns the current frame and counts the entries delivered since the last one.
+    /// Returns the current frame and adds the log entries delivered since the previous frame to
+    /// `self.entries`.
     pub(super) fn frame(&mut self) -> Frame {
         let frame = self.run.frame();
         for message in &frame.arrived {
@@ -129,7 +131,8 @@ impl Runner {
         frame
     }
 
-    /// Pads the step to `MIN_STEP_MS` so that viewers can see its effect.
+    /// Ends the current step. Advances time until the step has lasted at least `MIN_STEP_MS`, so
+    /// that its effect is visible during playback.
     pub(super) fn end_step(&mut self) -> Outcome {
         let elapsed_ms = self.step_counts().ms;
         self.sleep_ms(MIN_STEP_MS.saturating_sub(elapsed_ms))
@@ -164,7 +167,7 @@ impl Runner {
     // Advancing virtual time.
 
     /// Advances time by `ms`. Fails if a store has stopped unexpectedly, because a panic would also
-    /// fail the original test.
+    /// fail the course's original Go test.
     pub(super) fn sleep_ms(&mut self, ms: u64) -> Outcome {
         self.sim().run_ms(ms);
         let now = self.now();
@@ -261,8 +264,8 @@ impl Runner {
         leaders
     }
 
-    /// Waits up to five seconds for a leader, like the original test. Fails if two leaders have the
-    /// same term.
+    /// Waits up to five seconds for a leader, like the course's original Go test. Fails if two
+    /// leaders have the same term.
     pub(super) fn find_leader(&mut self) -> Outcome<StoreId> {
         for _ in 0..10 {
             self.sleep_ms(ELECTION_TIMEOUT_MS / 2)?;
@@ -337,7 +340,8 @@ impl Runner {
         }
     }
 
-    /// Generates a put with a unique key and a value of length `bytes`. Also returns the key.
+    /// Generates a put command with a unique key and a value of length `bytes`. Returns the key and
+    /// the command.
     fn generate_put(&mut self, bytes: usize) -> (Bytes, Command) {
         self.command_count += 1;
         let key = Bytes::from(format!("c{:04}", self.command_count));
@@ -345,7 +349,8 @@ impl Runner {
         (key.clone(), Command::put(key, value))
     }
 
-    /// Submits `count` commands to `via`, or else to the leader, without waiting for responses.
+    /// Submits `count` put commands without waiting for responses. They are sent to the store
+    /// `via`, or to the leader if `via` is `None`.
     pub(super) fn submit_commands(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
         let leader = self.leaders().last().map(|leader| leader.id);
         for _ in 0..count {
@@ -369,7 +374,7 @@ impl Runner {
             let retry_at = self.deadline_in_ms(COMMIT_TIMEOUT_MS);
             while self.now() < retry_at {
                 self.sleep_ms(10)?;
-                if self.count_replicas_with(&key) >= expected {
+                if self.count_replicas_with_key(&key) >= expected {
                     return Ok(());
                 }
                 let state = self.operation_outcome(cluster::UI_CLIENT, operation);
@@ -400,7 +405,7 @@ impl Runner {
             .map(|(_, _, value)| value)
     }
 
-    fn count_replicas_with(&mut self, key: &[u8]) -> u64 {
+    fn count_replicas_with_key(&mut self, key: &[u8]) -> u64 {
         let stores = self.stores().into_iter();
         stores
             .filter(|id| self.value_on_store(*id, key).is_some())
@@ -413,7 +418,7 @@ impl Runner {
         disk.map_or_else(Vec::new, |disk| disk.image().rows)
     }
 
-    /// Returns whether the store has the key neither in memory nor on disk.
+    /// Returns whether the key `expected` is absent from both the store's memory and its disk.
     pub(super) fn lacks_key(&mut self, store: StoreId, expected: &[u8]) -> bool {
         let is_data_row = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == expected);
         let is_on_disk = self
@@ -480,7 +485,8 @@ impl Runner {
         })
     }
 
-    /// Removes the peer on `store` or transfers leadership to it, retrying until that succeeds.
+    /// Removes the peer on `store` if `what` is `"remove"`, and otherwise transfers leadership to
+    /// it. Retries until the change takes effect or times out.
     pub(super) fn remove_peer_or_transfer_leader(&mut self, what: &str, store: StoreId) -> Outcome {
         let mut sent_at = None;
         self.wait_until(&format!("{what} {store}"), |runner| {

@@ -54,8 +54,8 @@ pub static RESET: Definition = Definition {
     })
 };
 
-/// Wipes every disk and restarts the cluster with the URL's settings. The banner offers this if the
-/// cluster's settings differ.
+/// Wipes every disk and restarts the cluster with the settings in the page's URL. A banner offers
+/// this command when they differ from the cluster's current settings.
 pub static RESET_TO_URL: Definition = Definition {
     id: "reset-as-asked",
     icon: "reset",
@@ -92,7 +92,7 @@ pub static CONTINUE: Definition = Definition {
 };
 
 /// Continues a simulated run as a cluster with real disks. This restarts its stores.
-pub static REAL_DISKS: Definition = Definition {
+pub static USE_REAL_DISKS: Definition = Definition {
     id: "real-disks",
     icon: "disk",
     label: "action-real-disks",

@@ -11,9 +11,10 @@ pub enum DisabledReason {
     InThePast,
     /// The command requires a past state, but the user is viewing the present.
     InThePresent,
-    /// The user's own servers do not support the command.
+    /// The cluster is running the user's own Raft implementation, which does not support the
+    /// command.
     OwnServers,
-    /// The `allow` parameter forbids the command.
+    /// The embed's `allow` parameter forbids the command.
     NotAllowed,
     /// The cluster has no scheduler.
     NoScheduler,
@@ -35,7 +36,7 @@ pub enum DisabledReason {
     NoPeer,
     /// The store is a member of the region, but has not created its peer yet.
     PeerPending,
-    /// The store has a peer of the region.
+    /// The store already has a peer of the region.
     HasPeer,
     /// The store leads the region.
     IsLeader,
@@ -43,7 +44,7 @@ pub enum DisabledReason {
     OnlyPeer,
     /// The store's peer is a learner, which cannot vote.
     Learner,
-    /// The other peers do not form a quorum without this one.
+    /// The other peers cannot form a quorum without this peer.
     NeededForQuorum,
     /// Removing this peer would leave too few running voters for a quorum.
     TooFewLeft,
@@ -67,7 +68,7 @@ pub enum DisabledReason {
     Up,
     /// The network has no partition.
     NoPartition,
-    /// The scheduler does not replace replicas.
+    /// Automatic replacement of lost replicas is turned off in the scheduler.
     NoRepair,
     /// No running store can take the replica.
     NoTargetStore,
@@ -77,9 +78,9 @@ pub enum DisabledReason {
     TooManyStores,
     /// The store is the only one in the cluster.
     LastStore,
-    /// The store holds replicas.
+    /// The store still holds replicas.
     HoldsPeers,
-    /// The cluster is not simulated.
+    /// The cluster already uses real disks instead of simulated ones.
     HasRealDisks,
     /// This crash is already scheduled.
     CrashPlanned,
@@ -104,10 +105,10 @@ pub enum DisabledReason {
 }
 
 impl DisabledReason {
-    /// The *Why?* topic that explains this reason, if an event caused it. `store` is the command's
-    /// target.
+    /// Returns the topic in the *Why?* panel that explains how this state came about, or `None` if
+    /// there is no such topic. `store` is the command's target.
     #[must_use]
-    pub fn topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
+    pub fn why_topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
         match self {
             Self::NoLeader => Some(WhyTopic::NoLeader),
             Self::SchedulerDown | Self::SchedulerPaused => Some(WhyTopic::Role(StoreId::SCHEDULER)),

@@ -1,4 +1,5 @@
-//! Commands for links between stores: one direction, both, or all links of a store.
+//! Commands for the network links between stores. A command targets one direction of a link, both
+//! directions, or all links of a store.
 
 use types::{action::Action, id::StoreId};
 
@@ -19,10 +20,10 @@ pub type LinkCommand = Definition<Links>;
 /// The latency of a slow link, in milliseconds.
 const SLOW_LATENCY: LinkChange = LinkChange::Latency(200);
 /// The loss rate of a lossy link, in thousandths.
-const LOSSY_RATE: LinkChange = LinkChange::Loss(300);
+const LOSSY_LINK_LOSS_RATE: LinkChange = LinkChange::Loss(300);
 
 /// The commands in the link menu.
-pub static ON_LINKS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &RESET_LINK];
+pub static LINK_COMMANDS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &RESET_LINK];
 
 /// Increases the latency of the links.
 pub static SLOW_LINK: LinkCommand = LinkCommand {
@@ -33,13 +34,13 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     ..Definition::new(|state, links| state.change_links_msg(links, SLOW_LATENCY))
 };
 
-/// Drops a fraction of the messages.
+/// Makes the links drop a fraction of their messages.
 pub static LOSSY_LINK: LinkCommand = LinkCommand {
     id: "lossy-link",
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY_RATE))
+    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY_LINK_LOSS_RATE))
 };
 
 /// Makes the links one-way by dropping all messages in the reverse direction.
@@ -76,7 +77,7 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     icon: "heal",
     label: "link-usual",
     ..Definition::new(
-        |state, links| match state.change_links(links, None).is_empty() {
+        |state, links| match state.link_change_actions(links, None).is_empty() {
             true => Err(DisabledReason::LinkUnchanged),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
         },
@@ -96,8 +97,9 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
 };
 
 impl State {
-    /// The position for a store's menu: that of the open store menu if there is one, otherwise the
-    /// store's position on the stage.
+    /// Returns the position at which to open a menu for `store`. If a store menu is already open,
+    /// its position is reused. Otherwise, the menu opens at the store's position in the cluster
+    /// diagram.
     pub(super) fn menu_position(&self, store: StoreId) -> (f64, f64) {
         if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
             return (x, y);
@@ -134,7 +136,7 @@ mod tests {
     fn link_presets_apply_and_reset() {
         let mut frame = frame(1_000);
         let default = LinkPlan::from_settings(&frame.settings);
-        let lossy = LOSSY_RATE.apply_to(default);
+        let lossy = LOSSY_LINK_LOSS_RATE.apply_to(default);
         let (from, to, plan) = (S1, S2, lossy);
         frame.links = vec![LinkOverride { from, to, plan }];
         let mut state = open_page(frame);
@@ -156,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn one_way_blocks_reverse_direction() {
+    fn one_way_link_blocks_reverse_direction() {
         let mut state = open_page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];

@@ -16,7 +16,7 @@ use crate::{
 pub type MessageCommand = Definition<MessageKey>;
 
 /// The commands in the menu of a message.
-pub static ON_MESSAGE: &[&MessageCommand] = &[&DELIVER, &HOLD, &DELAY, &DUPLICATE, &DROP];
+pub static MESSAGE_COMMANDS: &[&MessageCommand] = &[&DELIVER, &HOLD, &DELAY, &DUPLICATE, &DROP];
 
 /// The delays that the message menu offers, in milliseconds.
 pub const DELAYS_MS: [u64; 3] = [100, 500, 2_000];
@@ -49,7 +49,7 @@ pub static DELIVER: MessageCommand = MessageCommand {
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|state, message| state.handling_msg(message, Handling::Deliver))
+    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Deliver))
 };
 
 /// Holds a message until it is released.
@@ -58,7 +58,7 @@ pub static HOLD: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|state, message| state.handling_msg(message, Handling::Hold))
+    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Hold))
 };
 
 /// Delays a message by the shortest of [`DELAYS_MS`]. Its menu entry offers all of them.
@@ -67,7 +67,9 @@ pub static DELAY: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "action-delay",
-    ..Definition::new(|state, message| state.handling_msg(message, Handling::Delay(DELAYS_MS[0])))
+    ..Definition::new(|state, message| {
+        state.msg_for_handling(message, Handling::Delay(DELAYS_MS[0]))
+    })
 };
 
 /// Sends a second copy of a message.
@@ -77,7 +79,7 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     icon: "double",
     label: "action-double",
     shortcut: "D",
-    ..Definition::new(|state, message| state.handling_msg(message, Handling::Duplicate))
+    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Duplicate))
 };
 
 /// Drops a message.
@@ -87,17 +89,21 @@ pub static DROP: MessageCommand = MessageCommand {
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|state, message| state.handling_msg(message, Handling::Drop))
+    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Drop))
 };
 
 impl State {
     /// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
-    fn handling_msg(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
+    fn msg_for_handling(
+        &self,
+        message: MessageKey,
+        handling: Handling,
+    ) -> Result<Msg, DisabledReason> {
         self.message_actions(message, handling)?;
         Ok(Msg::Message(MessageMsg::Handle(message, handling)))
     }
 
-    /// The actions that implement `handling`, in order.
+    /// Returns the actions that apply the operation `handling` to a message, in execution order.
     ///
     /// # Errors
     ///
@@ -113,7 +119,8 @@ impl State {
         let actions = match (handling, holder) {
             (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
             (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
-            // Messages between the user's own servers cannot be delivered early.
+            // Early delivery is not supported when the cluster runs the user's own Raft
+            // implementation.
             (Handling::Deliver, None) if self.watched.is_some() => {
                 return Err(DisabledReason::OwnServers);
             }
@@ -177,7 +184,10 @@ mod tests {
         }
     }
 
-    fn actions(state: &State, handling: Handling) -> Result<Vec<MessageAction>, DisabledReason> {
+    fn resolve_actions(
+        state: &State,
+        handling: Handling,
+    ) -> Result<Vec<MessageAction>, DisabledReason> {
         let message_key = key(&message(1, 0, 0));
         let action = |action| match action {
             Action::Message { action, .. } => action,
@@ -191,37 +201,37 @@ mod tests {
     fn message_actions_depend_on_hold_state() {
         let free = open_page(paused_frame(vec![message(1, 100, 2_000)]));
         let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
-        assert_eq!(actions(&free, Handling::Deliver), deliver);
+        assert_eq!(resolve_actions(&free, Handling::Deliver), deliver);
         assert_eq!(
-            actions(&free, Handling::Drop),
+            resolve_actions(&free, Handling::Drop),
             Ok(vec![MessageAction::Drop])
         );
         let held_by_user = open_page(paused_frame(vec![held_message(HoldReason::User)]));
         let release = Ok(vec![MessageAction::Release]);
-        assert_eq!(actions(&held_by_user, Handling::Deliver), release);
+        assert_eq!(resolve_actions(&held_by_user, Handling::Deliver), release);
         assert_eq!(
-            actions(&held_by_user, Handling::Hold),
+            resolve_actions(&held_by_user, Handling::Hold),
             Err(DisabledReason::AlreadyHeld)
         );
         assert_eq!(
-            actions(&held_by_user, Handling::Delay(5)),
+            resolve_actions(&held_by_user, Handling::Delay(5)),
             Err(DisabledReason::AlreadyHeld)
         );
         let clogged = open_page(paused_frame(vec![held_message(HoldReason::Link)]));
         assert_eq!(
-            actions(&clogged, Handling::Deliver),
+            resolve_actions(&clogged, Handling::Deliver),
             Err(DisabledReason::Clogged)
         );
         let mut copy = message(1, 100, 2_000);
         copy.duplicate = true;
         let doubled = open_page(paused_frame(vec![message(1, 100, 2_000), copy]));
         assert_eq!(
-            actions(&doubled, Handling::Duplicate),
+            resolve_actions(&doubled, Handling::Duplicate),
             Err(DisabledReason::AlreadyDuplicated)
         );
         let empty = open_page(paused_frame(Vec::new()));
         assert_eq!(
-            actions(&empty, Handling::Drop),
+            resolve_actions(&empty, Handling::Drop),
             Err(DisabledReason::Arrived)
         );
     }
@@ -239,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn shortcuts_cycle_through_and_drop_messages() {
+    fn shortcuts_select_and_drop_in_flight_messages() {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
@@ -262,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn selecting_message_pauses_and_arrival_deselects() {
+    fn selected_message_pauses_cluster_and_is_deselected_on_arrival() {
         let mut running = paused_frame(vec![message(1, 100, 2_000)]);
         running.pace.running = true;
         let mut state = open_page(running);

@@ -2,8 +2,8 @@
 //! id, icon, label and shortcut, its availability and its effect. Buttons, menus, shortcuts and the
 //! search are built from it.
 //!
-//! To add a command, write its definition in the file of its family, add it to a group there, and
-//! add its label to the locale files. Menus show the groups.
+//! To add a command, define it in the submodule for its category, add it to a group there, and add
+//! its label to the locale files. Menus are built from these groups.
 
 mod cluster;
 mod disabled_reason;
@@ -40,7 +40,8 @@ use crate::{
     update::Msg,
 };
 
-/// The ids of the commands that also work on the user's own servers.
+/// The IDs of the commands that remain available when the cluster runs the user's own Raft
+/// implementation.
 const OWN_SERVER_COMMANDS: [&str; 11] = [
     "crash",
     "start",
@@ -54,8 +55,9 @@ const OWN_SERVER_COMMANDS: [&str; 11] = [
     "deliver",
     "drop",
 ];
-/// Additional commands that the user's TinyKV stores support.
-const OWN_STORE_COMMANDS: [&str; 6] = [
+/// The IDs of the additional commands that are available when the user's own implementation is a
+/// TinyKV cluster with a scheduler.
+const OWN_TINYKV_COMMANDS: [&str; 6] = [
     "split",
     "compact",
     "lead",
@@ -78,8 +80,8 @@ pub struct Definition<T = ()> {
     pub question: Option<&'static str>,
     /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
-    /// The locale key of the event feed line for this command. Empty unless the command always
-    /// performs the same action on one store.
+    /// The locale key of the text that the event feed shows after this command has run. Empty
+    /// unless the command always performs the same action on one store.
     pub done: &'static str,
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
     pub allowed_by: Option<Permission>,
@@ -111,20 +113,25 @@ pub struct Group {
     pub commands: &'static [&'static StoreCommand],
 }
 
-/// The groups of a store's menu. [`COMMON`] and the peer commands appear above them.
+/// The groups of a store's menu. [`COMMON_COMMANDS`] and the peer commands appear above them.
 pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
 fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
-    let all = [COMMON, WITH_PEER, WITHOUT_PEER, store::WITH_CHOICE];
+    let all = [
+        COMMON_COMMANDS,
+        PEER_COMMANDS,
+        NO_PEER_COMMANDS,
+        store::COMMANDS_WITH_ARGUMENT,
+    ];
     all.into_iter().chain(groups).flatten().copied()
 }
 
 /// Finds the store command whose id matches the action's name, and returns it with the target
 /// store.
 #[must_use]
-pub fn for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
+pub fn store_command_for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
     let name: &'static str = action.into();
     store_commands()
         .find(|command| command.id == name)
@@ -162,7 +169,7 @@ impl<T> Definition<T> {
 }
 
 impl Definition {
-    /// Creates the command for this definition, which has no target.
+    /// Creates a [`Command`] from this definition, which needs no target.
     #[must_use]
     pub const fn command(&'static self) -> Command {
         Command::Global(self)
@@ -238,7 +245,8 @@ impl Command {
         }
     }
 
-    /// Retargets a command for a store, or for all of its links, to `store`.
+    /// Changes the command's target to `store` if it targets a store or all links of a store. Other
+    /// commands are returned unchanged.
     #[must_use]
     pub const fn on(self, store: StoreId) -> Self {
         match self {
@@ -289,12 +297,12 @@ pub struct CommandView {
 }
 
 impl State {
-    /// All commands, starting with those that target `stores`.
+    /// Returns the store and link commands for each of `stores`, followed by the global commands.
     #[must_use]
     pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
         let on = |store: &StoreId| {
             let store = *store;
-            let links = ON_LINKS
+            let links = LINK_COMMANDS
                 .iter()
                 .map(move |command| command.on(Links::Of(store)));
             store_commands()
@@ -302,13 +310,13 @@ impl State {
                 .chain(links)
         };
         let global = [
-            ON_REGION,
-            ON_SCHEDULER,
+            REGION_COMMANDS,
+            SCHEDULER_COMMANDS,
             time::ALL,
             RUN_UNTIL,
             BACK_TO,
             page::ALL,
-            workload::IN_DIALOG,
+            workload::DIALOG_COMMANDS,
         ];
         let global = CLUSTER_MENU.into_iter().chain(global).flatten();
         let global = global.map(|command| command.command());
@@ -328,7 +336,7 @@ impl State {
         }
     }
 
-    /// The message that a click on `command` dispatches.
+    /// Checks that `command` is available, and returns the message to dispatch when it is clicked.
     ///
     /// # Errors
     ///
@@ -344,10 +352,10 @@ impl State {
     /// Returns the reason if the command has since become disabled.
     pub fn confirmed_msg(&self, command: Command) -> Result<Msg, DisabledReason> {
         match command {
-            Command::Global(definition) => self.run_checked(definition, ()),
-            Command::Store(definition, store) => self.run_checked(definition, store),
-            Command::Links(definition, links) => self.run_checked(definition, links),
-            Command::Message(definition, message) => self.run_checked(definition, message),
+            Command::Global(definition) => self.msg_if_enabled(definition, ()),
+            Command::Store(definition, store) => self.msg_if_enabled(definition, store),
+            Command::Links(definition, links) => self.msg_if_enabled(definition, links),
+            Command::Message(definition, message) => self.msg_if_enabled(definition, message),
         }
     }
 
@@ -362,7 +370,7 @@ impl State {
             Some(toggled) => (toggled.id, toggled.icon, toggled.label),
             None => (definition.id, definition.icon, definition.label),
         };
-        let result = self.run_checked(definition, target);
+        let result = self.msg_if_enabled(definition, target);
         CommandView {
             id,
             icon,
@@ -376,7 +384,11 @@ impl State {
         }
     }
 
-    fn run_checked<T>(&self, definition: &Definition<T>, target: T) -> Result<Msg, DisabledReason> {
+    fn msg_if_enabled<T>(
+        &self,
+        definition: &Definition<T>,
+        target: T,
+    ) -> Result<Msg, DisabledReason> {
         let is_open = self.phase == Phase::Open;
         let options = &self.setup.options;
         if definition
@@ -389,7 +401,7 @@ impl State {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
             Needs::Present if self.can_act_on_own_servers() => {
                 let is_for_stores = self.scheduler_status().is_some()
-                    && OWN_STORE_COMMANDS.contains(&definition.id);
+                    && OWN_TINYKV_COMMANDS.contains(&definition.id);
                 match is_for_stores || OWN_SERVER_COMMANDS.contains(&definition.id) {
                     true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),

@@ -45,7 +45,7 @@ pub static HEAL: Definition = Definition {
 };
 
 /// Blocks every link of the scheduler, or unblocks them.
-pub static CUT_SCHEDULER: Definition = Definition {
+pub static ISOLATE_SCHEDULER: Definition = Definition {
     id: "cut-scheduler",
     allowed_by: Some(Permission::Partition),
     icon: "partition",
@@ -58,7 +58,7 @@ pub static CUT_SCHEDULER: Definition = Definition {
     }),
     ..Definition::new(|state, ()| match state.scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Act(state.toggle_scheduler_links())),
+        Some(_) => Ok(Msg::Act(state.toggle_scheduler_links_action())),
     })
 };
 
@@ -84,7 +84,9 @@ pub static DROP_SENT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "mute",
     label: "action-mute",
-    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links(|from, _| from == store))))
+    ..Definition::new(|state, store| {
+        Ok(Msg::Act(state.block_links_action(|from, _| from == store)))
+    })
 };
 
 /// Drops all incoming messages of a store. Outgoing messages are unaffected.
@@ -93,13 +95,16 @@ pub static DROP_RECEIVED: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: "action-deafen",
-    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links(|_, to| to == store))))
+    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links_action(|_, to| to == store))))
 };
 
 impl State {
-    /// Blocks all links between stores for which `predicate` is true, and keeps those that are
-    /// already blocked.
-    pub(crate) fn block_links(&self, predicate: impl Fn(StoreId, StoreId) -> bool) -> Action {
+    /// Returns the action that blocks every link between stores for which `predicate(from, to)` is
+    /// true. Links that are already blocked stay blocked.
+    pub(crate) fn block_links_action(
+        &self,
+        predicate: impl Fn(StoreId, StoreId) -> bool,
+    ) -> Action {
         let stores = self.stores();
         let mut ways = self.blocked_links().to_vec();
         for &from in &stores {
@@ -115,7 +120,7 @@ impl State {
 
     /// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
     /// are unaffected.
-    fn toggle_scheduler_links(&self) -> Action {
+    fn toggle_scheduler_links_action(&self) -> Action {
         let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
         let mut ways = self.blocked_links().to_vec();
         ways.retain(|way| !is_scheduler_link(way));

@@ -1,6 +1,6 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
-use super::{CONTINUE, Definition, DisabledReason, Needs, Permission, REAL_DISKS, Toggled};
+use super::{CONTINUE, Definition, DisabledReason, Needs, Permission, Toggled, USE_REAL_DISKS};
 use crate::{
     state::{
         State,
@@ -14,7 +14,7 @@ use crate::{
 pub(super) static ALL: &[&Definition] = &[
     &OWN_LOG,
     &CONTINUE,
-    &REAL_DISKS,
+    &USE_REAL_DISKS,
     &CLIENT,
     &EVENTS,
     &DETAILS,
@@ -35,7 +35,7 @@ pub static FIND_SYMPTOM: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Finder)))
 };
 
-/// Opens the dialog for the user's own log.
+/// Opens the *Check your own log* dialog, which checks a log from the user's Raft implementation.
 pub static OWN_LOG: Definition = Definition {
     id: "own-log",
     icon: "file",
@@ -75,7 +75,7 @@ pub static PRESENT: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Presenter(Present::Enter)))
 };
 
-/// Shows the client's form.
+/// Shows the form for sending client requests.
 pub static CLIENT: Definition = Definition {
     id: "client",
     icon: "client",
@@ -171,10 +171,11 @@ pub static THEME: Definition = Definition {
 };
 
 impl State {
-    /// Whether the key space, the scheduler and the run statistics are shown: on request, with more
-    /// than one region, or with fewer replicas than stores.
+    /// Returns whether to show the key space, the scheduler and the run statistics. They are shown
+    /// if the user has turned them on, if there are several regions, or if there are fewer replicas
+    /// than stores.
     #[must_use]
-    pub fn shows_details(&self) -> bool {
+    pub fn should_show_details(&self) -> bool {
         let is_spread = self.frame.as_ref().is_some_and(|frame| {
             frame.regions.len() > 1 || frame.settings.replicas < frame.stores.len() as u64
         });

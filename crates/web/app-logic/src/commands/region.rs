@@ -1,7 +1,8 @@
-//! Commands for the shown region.
+//! Commands for the currently displayed region.
 //!
-//! Requests go to the scheduler if it is running: it allocates ids for new peers and regions and
-//! orders the steps safely. Otherwise they go directly to a peer, unless a new id is needed.
+//! Requests go to the scheduler if it is running, because it allocates IDs for new peers and
+//! regions and orders the steps safely. Without the scheduler, commands that need a new ID are
+//! disabled, and the others are sent directly to a peer.
 
 use bytes::Bytes;
 use types::{
@@ -20,12 +21,12 @@ use crate::{
 };
 
 /// The commands for the whole region.
-pub static ON_REGION: &[&Definition] = &[&CHANGE_VOTERS, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
+pub static REGION_COMMANDS: &[&Definition] = &[&CHANGE_VOTERS, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
 /// The commands for a store that has a peer of the region, most common first.
-pub static WITH_PEER: &[&StoreCommand] =
+pub static PEER_COMMANDS: &[&StoreCommand] =
     &[&TRANSFER_LEADER, &CAMPAIGN, &SEND_SNAPSHOT, &REMOVE_PEER];
 /// The commands for a store that has no peer of the region.
-pub static WITHOUT_PEER: &[&StoreCommand] = &[&ADD_PEER];
+pub static NO_PEER_COMMANDS: &[&StoreCommand] = &[&ADD_PEER];
 
 /// Opens the form that asks for a split key.
 pub static SPLIT: Definition = Definition {
@@ -34,7 +35,7 @@ pub static SPLIT: Definition = Definition {
     icon: "partition",
     label: "region-split",
     shortcut: "S",
-    ..Definition::new(|state, ()| match state.split_at("") {
+    ..Definition::new(|state, ()| match state.split_action("") {
         Ok(_) | Err(DisabledReason::NoKeys) => Ok(Msg::Open(Overlay::Split)),
         Err(reason) => Err(reason),
     })
@@ -68,7 +69,7 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
         state.ensure_not_paused(to)?;
         state.leader_other_than(to)?;
         let region = region.id;
-        Ok(Msg::Act(match state.route()? {
+        Ok(Msg::Act(match state.request_route()? {
             Route::Scheduler => {
                 let request = OperatorRequest::TransferLeader { region, to };
                 Action::Operator { request }
@@ -128,7 +129,7 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     label: "region-add",
     ..Definition::new(|state, store| {
         let region = state.shown_region()?;
-        state.ensure_can_add(region, store)?;
+        state.ensure_can_add_peer(region, store)?;
         let settings = state.settings();
         let max_replicas = settings.scheduler_options().max_replicas;
         if settings.repair && region.peers.len() as u64 >= max_replicas {
@@ -148,12 +149,12 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
     label: "region-move-from",
     ..Definition::new(|state, from| {
         let others = state.stores().into_iter().filter(|to| *to != from);
-        let mut moves = others.map(|to| state.move_peer(from, to));
+        let mut moves = others.map(|to| state.move_peer_action(from, to));
         peer_on(state.shown_region()?, from)?;
         state.ensure_membership_can_change()?;
         state.ensure_scheduler_up()?;
-        // Report any remaining failure as `NoTargetStore`. The specific reason describes a target
-        // store, but the menu would attribute it to `from`.
+        // Report any remaining failure as `NoTargetStore`. The original reason refers to a target
+        // store, and the menu would wrongly show it as a problem with `from`.
         moves
             .find(Result::is_ok)
             .ok_or(DisabledReason::NoTargetStore)??;
@@ -177,7 +178,7 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
         state.ensure_membership_can_change()?;
         state.ensure_safe_to_remove(store)?;
         let region = region.id;
-        match state.route()? {
+        match state.request_route()? {
             Route::Scheduler => {
                 let request = OperatorRequest::RemovePeer { region, store };
                 Ok(Msg::Act(Action::Operator { request }))
@@ -203,26 +204,26 @@ enum Route {
 }
 
 impl State {
-    /// Moves a peer of the shown region from one store to another.
+    /// Returns the action that moves a peer of the displayed region from one store to another.
     ///
     /// # Errors
     ///
     /// Returns the reason if the move is not possible now.
-    pub fn move_peer(&self, from: StoreId, to: StoreId) -> Result<Action, DisabledReason> {
+    pub fn move_peer_action(&self, from: StoreId, to: StoreId) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
         peer_on(region, from)?;
-        self.ensure_can_add(region, to)?;
+        self.ensure_can_add_peer(region, to)?;
         let region = region.id;
         let request = OperatorRequest::MovePeer { region, from, to };
         Ok(Action::Operator { request })
     }
 
-    /// Splits the shown region at `key`, or in half if `key` is empty.
+    /// Returns the action that splits the displayed region at `key`, or in half if `key` is empty.
     ///
     /// # Errors
     ///
     /// Returns the reason if the split is not possible now.
-    pub fn split_at(&self, key: &str) -> Result<Action, DisabledReason> {
+    pub fn split_action(&self, key: &str) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
         self.ensure_scheduler_up()?;
         let key = (!key.is_empty()).then(|| Bytes::copy_from_slice(key.as_bytes()));
@@ -247,7 +248,7 @@ impl State {
         self.region().ok_or(DisabledReason::NotOpen)
     }
 
-    fn ensure_can_add(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_can_add_peer(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         if region.peer_on(store).is_some() {
             return Err(DisabledReason::HasPeer);
         }
@@ -256,7 +257,7 @@ impl State {
         self.ensure_not_paused(store)
     }
 
-    /// Checks that the members of this cluster can change.
+    /// Checks that the cluster supports membership changes.
     pub(super) fn ensure_membership_can_change(&self) -> Result<(), DisabledReason> {
         match self.settings().dialect().fixed_membership {
             true => Err(DisabledReason::FixedMembers),
@@ -272,8 +273,9 @@ impl State {
         }
     }
 
-    /// Checks that the region can commit without the peer on `store`. A manually sent snapshot
-    /// covers more than its receiver's log, and the other peers must commit that first.
+    /// Checks that the region can commit without the peer on `store`. Sending a snapshot manually
+    /// requires this, because the snapshot must be ahead of the receiver's log, so the other peers
+    /// have to commit new entries first.
     fn ensure_quorum_without(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         let stores = region.peers.iter().map(|peer| peer.store);
         let others: Vec<StoreId> = stores.filter(|other| *other != store).collect();
@@ -303,7 +305,7 @@ impl State {
         }
     }
 
-    fn route(&self) -> Result<Route, DisabledReason> {
+    fn request_route(&self) -> Result<Route, DisabledReason> {
         match self.ensure_scheduler_up() {
             Ok(()) => Ok(Route::Scheduler),
             Err(_) => Ok(Route::Leader(self.region_leader()?)),

@@ -30,8 +30,9 @@ const S1: StoreId = StoreId::new(1);
 const S2: StoreId = StoreId::new(2);
 const S4: StoreId = StoreId::new(4);
 
-/// Two regions on the first three of five stores. The second region is shown, and store 1 leads it.
-fn two_regions() -> Frame {
+/// Builds a frame with five stores and two regions, both replicated on stores 1 to 3. The second
+/// region is displayed, and store 1 is its leader.
+fn frame_with_two_regions() -> Frame {
     let mut frame = frame(1_000);
     frame.region.peers.truncate(3);
     let first = Region {
@@ -68,7 +69,7 @@ fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
 }
 
 /// The action that a click on `command` sends to the cluster.
-fn action(state: &State, command: Command) -> Result<Action, DisabledReason> {
+fn dispatched_action(state: &State, command: Command) -> Result<Action, DisabledReason> {
     match state.availability(command)? {
         Msg::Act(action) => Ok(action),
         other => panic!("{command:?}: unexpected {other:?}"),
@@ -83,7 +84,7 @@ fn operator_request(action: Result<Action, DisabledReason>) -> OperatorRequest {
 }
 
 fn admin_request(state: &State, command: Command) -> (StoreId, AdminCommand) {
-    match action(state, command) {
+    match dispatched_action(state, command) {
         Ok(Action::Admin { store, request }) => {
             assert_eq!(request.region, RegionId::new(2));
             (store, request.command)
@@ -94,7 +95,7 @@ fn admin_request(state: &State, command: Command) -> (StoreId, AdminCommand) {
 
 #[test]
 fn region_navigation_stops_at_ends() {
-    let mut state = open_page(two_regions());
+    let mut state = open_page(frame_with_two_regions());
     let shown = dispatch(
         &mut state,
         Msg::Region(RegionMsg::ShowAdjacent { next: false }),
@@ -111,7 +112,7 @@ fn region_navigation_stops_at_ends() {
 
 #[test]
 fn selecting_region_closes_menu() {
-    let mut state = open_page(two_regions());
+    let mut state = open_page(frame_with_two_regions());
     state.overlay = Some(Overlay::RegionMenu);
     let shown = dispatch(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
@@ -120,30 +121,30 @@ fn selecting_region_closes_menu() {
 
 #[test]
 fn requests_go_to_running_scheduler() {
-    let state = open_page(two_regions());
+    let state = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     assert_eq!(
-        operator_request(action(&state, commands::ADD_PEER.on(S4))),
+        operator_request(dispatched_action(&state, commands::ADD_PEER.on(S4))),
         OperatorRequest::AddPeer { region, store: S4 }
     );
     assert_eq!(
-        operator_request(action(&state, commands::TRANSFER_LEADER.on(S2))),
+        operator_request(dispatched_action(&state, commands::TRANSFER_LEADER.on(S2))),
         OperatorRequest::TransferLeader { region, to: S2 }
     );
     assert_eq!(
-        operator_request(action(&state, commands::REMOVE_PEER.on(S1))),
+        operator_request(dispatched_action(&state, commands::REMOVE_PEER.on(S1))),
         OperatorRequest::RemovePeer { region, store: S1 }
     );
     let (from, to) = (S2, S4);
     assert_eq!(
-        operator_request(state.move_peer(from, to)),
+        operator_request(state.move_peer_action(from, to)),
         OperatorRequest::MovePeer { region, from, to }
     );
 }
 
 #[test]
 fn move_peer_requires_target_store() {
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     let moves =
         |frame: &Frame, from| open_page(frame.clone()).availability(commands::MOVE_PEER.on(from));
     assert!(matches!(
@@ -159,44 +160,48 @@ fn move_peer_requires_target_store() {
 
 #[test]
 fn split_key_must_be_empty_or_inside_region() {
-    let state = open_page(two_regions());
+    let state = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
-    assert_eq!(operator_request(state.split_at("")), split(None));
+    assert_eq!(operator_request(state.split_action("")), split(None));
     let key = Some(Bytes::from_static(b"q"));
-    assert_eq!(operator_request(state.split_at("q")), split(key));
+    assert_eq!(operator_request(state.split_action("q")), split(key));
     for text in ["a", "m"] {
-        let refused = state.split_at(text);
+        let refused = state.split_action(text);
         assert_eq!(refused, Err(DisabledReason::KeyOutside), "{text}");
     }
 }
 
 #[test]
-fn without_scheduler_only_id_allocating_requests_fail() {
+fn only_scheduler_commands_are_disabled_without_scheduler() {
     for (scheduler, reason) in [
         (None, DisabledReason::NoScheduler),
         (Some(ProcessStatus::Crashed), DisabledReason::SchedulerDown),
     ] {
-        let mut frame = two_regions();
+        let mut frame = frame_with_two_regions();
         frame.scheduler = scheduler;
         let state = open_page(frame);
         let to = PeerId::new(12);
         let transfer = admin_request(&state, commands::TRANSFER_LEADER.on(S2));
         assert_eq!(transfer, (S1, AdminCommand::TransferLeader { to }));
-        assert!(action(&state, commands::REMOVE_PEER.on(S2)).is_ok());
+        assert!(dispatched_action(&state, commands::REMOVE_PEER.on(S2)).is_ok());
         for command in [
             commands::ADD_PEER.on(S4),
             commands::SPLIT.command(),
             commands::CANCEL_OPERATOR.command(),
         ] {
-            assert_eq!(action(&state, command), Err(reason), "{command:?}");
+            assert_eq!(
+                dispatched_action(&state, command),
+                Err(reason),
+                "{command:?}"
+            );
         }
     }
 }
 
 #[test]
-fn compact_snapshot_and_campaign_go_to_peer() {
-    let state = open_page(two_regions());
+fn compact_snapshot_and_campaign_bypass_scheduler() {
+    let state = open_page(frame_with_two_regions());
     let compact = admin_request(&state, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));
     let to = PeerId::new(12);
@@ -208,7 +213,7 @@ fn compact_snapshot_and_campaign_go_to_peer() {
 
 #[test]
 fn disabled_region_commands_have_reasons() {
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     frame.stores[1].life = ProcessStatus::Crashed;
     let state = open_page(frame);
     for (command, reason) in [
@@ -222,9 +227,13 @@ fn disabled_region_commands_have_reasons() {
         (commands::CAMPAIGN.on(S2), DisabledReason::Down),
         (commands::CAMPAIGN.on(S4), DisabledReason::NoPeer),
     ] {
-        assert_eq!(action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(
+            dispatched_action(&state, command),
+            Err(reason),
+            "{command:?}"
+        );
     }
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     frame.stores[2].life = ProcessStatus::Crashed;
     frame.regions[1].learners = vec![PeerId::new(13)];
     frame.settings.fixed_membership = types::settings::Override::On;
@@ -240,11 +249,18 @@ fn disabled_region_commands_have_reasons() {
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
-        assert_eq!(action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(
+            dispatched_action(&state, command),
+            Err(reason),
+            "{command:?}"
+        );
     }
-    assert_eq!(state.move_peer(S2, S4), Err(DisabledReason::FixedMembers));
-    assert!(action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
-    let mut frame = two_regions();
+    assert_eq!(
+        state.move_peer_action(S2, S4),
+        Err(DisabledReason::FixedMembers)
+    );
+    assert!(dispatched_action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
+    let mut frame = frame_with_two_regions();
     frame.stores[1].life = ProcessStatus::Paused;
     let state = open_page(frame);
     for (command, reason) in [
@@ -255,12 +271,16 @@ fn disabled_region_commands_have_reasons() {
             DisabledReason::NeededForQuorum,
         ),
     ] {
-        assert_eq!(action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(
+            dispatched_action(&state, command),
+            Err(reason),
+            "{command:?}"
+        );
     }
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     frame.stores[0].life = ProcessStatus::Crashed;
     let state = open_page(frame);
-    let refused = action(&state, commands::COMPACT.command());
+    let refused = dispatched_action(&state, commands::COMPACT.command());
     assert_eq!(refused, Err(DisabledReason::NoLeader));
 }
 
@@ -271,7 +291,7 @@ fn scheduler_crashes_and_starts_like_store() {
         (ProcessStatus::Up, Action::Crash { store }),
         (ProcessStatus::Crashed, Action::Start { store }),
     ] {
-        let mut frame = two_regions();
+        let mut frame = frame_with_two_regions();
         frame.scheduler = Some(status);
         let mut state = open_page(frame);
         let sent = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
@@ -281,7 +301,7 @@ fn scheduler_crashes_and_starts_like_store() {
 
 #[test]
 fn only_stores_with_a_peer_count_as_voters() {
-    let state = open_page(two_regions());
+    let state = open_page(frame_with_two_regions());
     assert_eq!(state.count_voters(&[S1, S2, S4]), 2);
     assert_eq!((state.voter_count(), state.quorum()), (3, 2));
 }
@@ -289,7 +309,7 @@ fn only_stores_with_a_peer_count_as_voters() {
 #[test]
 fn down_or_paused_stores_do_not_count_for_quorum() {
     for status in [ProcessStatus::Crashed, ProcessStatus::Paused] {
-        let mut frame = two_regions();
+        let mut frame = frame_with_two_regions();
         assert!(open_page(frame.clone()).has_quorum(&[S1, S2]));
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
         store.expect("S2 should exist").life = status;
@@ -304,7 +324,7 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
 
 #[test]
 fn member_on_removed_store_is_still_voter() {
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     let all = open_page(frame.clone()).voting_stores();
     frame.stores.retain(|store| store.id != S2);
     assert!(all.contains(&S2));
@@ -312,14 +332,14 @@ fn member_on_removed_store_is_still_voter() {
 }
 
 #[test]
-fn empty_region_splits_only_at_key() {
-    let mut frame = two_regions();
+fn splitting_empty_region_requires_explicit_key() {
+    let mut frame = frame_with_two_regions();
     let shown = frame.region.id;
     for region in &mut frame.regions {
         region.size = Some(if region.region.id == shown { 0 } else { 1 });
     }
     let mut state = open_page(frame);
-    assert_eq!(state.split_at(""), Err(DisabledReason::NoKeys));
+    assert_eq!(state.split_action(""), Err(DisabledReason::NoKeys));
     let offer = state.availability(commands::SPLIT.command());
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
     state.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
@@ -329,9 +349,9 @@ fn empty_region_splits_only_at_key() {
 #[test]
 fn add_peer_is_disabled_at_replica_target() {
     let refused = |change: &dyn Fn(&mut Frame)| {
-        let mut frame = two_regions();
+        let mut frame = frame_with_two_regions();
         change(&mut frame);
-        action(&open_page(frame), commands::ADD_PEER.on(S4))
+        dispatched_action(&open_page(frame), commands::ADD_PEER.on(S4))
     };
     assert!(refused(&|_| {}).is_ok());
     let kept = |frame: &mut Frame| (frame.settings.repair, frame.settings.replicas) = (true, 3);
@@ -339,16 +359,16 @@ fn add_peer_is_disabled_at_replica_target() {
     // A missing replica may be added, and a move does not change the number of replicas.
     let missing = |frame: &mut Frame| (frame.settings.repair, frame.settings.replicas) = (true, 4);
     assert!(refused(&missing).is_ok());
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     kept(&mut frame);
     let state = open_page(frame);
-    assert!(state.move_peer(S2, S4).is_ok());
+    assert!(state.move_peer_action(S2, S4).is_ok());
 }
 
 #[test]
 fn blocked_operator_reports_reason() {
     let notice_for = |change: &dyn Fn(&mut Frame)| {
-        let mut frame = two_regions();
+        let mut frame = frame_with_two_regions();
         change(&mut frame);
         let mut state = open_page(frame);
         assert_eq!(
@@ -371,7 +391,7 @@ fn blocked_operator_reports_reason() {
 
 #[test]
 fn split_key_typed_before_render_is_kept() {
-    let mut state = open_page(two_regions());
+    let mut state = open_page(frame_with_two_regions());
     let press = |key: &str| KeyPress {
         key: key.to_owned(),
         modified: false,
@@ -401,8 +421,8 @@ fn split_key_typed_before_render_is_kept() {
 }
 
 #[test]
-fn wiped_store_keeps_position_and_vote() {
-    let mut frame = two_regions();
+fn wiped_store_keeps_diagram_position_and_stays_voter() {
+    let mut frame = frame_with_two_regions();
     let mut state = open_page(frame.clone());
     let before = state.geometry();
     frame.stores.remove(1);
@@ -433,7 +453,7 @@ fn remove_peer_does_not_advise_restarting_wiped_stores() {
 
 #[test]
 fn disabled_reason_refers_to_command_target() {
-    let mut frame = two_regions();
+    let mut frame = frame_with_two_regions();
     frame.stores[1].peer = None;
     frame.stores[1].regions = 0;
     frame.stores[3].life = ProcessStatus::Starting;

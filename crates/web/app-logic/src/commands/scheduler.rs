@@ -5,20 +5,21 @@ use types::{
     store::Region,
 };
 
-use super::{CUT_SCHEDULER, Definition, DisabledReason, Permission, StoreCommand, Toggled};
+use super::{Definition, DisabledReason, ISOLATE_SCHEDULER, Permission, StoreCommand, Toggled};
 use crate::{
     state::{State, is_alive},
     update::{ClusterMsg, Msg, StoreMsg},
 };
 
 /// The scheduler's menu.
-pub static ON_SCHEDULER: &[&Definition] = &[&SCHEDULER_POWER, &CUT_SCHEDULER, &BALANCE, &REPAIR];
+pub static SCHEDULER_COMMANDS: &[&Definition] =
+    &[&TOGGLE_SCHEDULER, &ISOLATE_SCHEDULER, &BALANCE, &REPAIR];
 
 /// The scheduler considers an unresponsive store down after this many virtual milliseconds.
 const STORE_DOWN_TIMEOUT_MS: u64 = 10_000;
 
-/// Crashes the scheduler, or starts it again.
-pub static SCHEDULER_POWER: Definition = Definition {
+/// Crashes the scheduler if it is running, or restarts it if it is down.
+pub static TOGGLE_SCHEDULER: Definition = Definition {
     id: "scheduler-power",
     allowed_by: Some(Permission::Crash),
     icon: "power",

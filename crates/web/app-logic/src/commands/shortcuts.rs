@@ -38,7 +38,7 @@ pub enum Focus {
     Page,
 }
 
-/// The message for a key press, or `None` if the browser should handle it.
+/// Returns the message to dispatch for a key press, or `None` if the browser should handle it.
 #[must_use]
 pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
@@ -46,13 +46,13 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
-    // The cluster is hidden, so shortcuts must not change it.
+    // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
     let is_hidden = state.setup.own_raft && !state.shows_watched_run();
     if is_hidden && state.overlay.is_none() && !is_search {
         return None;
     }
     let is_plain = !press.modified && press.focus != Focus::Text && state.overlay.is_none();
-    if let Some(msg) = presenter_shortcut(press, state).filter(|_| is_plain) {
+    if let Some(msg) = msg_for_presenter_shortcut(press, state).filter(|_| is_plain) {
         return Some(msg);
     }
     if press.key == "Escape" {
@@ -72,7 +72,7 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
         return None;
     }
     if state.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
-        return type_split_key(&press.key, state);
+        return msg_for_split_form(&press.key, state);
     }
     if matches!(
         state.overlay,
@@ -88,13 +88,13 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     ) {
         return None;
     }
-    // The shortcut list and the comparison are read-only: keys must not affect the page behind
-    // them.
+    // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
+    // page behind them.
     let is_covered = state.comparison.is_some() && !state.presenter.on;
     if (state.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
-    if let Some(msg) = message_shortcut(press, state) {
+    if let Some(msg) = msg_for_message_shortcut(press, state) {
         return Some(msg);
     }
     let tool = state.partition.tool;
@@ -110,14 +110,14 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
         "Enter" if tool == Tool::Voters && press.focus == Focus::Page => {
             Some(Msg::Region(RegionMsg::ChangeVoters))
         }
-        key if state.appearance.letters => letter_shortcut(key, state),
+        key if state.appearance.letters => msg_for_character_shortcut(key, state),
         _ => None,
     }
 }
 
-/// Forwards a key press to the split key field, so that input typed before the field receives focus
-/// is not lost.
-fn type_split_key(key: &str, state: &State) -> Option<Msg> {
+/// Returns the message that applies a key press to the split form, so that characters typed before
+/// its text field receives focus are not lost.
+fn msg_for_split_form(key: &str, state: &State) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => Some(Msg::Region(RegionMsg::TypeKey(format!(
@@ -128,8 +128,8 @@ fn type_split_key(key: &str, state: &State) -> Option<Msg> {
     }
 }
 
-/// Handles a single-character shortcut.
-fn letter_shortcut(key: &str, state: &State) -> Option<Msg> {
+/// Returns the message for a single-character shortcut, if `key` is one.
+fn msg_for_character_shortcut(key: &str, state: &State) -> Option<Msg> {
     match key {
         "n" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: true })),
         "N" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: false })),
@@ -140,12 +140,12 @@ fn letter_shortcut(key: &str, state: &State) -> Option<Msg> {
     let mut views = commands.map(|command| state.command(command));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
-        None => digit_shortcut(&key, state),
+        None => msg_for_digit_shortcut(&key, state),
     }
 }
 
-/// Handles a shortcut for the selected message, if one applies.
-fn message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
+/// Returns the [`Msg`] for a shortcut that acts on the selected in-flight message, if one applies.
+fn msg_for_message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
         "d" | "D" if state.appearance.letters => &commands::DUPLICATE,
@@ -156,7 +156,7 @@ fn message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     state.availability(command.on(message)).ok()
 }
 
-fn digit_shortcut(key: &str, state: &State) -> Option<Msg> {
+fn msg_for_digit_shortcut(key: &str, state: &State) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
     state
@@ -165,8 +165,8 @@ fn digit_shortcut(key: &str, state: &State) -> Option<Msg> {
         .then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
-/// Handles a presenter view shortcut. Returns `None` if the key has its normal meaning.
-fn presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
+/// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
+fn msg_for_presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     let is_open = state.phase == Phase::Open && state.frame.is_some();
     match press.key.as_str() {
         "f" | "F" if state.appearance.letters && is_open => {
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn shortcut_list_blocks_other_keys() {
+    fn shortcuts_are_ignored_while_shortcut_list_is_open() {
         let mut state = ready_page();
         state.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn region_menus_require_open_cluster() {
+    fn region_shortcuts_require_open_cluster() {
         let mut state = ready_page();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
             state.phase = Phase::Open;

@@ -20,11 +20,11 @@ use crate::{
 pub type StoreCommand = Definition<StoreId>;
 
 /// The most common commands, shown at the top of a store's menu.
-pub static COMMON: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
+pub static COMMON_COMMANDS: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
 
-/// The commands that take an argument (a target store or a bug), whose options a store's menu lists
-/// inline.
-pub(super) static WITH_CHOICE: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
+/// The commands that take an argument, such as a target store or a bug. A store's menu lists the
+/// possible values inline.
+pub(super) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
 
 /// The commands that schedule a crash at a critical point.
 pub static CRASH_LATER: Group = Group {
@@ -78,7 +78,9 @@ pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-before-vote",
-    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::BeforeVote)))
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::BeforeVote))
+    })
 };
 
 /// Crashes a store after it persists new entries but before it learns that they are committed.
@@ -87,7 +89,9 @@ pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-after-append",
-    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::AfterAppend)))
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::AfterAppend))
+    })
 };
 
 /// Crashes a store halfway through installing a snapshot.
@@ -96,7 +100,9 @@ pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-in-snapshot",
-    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::InSnapshot)))
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::InSnapshot))
+    })
 };
 
 /// Cancels a scheduled crash.
@@ -105,7 +111,7 @@ pub static CANCEL_CRASH: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "x",
     label: "action-cancel-crash",
-    ..Definition::new(|state, store| crash_at(state, store, None))
+    ..Definition::new(|state, store| schedule_crash_msg(state, store, None))
 };
 
 /// Starts a store from its disk.
@@ -206,7 +212,7 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(toggle_clock_rate(state, store, ClockRate::HALF)))
+    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::HALF)))
 };
 
 /// Toggles a store's clock between double and normal speed.
@@ -221,7 +227,7 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(toggle_clock_rate(state, store, ClockRate::DOUBLE)))
+    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::DOUBLE)))
 };
 
 /// Flips a bit in the disk row that holds a store's last log entry.
@@ -239,7 +245,7 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     })
 };
 
-/// Deletes everything on a store's disk. The store returns under a new id.
+/// Deletes everything on a store's disk. The store then restarts with a new ID.
 pub static WIPE: StoreCommand = StoreCommand {
     id: "wipe",
     allowed_by: Some(Permission::Disks),
@@ -277,7 +283,7 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
     })
 };
 
-fn crash_at(
+fn schedule_crash_msg(
     state: &State,
     store: StoreId,
     moment: Option<CrashMoment>,
@@ -305,7 +311,7 @@ fn has_clock_rate(state: &State, store: StoreId, rate: ClockRate) -> bool {
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
-fn toggle_clock_rate(state: &State, store: StoreId, rate: ClockRate) -> Msg {
+fn toggle_clock_rate_msg(state: &State, store: StoreId, rate: ClockRate) -> Msg {
     let rate = match has_clock_rate(state, store, rate) {
         true => ClockRate::NORMAL,
         false => rate,

@@ -49,7 +49,7 @@ fn frame_with_scheduler() -> Frame {
     frame
 }
 
-/// The actions that the page sends to the cluster after `msg`.
+/// Dispatches `msg` and returns the actions that the page sends to the cluster as a result.
 pub(crate) fn dispatch_actions(state: &mut State, msg: Msg) -> Vec<Action> {
     actions(&state.update(Event::Msg(msg), 0.0))
 }
@@ -82,7 +82,7 @@ fn disabled_store_commands_have_reasons() {
     ] {
         assert_eq!(state.availability(command), Err(reason), "{command:?}");
     }
-    let topic = |reason: DisabledReason| reason.topic(Some(S2));
+    let topic = |reason: DisabledReason| reason.why_topic(Some(S2));
     assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
     assert_eq!(
         topic(DisabledReason::NoRepair),
@@ -144,7 +144,7 @@ fn destructive_commands_require_confirmation() {
 }
 
 #[test]
-fn student_server_0_is_not_scheduler() {
+fn student_server_0_is_not_treated_as_scheduler() {
     let (mut frame, store) = (frame(1_000), StoreId::new(0));
     (frame.stores[0].id, frame.stores[0].life) = (store, ProcessStatus::Crashed);
     let start = open_page(frame).availability(commands::START.on(store));
@@ -196,7 +196,7 @@ fn drop_sent_and_drop_received_add_blocked_links() {
 }
 
 #[test]
-fn one_way_partition_blocks_far_side_senders() {
+fn one_way_partition_blocks_sends_from_selected_stores() {
     let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -221,7 +221,7 @@ fn one_way_partition_blocks_far_side_senders() {
 }
 
 #[test]
-fn drawn_line_creates_partition_only_between_stores() {
+fn drawn_line_partitions_only_if_it_separates_stores() {
     let mut state = open_page(frame_with_scheduler());
     let draw = |state: &mut State, from: Point, to: Point| {
         state.update(
@@ -302,12 +302,12 @@ fn short_drag_does_not_draw_partition_line() {
 }
 
 #[test]
-fn cutting_scheduler_preserves_other_links() {
+fn isolating_scheduler_keeps_other_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.blocked = vec![(S1, S2)];
     let mut state = open_page(frame.clone());
     let cut = state
-        .availability(commands::CUT_SCHEDULER.command())
+        .availability(commands::ISOLATE_SCHEDULER.command())
         .expect("command is available");
     let done = dispatch_actions(&mut state, cut);
     let [Action::Block { ways }] = done.as_slice() else {
@@ -321,12 +321,12 @@ fn cutting_scheduler_preserves_other_links() {
     let mut state = open_page(frame.clone());
     assert!(state.is_scheduler_isolated());
     let join = state
-        .availability(commands::CUT_SCHEDULER.command())
+        .availability(commands::ISOLATE_SCHEDULER.command())
         .expect("command is available");
     let ways = vec![(S1, S2)];
     assert_eq!(dispatch_actions(&mut state, join), [Action::Block { ways }]);
     frame.scheduler = None;
-    let gone = open_page(frame).availability(commands::CUT_SCHEDULER.command());
+    let gone = open_page(frame).availability(commands::ISOLATE_SCHEDULER.command());
     assert_eq!(gone, Err(DisabledReason::NoScheduler));
 }
 
@@ -369,7 +369,7 @@ fn balance_and_drain_require_scheduler() {
 }
 
 #[test]
-fn drain_requires_target_for_each_replica() {
+fn drain_requires_target_store_for_each_replica() {
     let mut frame = frame_with_scheduler();
     frame.settings.repair = true;
     frame.settings.replicas = 3;
@@ -434,7 +434,7 @@ fn learner_has_no_vote() {
 }
 
 #[test]
-fn region_commands_follow_region_state() {
+fn split_is_enabled_and_transfer_to_leader_is_disabled() {
     let state = open_page(frame_with_scheduler());
     let split = state.availability(commands::SPLIT.command());
     assert_eq!(split, Ok(Msg::Open(Overlay::Split)));
@@ -478,7 +478,7 @@ fn queued_action_sees_result_of_previous_action() {
         dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(),
         1
     );
-    // A refused action has no effect, and a later frame overrides everything that was pending.
+    // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = types::action::Misuse::NotRunning { store: S2 };
     let id = state
         .pending_actions
@@ -511,7 +511,8 @@ fn enable_setting(name: &str) -> Action {
 #[test]
 fn inspector_commands_target_latest_selection() {
     let mut state = open_page(frame_with_scheduler());
-    // The button below was rendered for store 1, before the selection changed.
+    // The command below targets store 1, as if its button was rendered before the selection
+    // changed.
     state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
@@ -559,14 +560,14 @@ fn command_ids_and_shortcuts_are_unique() {
 }
 
 #[test]
-fn details_show_on_request_or_partial_replication() {
+fn details_are_shown_if_enabled_or_partially_replicated() {
     let mut state = open_page(frame(1_000));
-    assert!(!state.shows_details());
+    assert!(!state.should_show_details());
     state.details = true;
-    assert!(state.shows_details());
+    assert!(state.should_show_details());
     let mut spread = frame(1_000);
     spread.settings.replicas = 3;
-    assert!(open_page(spread).shows_details());
+    assert!(open_page(spread).should_show_details());
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Commands that control virtual time and the shown moment.
+//! Commands that control virtual time and navigate the cluster's history.
 
 use protocol::Goal;
 use types::until::UntilEvent;
@@ -30,7 +30,8 @@ pub static RUN_UNTIL: &[&Definition] = until! {
     "until-split", "partition": Until(Split);
 };
 
-/// The commands that go back to the last event, one for each kind of event.
+/// The commands that seek back to the most recent occurrence of an event, one for each kind of
+/// event.
 pub static BACK_TO: &[&Definition] = until! {
     "back-to-leader", "transfer": Last(Leader);
     "back-to-vote", "vote": Last(Vote);
@@ -56,7 +57,7 @@ pub static PLAY: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::PlayOrPause)))
 };
 
-/// Delivers one event.
+/// Advances the cluster by one event.
 pub static STEP: Definition = Definition {
     id: "step",
     icon: "step",
@@ -106,7 +107,7 @@ pub static WHY: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::Why)))
 };
 
-/// Creates a link to the moment that is shown.
+/// Creates a share link to the displayed point in time.
 pub static SHARE: Definition = Definition {
     id: "share",
     icon: "transfer",

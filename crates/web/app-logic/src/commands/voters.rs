@@ -9,7 +9,7 @@ use crate::{
     update::{Msg, NetworkMsg},
 };
 
-/// Toggles the tool that selects the voters of the shown region.
+/// Toggles the tool with which the user selects new voters for the displayed region.
 pub static CHANGE_VOTERS: Definition = Definition {
     id: "voters",
     allowed_by: Some(Permission::Regions),
@@ -102,7 +102,8 @@ mod tests {
         stores
     }
 
-    /// A region on the first three of five stores, or on all five in the given joint configuration.
+    /// Builds a frame with five stores. The region has peers on the first three, or on all five if
+    /// `joint` is given.
     fn frame_with_three_voters(joint: Option<JointVoters>) -> Frame {
         let mut frame = frame(1_000);
         if joint.is_none() {

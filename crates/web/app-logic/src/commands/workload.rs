@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// The commands that appear only in the workload dialog.
-pub(super) static IN_DIALOG: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
+pub(super) static DIALOG_COMMANDS: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
 
 /// Opens the workload dialog.
 pub static WORKLOAD: Definition = Definition {

@@ -24,7 +24,7 @@ pub fn name(body: &FactBody) -> &'static str {
     }
 }
 
-/// The term that a fact refers to, if any. Determines its color.
+/// The Raft term that a fact refers to, if any. The UI colors facts by term.
 #[must_use]
 pub fn term(body: &FactBody) -> Option<Term> {
     match body {
@@ -64,8 +64,8 @@ pub fn term(body: &FactBody) -> Option<Term> {
     }
 }
 
-/// Describes a fact as a sentence that follows the store's name. Peers in `peers` are named by
-/// their store.
+/// Describes a fact, for display after the name of the reporting store. `peers` is used to show
+/// each peer under the name of its store.
 #[must_use]
 pub fn describe(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Message {
     // The tick length depends on the store's clock rate.
@@ -139,6 +139,8 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
 
 fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
     let about = |key, peer: &PeerId| Message::new(key).with("store", peer_name(peers, *peer));
+    let at = |key: &'static str, index| with_index(Message::new(key), index);
+    let about_at = |key: &'static str, peer: &PeerId, index| with_index(about(key, peer), index);
     match fact {
         RaftFact::TermChanged { to, .. } => with_term(Message::new("fact-term-changed"), *to),
         RaftFact::RoleChanged {
@@ -176,9 +178,11 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
         RaftFact::Appended { entries, .. } => {
             Message::new("fact-appended").with("range", format_range(entries))
         }
-        RaftFact::ConflictsDeleted { from } => at(Message::new("fact-conflicts-deleted"), *from),
-        RaftFact::Durable { to } => at(Message::new("fact-durable"), *to),
-        RaftFact::Committed { to, evidence, .. } => at(describe_commit(*to, evidence, peers), *to),
+        RaftFact::ConflictsDeleted { from } => at("fact-conflicts-deleted", *from),
+        RaftFact::Durable { to } => at("fact-durable", *to),
+        RaftFact::Committed { to, evidence, .. } => {
+            with_index(describe_commit(*to, evidence, peers), *to)
+        }
         RaftFact::Progressed {
             peer,
             matched,
@@ -188,20 +192,18 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
             .with("match", matched.to_string())
             .with("next", next.to_string()),
         RaftFact::ConfChanged { conf_state } => describe_members(conf_state, peers),
-        RaftFact::SnapshotSent { to, last } => at(about("fact-snapshot-sent", to), last.index),
-        RaftFact::SnapshotRestored { last, .. } => {
-            at(Message::new("fact-snapshot-restored"), last.index)
-        }
-        RaftFact::Compacted { to } => at(Message::new("fact-compacted"), to.index),
+        RaftFact::SnapshotSent { to, last } => about_at("fact-snapshot-sent", to, last.index),
+        RaftFact::SnapshotRestored { last, .. } => at("fact-snapshot-restored", last.index),
+        RaftFact::Compacted { to } => at("fact-compacted", to.index),
         RaftFact::TransferStarted { to } => about("fact-transfer-started", to),
         RaftFact::TransferEnded { to, end } => about(transfer_end_key(*end), to),
-        RaftFact::ReadAsked { from, commit, .. } => at(about("fact-read-asked", from), *commit),
+        RaftFact::ReadAsked { from, commit, .. } => about_at("fact-read-asked", from, *commit),
         RaftFact::ReadConfirmed {
             from,
             index,
             evidence,
             ..
-        } => at(describe_read(evidence), *index).with("store", peer_name(peers, *from)),
+        } => with_index(describe_read(evidence), *index).with("store", peer_name(peers, *from)),
         RaftFact::AppendRefused { leader, reason } => {
             describe_append_refusal(reason).with("store", peer_name(peers, *leader))
         }
@@ -224,8 +226,8 @@ pub(super) fn with_term(sentence: Message, term: Term) -> Message {
     sentence.with("term", term.get().to_string())
 }
 
-/// Sets the log index that a message refers to.
-fn at(sentence: Message, index: LogIndex) -> Message {
+/// Sets the `index` argument of a localized message.
+fn with_index(sentence: Message, index: LogIndex) -> Message {
     sentence.with("index", index.to_string())
 }
 
@@ -356,7 +358,8 @@ fn describe_read(evidence: &ReadEvidence) -> Message {
     }
 }
 
-/// A message with the number of voters that meet a condition, and the total.
+/// Builds the localized message `key`. Its arguments are the number of `voters` that are `true` and
+/// the total number of voters.
 fn with_voter_count(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|is_met| *is_met).count();

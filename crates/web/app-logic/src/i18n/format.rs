@@ -6,7 +6,7 @@ pub use i18n::{
 };
 use types::store::ColumnFamily;
 
-/// Maximum number of characters shown of a message.
+/// Maximum number of characters of a text message that the UI displays.
 pub const MAX_MESSAGE_CHARS: usize = 240;
 
 /// Formats a key, prefixed with its column family unless that is the default one.
@@ -32,7 +32,7 @@ pub fn hex(bytes: &[u8]) -> String {
 
 /// Formats bytes as pairs of hexadecimal digits, eliding the middle of long values.
 #[must_use]
-pub fn hex_short(bytes: &[u8]) -> String {
+pub fn abbreviated_hex(bytes: &[u8]) -> String {
     let pairs = |part: &[u8]| {
         part.iter()
             .map(|byte| format!("{byte:02x}"))
@@ -45,8 +45,8 @@ pub fn hex_short(bytes: &[u8]) -> String {
     }
 }
 
-/// Elides the middle of a message longer than `limit` characters. A message may quote a long line
-/// of user input, and the reason is at its start or end.
+/// Elides the middle of `text` if it is longer than `limit` characters. An error message may quote
+/// a long line of user input, with the actual reason before or after it.
 #[must_use]
 pub fn shorten(text: &str, limit: usize) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
@@ -59,8 +59,8 @@ pub fn shorten(text: &str, limit: usize) -> String {
     format!("{} … {}", part(begin), part(end))
 }
 
-/// Finds the first element that occurs twice in a value. The clients of course tests append
-/// elements such as `x 0 1 y`.
+/// Finds the first element that was appended to `value` twice. Course test clients append elements
+/// of the form `x 0 1 y`.
 #[must_use]
 pub fn find_duplicate(value: &str) -> Option<&str> {
     let elements = || value.split_inclusive('y').enumerate();

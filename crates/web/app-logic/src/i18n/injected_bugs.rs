@@ -1,4 +1,5 @@
-//! Text for injectable bugs. Their names are stable, and a test requires a text for each.
+//! Localized text for injectable bugs. Bug names are stable, and a test checks that each bug has a
+//! text.
 
 use super::{Locale, Message};
 
@@ -81,24 +82,26 @@ pub const CHAPTERS: [(&str, &[&str]); 5] = [
     ),
 ];
 
-/// Whether the user can choose the bug for a store.
+/// Whether the UI offers the bug `name` for injection into a store.
 #[must_use]
-pub fn is_offered(name: &str) -> bool {
+pub fn is_injectable(name: &str) -> bool {
     CHAPTERS.iter().any(|(_, bugs)| bugs.contains(&name))
 }
 
-fn key(name: &str) -> String {
+fn bug_key(name: &str) -> String {
     format!("bug-{}", name.replace('_', "-"))
 }
 
 /// The title of an injected bug.
 #[must_use]
 pub fn title(name: &str) -> Message {
-    Message::new(key(name))
+    Message::new(bug_key(name))
 }
 
 /// Describes the effect of an injected bug in one sentence.
 #[must_use]
 pub fn symptom(locale: &Locale, name: &str) -> String {
-    locale.attribute(&key(name), "symptom").unwrap_or_default()
+    locale
+        .attribute(&bug_key(name), "symptom")
+        .unwrap_or_default()
 }

@@ -285,8 +285,8 @@ mod tests {
             .into_iter()
             .filter(|key| key.starts_with("bug-"))
             .collect();
-        // Check only one direction: the locale also has titles for store bugs that appear only in
-        // the symptom finder.
+        // Every selectable bug needs a title. The reverse does not hold, because some bugs with a
+        // title appear only in the symptom finder.
         let unknown: Vec<_> = named.difference(&known).collect();
         assert_eq!(unknown, Vec::<&String>::new());
         for lang in [Lang::En, Lang::Zh] {
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn scheduler_links_are_summarized() {
+    fn blocked_scheduler_links_get_summary_text() {
         let way = |from, to| (StoreId::new(from), StoreId::new(to));
         let scheduler = [way(0, 1), way(1, 0)];
         let format =

@@ -32,9 +32,10 @@ impl State {
         }
     }
 
-    /// The locale key of the reset confirmation, which says where the cluster restarts from.
+    /// The locale key of the reset confirmation prompt. The wording depends on the state that the
+    /// cluster would be reset to.
     #[must_use]
-    pub fn reset_question(&self) -> &'static str {
+    pub fn reset_prompt_key(&self) -> &'static str {
         if self.setup.lesson.is_some() {
             "confirm-reset-step"
         } else if self.host.scene.is_some() || self.setup.is_continued() {
@@ -88,8 +89,8 @@ mod tests {
     #[test]
     fn reset_prompt_mentions_scene_in_exercise() {
         let mut state = open_page(frame(1_000));
-        assert_eq!(state.reset_question(), "confirm-reset");
+        assert_eq!(state.reset_prompt_key(), "confirm-reset");
         state.host.scene = protocol::scene::Scene::parse("\"campaign S1\"");
-        assert_eq!(state.reset_question(), "confirm-reset-scene");
+        assert_eq!(state.reset_prompt_key(), "confirm-reset-scene");
     }
 }

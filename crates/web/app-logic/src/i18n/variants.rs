@@ -1,5 +1,5 @@
-//! The names and texts of enum variants. Every match is exhaustive, so that a new variant needs a
-//! text.
+//! Identifiers and localized text for enum variants. Every match is exhaustive, so that a new
+//! variant without a text fails to compile.
 
 use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
 use types::{
@@ -46,7 +46,7 @@ pub const fn role_key(role: Role) -> &'static str {
     }
 }
 
-/// The name of a store's process state.
+/// The untranslated identifier of a store's process state.
 #[must_use]
 pub fn process_state_name(status: &ProcessStatus) -> &'static str {
     strip_key_prefix(process_state_key(status))
@@ -92,15 +92,15 @@ pub const fn message_key(kind: MessageKind) -> &'static str {
     }
 }
 
-/// The name of a peer's snapshot state.
+/// The untranslated identifier of a peer's snapshot state.
 #[must_use]
-pub fn snapshot_name(state: SnapshotState) -> &'static str {
-    strip_key_prefix(snapshot_key(state))
+pub fn snapshot_state_name(state: SnapshotState) -> &'static str {
+    strip_key_prefix(snapshot_state_key(state))
 }
 
 /// The locale key of a peer's snapshot state.
 #[must_use]
-pub const fn snapshot_key(state: SnapshotState) -> &'static str {
+pub const fn snapshot_state_key(state: SnapshotState) -> &'static str {
     match state {
         SnapshotState::Idle => "snapshot-idle",
         SnapshotState::Generating => "snapshot-generating",
@@ -110,7 +110,7 @@ pub const fn snapshot_key(state: SnapshotState) -> &'static str {
     }
 }
 
-/// The name of a preset.
+/// The untranslated identifier of a settings preset.
 #[must_use]
 pub const fn preset_name(preset: Preset) -> &'static str {
     match preset {
@@ -142,9 +142,10 @@ pub const fn loss_name(reason: LossReason) -> &'static str {
     }
 }
 
-/// The untranslated identifier of what is holding a message back. Empty if it is not held.
+/// The untranslated identifier of the reason why a message is on hold, or an empty string if it is
+/// not.
 #[must_use]
-pub fn holder_name(held: Option<Held>) -> &'static str {
+pub fn hold_reason_name(held: Option<Held>) -> &'static str {
     match held.map(|held| held.by) {
         None => "",
         Some(HoldReason::User) => "hand",
@@ -152,15 +153,15 @@ pub fn holder_name(held: Option<Held>) -> &'static str {
     }
 }
 
-/// The name of a kind of entry.
+/// The untranslated identifier of a log entry kind.
 #[must_use]
-pub fn entry_name(kind: EntryKind) -> &'static str {
-    strip_key_prefix(entry_key(kind))
+pub fn entry_kind_name(kind: EntryKind) -> &'static str {
+    strip_key_prefix(entry_kind_key(kind))
 }
 
-/// The locale key for an entry without a command.
+/// The locale key of a log entry kind, shown for entries that carry no command.
 #[must_use]
-pub const fn entry_key(kind: EntryKind) -> &'static str {
+pub const fn entry_kind_key(kind: EntryKind) -> &'static str {
     match kind {
         EntryKind::Normal => "entry-normal",
         EntryKind::NoOp => "entry-no-op",
@@ -168,15 +169,15 @@ pub const fn entry_key(kind: EntryKind) -> &'static str {
     }
 }
 
-/// The name of an operation's state.
+/// The untranslated identifier of a client operation's state.
 #[must_use]
-pub fn operation_name(state: &OperationState) -> &'static str {
-    strip_key_prefix(operation_key(state))
+pub fn operation_state_name(state: &OperationState) -> &'static str {
+    strip_key_prefix(operation_state_key(state))
 }
 
 /// The locale key of an operation's state.
 #[must_use]
-pub const fn operation_key(state: &OperationState) -> &'static str {
+pub const fn operation_state_key(state: &OperationState) -> &'static str {
     match state {
         OperationState::Open => "operation-open",
         OperationState::Done { .. } => "operation-done",
@@ -186,7 +187,7 @@ pub const fn operation_key(state: &OperationState) -> &'static str {
     }
 }
 
-/// Describes what is blocking virtual time.
+/// Describes the pending I/O that prevents virtual time from advancing.
 #[must_use]
 pub fn describe_blocker(blocker: PendingIo) -> Message {
     match blocker {
@@ -236,10 +237,10 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
             .with("limit", limit.to_string()),
         Misuse::EmptyKey => Message::new("misuse-empty-key"),
         Misuse::NoSuchLink { store } => store_message("misuse-no-such-link", *store),
-        Misuse::NoSuchMessage { id } => message_misuse("misuse-no-such-message", *id),
-        Misuse::MessageHeld { id } => message_misuse("misuse-message-held", *id),
-        Misuse::MessageNotHeld { id } => message_misuse("misuse-message-not-held", *id),
-        Misuse::MessageDoubled { id } => message_misuse("misuse-message-doubled", *id),
+        Misuse::NoSuchMessage { id } => describe_message_misuse("misuse-no-such-message", *id),
+        Misuse::MessageHeld { id } => describe_message_misuse("misuse-message-held", *id),
+        Misuse::MessageNotHeld { id } => describe_message_misuse("misuse-message-not-held", *id),
+        Misuse::MessageDoubled { id } => describe_message_misuse("misuse-message-doubled", *id),
         Misuse::BadDelay { ms, limit } => Message::new("misuse-bad-delay")
             .with("ms", ms.to_string())
             .with("limit", limit.to_string()),
@@ -260,7 +261,7 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
     }
 }
 
-fn message_misuse(key: &'static str, id: OutputId) -> Message {
+fn describe_message_misuse(key: &'static str, id: OutputId) -> Message {
     Message::new(key).with("message", id.to_string())
 }
 
@@ -444,7 +445,7 @@ pub fn describe_open_error(error: &OpenError) -> Message {
     }
 }
 
-/// Returns the identifier and the messages of a notice from the conductor.
+/// Returns the untranslated identifier and the localized text of a notice from the conductor.
 #[must_use]
 pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     match notice {
@@ -471,7 +472,7 @@ pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     }
 }
 
-/// Returns the identifier and the messages of a page notice.
+/// Returns the untranslated identifier and the localized text of a page notice.
 #[must_use]
 pub fn describe_page_notice(notice: &PageNotice) -> (&'static str, Vec<Message>) {
     match notice {
@@ -597,7 +598,7 @@ pub fn describe_action(action: &Action) -> Message {
             store,
             name: Some(name),
         } => store_message("done-rule", *store).with("rule", injected_bugs::title(name)),
-        _ => match commands::for_action(action) {
+        _ => match commands::store_command_for_action(action) {
             Some((command, store)) => store_message(command.done, store),
             None => Message::new(<&str>::from(action)),
         },
@@ -635,7 +636,8 @@ pub fn describe_links(blocked: &[Way], unblocked: &[Way]) -> Message {
     }
 }
 
-/// Like [`describe_links`] for a student's servers, where id 0 is not the scheduler.
+/// Like [`describe_links`], but for a student's cluster, where id 0 is a regular server rather than
+/// the scheduler.
 #[must_use]
 pub fn describe_server_links(blocked: &[Way]) -> Message {
     let way = |(from, to): &Way| format!("{from} → {to}");
@@ -646,7 +648,8 @@ pub fn describe_server_links(blocked: &[Way]) -> Message {
     }
 }
 
-/// Like [`describe_action`] for a student's servers.
+/// Like [`describe_action`], but for a student's cluster, where id 0 is a regular server rather
+/// than the scheduler.
 #[must_use]
 pub fn describe_server_action(action: &Action) -> Message {
     let mut sentence = describe_action(action);

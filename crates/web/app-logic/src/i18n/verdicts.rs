@@ -10,7 +10,8 @@ use types::{
 
 use crate::i18n::{Arg, Message, facts, format::display_bytes, variants};
 
-/// The locale key of an invariant's name. Its attribute `rule` states what must hold.
+/// The locale key of an invariant's name. The Fluent attribute `rule` of that key defines the
+/// invariant.
 #[must_use]
 pub const fn invariant_key(invariant: Invariant) -> &'static str {
     match invariant {
@@ -48,8 +49,8 @@ pub const fn invariant_key(invariant: Invariant) -> &'static str {
     }
 }
 
-/// Describes an invariant violation. `holders` is the number of voters that had persisted the
-/// entry, and the total number of voters. `other` is another leader of the same term.
+/// Describes an invariant violation. `holders` is `(voters that had persisted the entry, all
+/// voters)`. `other` is the second leader, if two were elected in the same term.
 #[must_use]
 pub fn describe_violation(
     violation: &Violation,
@@ -86,9 +87,9 @@ pub fn describe_violation(
         .with("voters", voters.to_string())
 }
 
-/// The name of a linearizability verdict.
+/// The untranslated identifier of a linearizability verdict.
 #[must_use]
-pub const fn history_name(verdict: &HistoryVerdict) -> &'static str {
+pub const fn history_verdict_name(verdict: &HistoryVerdict) -> &'static str {
     match verdict {
         HistoryVerdict::Linearizable => "yes",
         HistoryVerdict::Undecided { .. } => "undecided",

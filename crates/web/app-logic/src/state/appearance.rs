@@ -15,7 +15,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// The name in storage, URLs and attributes.
+    /// The identifier used in browser storage, URLs and HTML attributes.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -33,7 +33,7 @@ impl Theme {
             .find(|theme| theme.name() == name)
     }
 
-    /// The theme after this one, in the order of the theme button.
+    /// The theme that the theme button switches to next.
     #[must_use]
     pub const fn next(self) -> Self {
         match self {

@@ -18,7 +18,7 @@ pub enum CommandKind {
     CompareAndSet,
 }
 
-/// The name of a command's kind. The command's text starts with it.
+/// The name of the command's kind, which is also the first word of the formatted command.
 #[must_use]
 pub const fn command_name(command: &Command) -> &'static str {
     match command {
@@ -55,7 +55,7 @@ impl Field {
     /// The command to send when the user presses Enter in this field. Only the value fields trigger
     /// a write.
     #[must_use]
-    pub const fn kind(self) -> CommandKind {
+    pub const fn command_on_enter(self) -> CommandKind {
         match self {
             Self::Key | Self::Family | Self::Via => CommandKind::Get,
             Self::Value => CommandKind::Put,
@@ -74,7 +74,7 @@ pub struct ClientForm {
     pub value: String,
     /// The expected value of a compare-and-set. Empty means that the key must not exist.
     pub expected: String,
-    /// The end of a scan; empty for no end.
+    /// The end key of a scan, or empty for an unbounded scan.
     pub end: String,
     /// Maximum number of pairs returned by a scan.
     pub limit: String,
@@ -196,7 +196,7 @@ mod tests {
     fn enter_writes_only_from_value_fields() {
         let writes = |field: Field| {
             matches!(
-                field.kind(),
+                field.command_on_enter(),
                 CommandKind::Put
                     | CommandKind::Append
                     | CommandKind::Delete

@@ -60,7 +60,7 @@ impl Comparison {
         comparison
     }
 
-    /// When the runs begin and end.
+    /// The start and end time of the runs.
     #[must_use]
     pub fn span(&self) -> (VirtualTime, VirtualTime) {
         let frames = &self.runs[0].frames;

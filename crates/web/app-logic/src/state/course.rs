@@ -11,9 +11,9 @@ use super::State;
 pub struct CourseTests {
     /// The tests from the files loaded so far.
     pub all: Vec<CourseTest>,
-    /// The number of files loaded so far.
+    /// The number of test files loaded so far.
     pub(crate) files: usize,
-    /// Whether the files were requested.
+    /// Whether the test files have been requested from the server.
     pub(crate) is_requested: bool,
     /// The open test, if any.
     pub open: Option<OpenTest>,
@@ -61,7 +61,7 @@ impl State {
         tests.position(|test| test.course == course.name() && has_bug(test))
     }
 
-    /// The zero-based step of the course test at the displayed time.
+    /// The zero-based index of the course test step that is running at the displayed time.
     #[must_use]
     pub fn test_step(&self) -> Option<usize> {
         let run = self.shown_test()?.0.run.as_ref()?;

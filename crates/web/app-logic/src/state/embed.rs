@@ -10,7 +10,7 @@ use types::{
 
 use super::{
     appearance::Theme,
-    files::is_file,
+    files::is_custom_file,
     host::RateLimiter,
     past::ScenePart,
     setup::{Setup, SetupError, closest_parameter},
@@ -90,7 +90,7 @@ pub struct Options {
     pub playlist: Option<String>,
     /// The time at which to open the scene. `None` uses the scene's default.
     pub at: Option<VirtualTime>,
-    /// The URL of a recording. A full page clears it after fetching; an embed keeps it.
+    /// The URL of a recording to open. Cleared after the download, except in embeds.
     pub recording: Option<String>,
     /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
@@ -138,7 +138,7 @@ impl Setup {
     pub(super) fn parse_option(&mut self, name: &str, text: &str) -> bool {
         let non_empty_text = || Some(clip(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
         match name {
-            "scenario" if is_file(text) => self.options.file = Some(text.to_owned()),
+            "scenario" if is_custom_file(text) => self.options.file = Some(text.to_owned()),
             "playlist" => self.options.playlist = Some(text.to_owned()),
             // `scene` is the former name of this parameter, which older links still use.
             "scenario" | "scene" => {
@@ -166,7 +166,7 @@ impl Setup {
             "recording" => self.options.recording = Some(text.to_owned()),
             "title" => self.options.title = non_empty_text(),
             "caption" => self.options.caption = Some(clip(text, MAX_TEXT_CHARS)),
-            // Do not truncate: that would change the goal.
+            // Unlike the title, the goal is not truncated, because that would change its meaning.
             "goal" => self.options.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.parse_flag(name, text),
             "speed" => self.options.speed = self.parse(name, text, parse_speed, "0.01 to 10"),
@@ -174,7 +174,7 @@ impl Setup {
                 let all = "leader, vote, commit, snapshot, members, split";
                 self.options.until = self.parse(name, text, parse_until, all);
             }
-            // `embed.js` only forwards `link` if it is invalid.
+            // `embed.js` handles a valid `link` itself, so any value that arrives here is an error.
             "link" => {
                 self.parse(name, text, |_| None::<()>, "https://…#run=…");
             }
@@ -194,9 +194,9 @@ impl Setup {
 }
 
 impl Setup {
-    /// Validates the combination of embed parameters. Full pages allow duplicates and use the last
-    /// value, because parameters get appended to links.
-    pub(super) fn check_embed(&mut self, names: &[String]) {
+    /// Reports duplicate, incomplete and unsupported embed parameters. Does nothing for a full
+    /// page, where links often repeat a parameter and the last value wins.
+    pub(super) fn validate_embed_parameters(&mut self, names: &[String]) {
         if !self.embed {
             return;
         }
@@ -265,23 +265,23 @@ pub struct Host {
     pub(crate) is_hidden: bool,
     /// The scene named in the URL, or `None` until its file has loaded.
     pub(crate) scene: Option<protocol::scene::Scene>,
-    /// The live cluster's position in that scene.
+    /// Whether the live cluster is before, at or after the key moment of `scene`.
     pub(crate) part: Option<ScenePart>,
     /// The run mode to restore when the embed is visible again, or `None` to stay paused.
     pub(crate) resumes: Option<protocol::Run>,
     /// The event at which virtual time pauses next.
     pub(crate) awaited: Option<Until>,
-    /// The last report of the cluster's state.
+    /// The cluster state that was last reported to the host page.
     pub(crate) last_report: String,
-    /// The last step of the lesson that was reported.
+    /// The lesson step that was last reported to the host page.
     pub(crate) step: Option<usize>,
-    /// Whether the cluster has reached the initial state given in the URL, so that requests and
-    /// reports are meaningful.
+    /// Whether the cluster has reached the initial state given in the URL.
     pub(crate) is_ready: bool,
     /// Whether the host page still has to be notified of readiness. This happens on the first
     /// frame.
     pub(crate) is_ready_pending: bool,
-    /// Whether the goal was reached or missed. `None` while undecided.
+    /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while
+    /// undecided.
     pub is_reached: Option<bool>,
 }
 
@@ -294,7 +294,7 @@ mod tests {
         Setup::from_pairs(pairs.map(|(name, text)| ((*name).to_owned(), (*text).to_owned())))
     }
 
-    /// The names in the list that starts with `prefix`.
+    /// Extracts the names from the list in `text` that starts with `prefix`.
     fn parse_list<'a>(text: &'a str, prefix: &str) -> Vec<&'a str> {
         let (_, rest) = text.split_once(prefix).expect("list not found");
         let (list, _) = rest.split_once(']').expect("unterminated list");

@@ -26,16 +26,16 @@ pub struct Explanation {
     pub topic: Topic,
     /// The left edge of the explained element, in page pixels.
     pub x: f64,
-    /// The edge of the explained element that the explanation touches, in page pixels.
+    /// The y coordinate of the element's edge to which the explanation is attached, in page pixels.
     pub y: f64,
-    /// Whether the explanation is above that edge.
+    /// Whether the explanation is shown above the element rather than below it.
     pub is_above: bool,
 }
 
 /// The reason why an entry is or is not committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommitStatus {
-    /// Committed, and this store knows it.
+    /// The entry is committed, and this store's commit index covers it.
     Committed,
     /// Committed, but this store's commit index has not caught up.
     CommittedElsewhere,

@@ -36,7 +36,8 @@ pub struct Line {
     pub at: VirtualTime,
     /// The event. For a repeated event, the latest occurrence.
     pub what: What,
-    /// Repetitions since the last unrelated event, or `None` if the event occurred once.
+    /// How often the event repeated since the last unrelated event, or `None` if it occurred only
+    /// once.
     pub repeats: Option<Repeats>,
 }
 
@@ -181,7 +182,7 @@ pub enum What {
 pub struct Feed {
     /// The lines, newest first.
     pub lines: VecDeque<Line>,
-    /// Disk writes per second at regular instants, oldest first.
+    /// Periodic samples of each store's disk writes per second, oldest first.
     pub writes: SortedMap<StoreId, VecDeque<u32>>,
     /// Every peer seen in a frame, sorted by id. Old lines can refer to peers that were since
     /// removed.
@@ -259,8 +260,8 @@ impl Feed {
         for line in self.lines.iter_mut().take(GROUP_WINDOW) {
             let before = match &mut line.what {
                 What::Fact(before) => before,
-                // These lines only indicate CPU load on the user's machine, so they do not end a
-                // group.
+                // These lines only reflect CPU load on the user's machine, so events on both sides
+                // of them can still be merged.
                 What::Late(_) | What::Skipped(_) => continue,
                 What::Action(_) | What::Links { .. } => break,
             };

@@ -37,13 +37,13 @@ pub struct Files {
 pub struct Chapter {
     /// The id of a built-in scene, or the URL of a file.
     pub name: String,
-    /// `None` for built-in scenes, and until the file has loaded.
+    /// The parsed scenario file. `None` for a built-in scene, or until the file has loaded.
     pub file: Option<Rc<ScenarioFile>>,
 }
 
 /// Whether a parameter value refers to a custom file rather than a built-in scene or lesson.
 #[must_use]
-pub fn is_file(text: &str) -> bool {
+pub fn is_custom_file(text: &str) -> bool {
     text == OWN_FILE || text.contains(".toml")
 }
 
@@ -82,7 +82,7 @@ impl Setup {
         setup.url(&cluster, default_settings()) + &url_param("scenario", Some(file)) + &goal
     }
 
-    /// This setup without its exercise options.
+    /// Returns a copy of this setup without the options that belong to an exercise.
     #[must_use]
     pub fn without_exercise(&self) -> Self {
         match self.named.as_str() == EXERCISE_CLUSTER {
@@ -97,7 +97,7 @@ impl Setup {
 }
 
 impl State {
-    /// The file of the shown run, if any.
+    /// The scenario file that the displayed run was started from, if any.
     #[must_use]
     pub fn shown_file(&self) -> Option<&ScenarioFile> {
         match self.shows_recording() {

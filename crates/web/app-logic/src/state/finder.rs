@@ -1,4 +1,5 @@
-//! The state of *My test fails*: the query, the checklist, and the running demo.
+//! The state of the symptom finder (*My test fails*): the query, the checklist of causes, and the
+//! running demo.
 
 use symptoms::{Answer, Cause, Course, Demo, Found, Outcome};
 use types::id::StoreId;
@@ -8,9 +9,9 @@ use types::id::StoreId;
 pub struct Finder {
     /// The text that the user pasted or typed.
     pub text: String,
-    /// The course that the user selected. With `None`, the text may still identify one.
+    /// The course that the user selected. If `None`, the course may be inferred from `text`.
     pub(crate) course: Option<Course>,
-    /// The test that the user selected. Empty selects all tests.
+    /// The name of the test that the user selected, if any. An empty name selects all tests.
     pub(crate) test: Option<String>,
     /// The latest answer, or `None` until the worker first responds.
     pub answer: Option<Answer>,
@@ -24,7 +25,7 @@ pub struct Finder {
     pub ruled_out: Vec<String>,
     /// The active demo.
     pub guide: Option<Guide>,
-    /// The title and the demo to start as soon as there is a leader.
+    /// A demo that is waiting for a leader to be elected before it starts, and its title.
     pub waiting: Option<(String, Demo)>,
     /// The sequence number of the latest query.
     pub(crate) query_number: u32,
@@ -50,26 +51,27 @@ pub struct Guide {
 }
 
 impl Finder {
-    /// The course of the answer on display.
+    /// The course that the displayed answer applies to.
     #[must_use]
     pub fn shown_course(&self) -> Option<Course> {
         self.answer.as_ref()?.course
     }
 
-    /// The expanded symptom.
+    /// The symptom that is expanded in the list, if any.
     #[must_use]
     pub fn expanded_symptom(&self) -> Option<&Found> {
         self.answer.as_ref()?.found.get(self.symptom?)
     }
 
-    /// The expanded cause.
+    /// The cause that the user has expanded in the list, if any.
     #[must_use]
-    pub fn cause(&self) -> Option<&Cause> {
+    pub fn expanded_cause(&self) -> Option<&Cause> {
         self.expanded_symptom()?.causes.get(self.cause?)
     }
 
-    /// Stores an answer. The checklist survives if the symptoms are the same, for example when the
-    /// user returns from a demo. Otherwise only an exact match is expanded.
+    /// Stores an answer. If it has the same symptoms as the previous one, for example after a demo,
+    /// the checklist is kept. Otherwise the checklist is reset, and a symptom is expanded only if
+    /// it matches exactly.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self
             .answer
@@ -106,7 +108,7 @@ impl Finder {
 
     /// Whether any cause has an injected bug but no demo, so that only a course test can reproduce
     /// it.
-    pub(crate) fn needs_tests(&self) -> bool {
+    pub(crate) fn needs_course_tests(&self) -> bool {
         let found = self.answer.iter().flat_map(|answer| &answer.found);
         let mut causes = found.flat_map(|found| &found.causes);
         causes.any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
@@ -114,7 +116,7 @@ impl Finder {
 
     /// Whether the latest query is still pending.
     #[must_use]
-    pub fn is_waiting(&self) -> bool {
+    pub fn is_query_pending(&self) -> bool {
         let answered = self.answer.as_ref().map(|answer| answer.number);
         self.failure.is_none() && answered != Some(self.query_number)
     }

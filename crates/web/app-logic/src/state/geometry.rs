@@ -1,7 +1,8 @@
 //! The positions of everything on the stage, in CSS pixels.
 //!
-//! Each store has a permanent place on the ring. During a partition it moves to the island of its
-//! group.
+//! The stage is the diagram of the cluster. It draws each store as a round *dial* with a text
+//! *card* next to it. Stores have fixed positions on a ring. During a network partition, each group
+//! of stores moves to a separate area, called an *island*.
 
 use std::f64::consts::TAU;
 
@@ -57,7 +58,7 @@ pub enum Side {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Place {
     pub store: StoreId,
-    /// The center of its dial.
+    /// The center of the store's dial.
     pub at: Point,
     /// The side of the dial on which the store's card is drawn.
     pub side: Side,
@@ -98,7 +99,7 @@ pub struct Geometry {
     pub center: Point,
     /// The semi-axes of the ring.
     pub radius: Point,
-    /// The stores, by id.
+    /// The positions of the stores, sorted by store id.
     pub places: Vec<Place>,
     /// The islands of a partition, from left to right; empty without a partition.
     pub islands: Vec<Island>,
@@ -106,22 +107,24 @@ pub struct Geometry {
     pub partitions: Vec<f64>,
 }
 
-/// The lateral offset of a message from its link, in pixels. Each direction uses its own side.
-pub const LANE: f64 = 8.0;
+/// The sideways offset of a message from the line between two stores, in pixels. Messages in
+/// opposite directions travel on opposite sides.
+pub const LANE_OFFSET: f64 = 8.0;
 /// Store cards use the compact layout when there are more stores than this.
-pub const COMPACT_ABOVE: usize = 5;
+pub const COMPACT_LAYOUT_THRESHOLD: usize = 5;
 /// Maximum number of stores that an island lays out in a single arc.
 const MAX_ARC_STORES: usize = 4;
 const PARTITION_WIDTH: f64 = 14.0;
 const ISLAND_MARGIN: f64 = 14.0;
 /// The space for the widest store card beside its dial, in pixels.
 const CARD_WIDTH: f64 = 184.0;
-/// The maximum width of a store card that has more space than [`CARD_WIDTH`], in pixels.
+/// The maximum width of a store card, in pixels. Cards grow beyond [`CARD_WIDTH`] if there is
+/// space.
 const MAX_CARD_WIDTH: f64 = 300.0;
 /// The width of the toolbar in the upper right corner with its margins, in pixels.
 const TOOLBAR_WIDTH: f64 = 160.0;
 /// The typical width of a store card, used to center stores and cards in an island.
-const TYPICAL_CARD: f64 = 150.0;
+const TYPICAL_CARD_WIDTH: f64 = 150.0;
 /// The height of a store's name below its dial, in pixels.
 const NAME_HEIGHT: f64 = 30.0;
 /// The width of a store's name with its role, in pixels.
@@ -184,8 +187,8 @@ impl Geometry {
         width.clamp(NAME_WIDTH, MAX_CARD_WIDTH)
     }
 
-    /// Whether a link passes above a store's card, to a store that is higher and farther out. The
-    /// card then moves down, so that messages do not cover the store's name.
+    /// Whether the network link to another store passes just above the card at `place`. Such a card
+    /// is moved down, so that messages do not cover the store's name.
     #[must_use]
     pub fn is_below_link(&self, place: Place) -> bool {
         let outward = match place.side {
@@ -211,8 +214,8 @@ impl Geometry {
         (ids(left), ids(right))
     }
 
-    /// The ends of a message's path from one store to another: outside both dials, on the sender's
-    /// lane.
+    /// The start and end point of a message's path between two stores. Both are outside the dials
+    /// and offset sideways by `lane` pixels.
     #[must_use]
     pub fn link_ends(&self, from: StoreId, to: StoreId, lane: f64) -> Option<(Point, Point)> {
         let (a, b) = (self.place(from)?.at, self.place(to)?.at);
@@ -304,8 +307,9 @@ impl Geometry {
         // size.
         let arcs = self.islands.iter();
         let arcs = arcs.filter(|island| is_arc(self.room, island.stores.len()));
-        let by_width = arcs
-            .map(|island| (island.width - TYPICAL_CARD) / (116.0 + arc_bulge(island.stores.len())));
+        let by_width = arcs.map(|island| {
+            (island.width - TYPICAL_CARD_WIDTH) / (116.0 + arc_bulge(island.stores.len()))
+        });
         self.dial = by_width.fold(self.dial, f64::min).max(0.4);
         for (at, island) in self.islands.iter().enumerate() {
             let places = place_on_island(self.room, self.dial, island, at == 0);
@@ -333,15 +337,15 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
         6 | 7 => 0.86,
         _ => 0.78,
     };
-    // A crowded small ring needs space for the names between its dials.
-    let has_names = room.small && stores > COMPACT_ABOVE;
+    // On a small stage with many stores, leave extra space for the names between the dials.
+    let has_names = room.small && stores > COMPACT_LAYOUT_THRESHOLD;
     let height = (room.height - top - bottom) / if has_names { 520.0 } else { 440.0 };
     let width = room.width / if room.small { 540.0 } else { 860.0 };
     max_scale.min(height.min(width) * 1.12).max(0.46)
 }
 
-/// The center and semi-axes of the ring, sized to fill the room. With an odd number of stores, the
-/// lowest ones sit above the bottom of the ellipse.
+/// The center and semi-axes of the ring, sized to fill the available space. With an odd number of
+/// stores, none is at the bottom of the ellipse, so the ring can be taller.
 fn ring_bounds(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point, Point) {
     let count = stores.max(1) as f64;
     let reach = 54.0 * dial;
@@ -413,13 +417,13 @@ fn place_on_arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
     let reach = 58.0 * dial;
     let count = island.stores.len();
     let bulge = arc_bulge(count) * dial;
-    let spare = (island.width - TYPICAL_CARD - 2.0 * reach - bulge).max(0.0);
+    let spare = (island.width - TYPICAL_CARD_WIDTH - 2.0 * reach - bulge).max(0.0);
     let side = if first { Side::Left } else { Side::Right };
     let middle = (count as f64 - 1.0) / 2.0;
     let mut places = place_in_column(island, dial, (0.0, 0.0), side, &island.stores);
     for (at, place) in places.iter_mut().enumerate() {
         let share = (at as f64 - middle) / middle.max(1.0);
-        let inset = TYPICAL_CARD + reach + spare / 2.0 + bulge * share * share;
+        let inset = TYPICAL_CARD_WIDTH + reach + spare / 2.0 + bulge * share * share;
         place.at.x = match first {
             true => island.x + inset,
             false => island.x + island.width - inset,
@@ -685,7 +689,7 @@ mod tests {
     }
 
     #[test]
-    fn only_cards_below_a_link_move_down() {
+    fn card_moves_down_only_if_link_passes_above_it() {
         let moved = |count, cut: &[Vec<StoreId>]| {
             let geometry = Geometry::new(DESKTOP, &stores(count), cut);
             let places = geometry.places.iter();
@@ -699,7 +703,7 @@ mod tests {
     }
 
     #[test]
-    fn healing_restores_positions() {
+    fn healing_partition_restores_store_positions() {
         let all = stores(5);
         let whole = Geometry::new(LARGE, &all, &[]);
         let partitioned = Geometry::new(LARGE, &all, &[all[..1].to_vec(), all[1..].to_vec()]);

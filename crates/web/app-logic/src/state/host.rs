@@ -127,7 +127,8 @@ impl RateLimiter {
     ///
     /// # Errors
     ///
-    /// Fails if the limit for this second is exceeded. The error is `true` for the first rejection.
+    /// Fails if the limit for the current second is exceeded. The error value is `true` only for
+    /// the first rejected request.
     pub fn acquire(&mut self, real_ms: f64) -> Result<(), bool> {
         if real_ms - self.since_ms >= 1_000.0 {
             (self.since_ms, self.count) = (real_ms, 0);
@@ -315,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn report_is_json_with_all_stores() {
+    fn state_event_is_json_with_all_stores() {
         let state = open_page(frame(1_500_000));
         let event = state.format_event("state", &state.state_json());
         let json = event

@@ -15,8 +15,8 @@ const POLL_INTERVAL_MS: f64 = 250.0;
 const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
 /// An unanswered query is sent again after this many real milliseconds.
 const QUERY_TIMEOUT_MS: f64 = 2_000.0;
-/// Unanswered queries tolerated before a running store is shown as unresponsive. The machine may
-/// just be busy.
+/// Maximum number of consecutive unanswered queries before a running store is shown as
+/// unresponsive. A few are tolerated because the user's machine may just be busy.
 const MAX_MISSED_QUERIES: u32 = 8;
 
 /// A tab of the inspector.
@@ -97,8 +97,9 @@ impl Inspector {
         self.waiting.clear();
     }
 
-    /// The queries that are due for `store`. `version` is the event of the newest frame, and a
-    /// number that changes with the store's process state.
+    /// Returns the queries to send for `store` now, if a poll is due. `version` combines the latest
+    /// event id with a number derived from the store's process state. Polling slows down while it
+    /// stays the same.
     pub fn due_queries(
         &mut self,
         store: StoreId,

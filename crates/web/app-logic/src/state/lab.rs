@@ -18,9 +18,9 @@ const SCAN_LIMIT: u32 = 100;
 pub struct Lab {
     /// The latest view from the worker.
     pub view: Rc<View>,
-    /// The worker's number for the run that was last opened on the stage.
+    /// The id that the lab worker assigned to the most recently displayed run.
     pub run_number: u32,
-    /// Whether run `run_number` is still on the stage, as far as the worker has been notified.
+    /// Whether the lab worker still considers run `run_number` to be displayed on the stage.
     pub(crate) is_staged: bool,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,
@@ -50,7 +50,7 @@ pub enum Verb {
 }
 
 impl Lab {
-    /// The open run.
+    /// The run that is open in the lab, if any.
     #[must_use]
     pub fn run(&self) -> Option<&Run> {
         match &self.view.page {
@@ -69,7 +69,7 @@ impl Lab {
         }
     }
 
-    /// The number of the shown *Why?* answer.
+    /// The sequence number of the displayed answer to a *Why?* query, if any.
     #[must_use]
     pub fn answer_number(&self) -> Option<u32> {
         self.run()?.panels.iter().find_map(|panel| match panel {
@@ -80,7 +80,7 @@ impl Lab {
 
     /// Whether the most recently chosen file could not be opened.
     #[must_use]
-    pub fn has_failed(&self) -> bool {
+    pub fn has_file_error(&self) -> bool {
         matches!(self.view.file, Some(FileStatus::Failed(..)))
     }
 }

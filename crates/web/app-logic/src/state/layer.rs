@@ -22,7 +22,7 @@ pub enum Layer {
     Presentation,
     /// The explanation of a term.
     Explanation,
-    /// A run that is being opened.
+    /// A pending job that will change the view, such as loading a run. Escape cancels it.
     Job,
     /// The view of a past state. Escape does not close a recording, which could not be reopened.
     Past,
@@ -67,7 +67,7 @@ impl State {
     /// The verdict whose details are currently displayed, if any.
     #[must_use]
     pub fn shown_verdict(&self) -> Option<Verdict> {
-        // The violated invariant would give away the bug.
+        // Hide the verdict while the user is guessing the bug, because it would reveal the answer.
         let open = self.verdict.filter(|_| !self.is_guessing())?;
         let is_available = match open {
             // The presenter view shows only *Why?* answers, not verdicts.

@@ -54,8 +54,8 @@ impl State {
         open.is_some_and(|view| view.state == StepState::Preparing)
     }
 
-    /// Whether the small layout hides the verdicts to save height: while their details are open, or
-    /// while a lesson is shown and no invariant is violated.
+    /// Whether the small layout hides the checker verdicts to save vertical space. They are hidden
+    /// while a verdict's details are open, and during a lesson unless an invariant is violated.
     #[must_use]
     pub fn hides_verdicts(&self) -> bool {
         let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
@@ -94,7 +94,7 @@ pub(crate) mod tests {
         state::{page::Verdict, tests::frame},
     };
 
-    pub(crate) fn in_lesson(step: StepState) -> State {
+    pub(crate) fn page_with_lesson(step: StepState) -> State {
         let text = || Text {
             en: String::new(),
             zh: String::new(),
@@ -124,13 +124,13 @@ pub(crate) mod tests {
 
     #[test]
     fn is_preparing_step_follows_step_state() {
-        assert!(in_lesson(StepState::Preparing).is_preparing_step());
-        assert!(!in_lesson(StepState::Reading).is_preparing_step());
+        assert!(page_with_lesson(StepState::Preparing).is_preparing_step());
+        assert!(!page_with_lesson(StepState::Reading).is_preparing_step());
     }
 
     #[test]
     fn lesson_hides_verdicts_unless_invariant_is_violated() {
-        let mut state = in_lesson(StepState::Reading);
+        let mut state = page_with_lesson(StepState::Reading);
         assert!(state.hides_verdicts());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         frame.checks.broken = Some(Broken {

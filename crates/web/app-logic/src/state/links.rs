@@ -32,7 +32,7 @@ pub enum LinkChange {
 }
 
 impl LinkChange {
-    /// Copies the property from one plan to another.
+    /// Copies the property that this change affects from `from` to `to`.
     const fn copy_property(self, from: &LinkPlan, to: &mut LinkPlan) {
         match self {
             Self::Latency(_) => {
@@ -77,7 +77,7 @@ impl State {
         }
     }
 
-    /// The link's override, or `None` if it matches the cluster settings.
+    /// The custom settings of the link `way`, or `None` if it uses the cluster settings.
     #[must_use]
     pub fn link_override(&self, way: Way) -> Option<LinkPlan> {
         let pending = self.find_pending_action(|action| match action {
@@ -105,9 +105,14 @@ impl State {
         ways.all(|way| change.apply_to(self.link_plan(way)) == self.link_plan(way))
     }
 
-    /// Toggles a property on the links: sets it, or restores the cluster setting if they all have
-    /// it already. `None` resets all properties.
-    pub(crate) fn change_links(&self, links: Links, change: Option<LinkChange>) -> Vec<Action> {
+    /// Returns the actions that toggle `change` on `links`. If all links already have the change,
+    /// the property reverts to the cluster setting. If `change` is `None`, the actions reset all
+    /// properties and unblock the links.
+    pub(crate) fn link_change_actions(
+        &self,
+        links: Links,
+        change: Option<LinkChange>,
+    ) -> Vec<Action> {
         let default = LinkPlan::from_settings(&self.settings());
         let is_set = change.is_some_and(|change| self.all_links_have(links, change));
         let changed = |way: Way| {

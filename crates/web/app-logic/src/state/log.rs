@@ -62,7 +62,8 @@ impl State {
         agreed.fold(known, LogIndex::max).min(commit)
     }
 
-    /// Whether the log of `store` holds every committed entry.
+    /// Whether `store` has persisted every committed entry. Returns `false` if nothing is committed
+    /// yet.
     #[must_use]
     pub fn has_all_committed(&self, store: &StoreFrame) -> bool {
         let commit = self.commit_index();
@@ -89,7 +90,8 @@ mod tests {
         },
     };
 
-    /// A log that is compacted up to `truncated` and then has entries of these terms.
+    /// Builds a store whose log is compacted up to `truncated`, followed by one entry per element
+    /// of `terms`.
     fn store_with_log(id: u64, truncated: (u64, u64), terms: &[u64], commit: u64) -> StoreFrame {
         let position = |index, term| LogPosition {
             index: LogIndex::new(index),
@@ -180,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn earlier_term_entry_is_not_committed_by_counting() {
+    fn earlier_term_entry_is_not_committed_by_replica_count() {
         let (leader, term) = (StoreId::new(1), Term::new(9));
         let state = figure_8_state(Some(1));
         assert_eq!(

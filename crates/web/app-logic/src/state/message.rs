@@ -8,7 +8,8 @@ use types::{
 use super::{State, page::Overlay};
 use crate::motion::{MessageKey, key};
 
-/// The name of a message in flight: `segment.seq#nth`, followed by a prime for a second copy.
+/// Formats the id of an in-flight message as `segment.seq#nth`. The second copy of a duplicated
+/// message gets a trailing `'`.
 #[must_use]
 pub fn name((id, duplicate): MessageKey) -> String {
     format!("{id}{}", if duplicate { "'" } else { "" })

@@ -128,7 +128,7 @@ pub struct ShownBug {
     pub effect: String,
     /// The demo that reproduces the bug.
     pub demo: Box<Demo>,
-    /// Whether the run has the bug. Otherwise it is the same run with the correct rules.
+    /// Whether the bug is injected. If `false`, this is the same run without the bug.
     pub has_bug: bool,
     /// The candidate answers for guessing the bug. Empty if the bug is already revealed.
     pub guesses: Vec<Guess>,
@@ -172,9 +172,9 @@ impl Phase {
         }
     }
 
-    /// Whether opening a cluster requires user action.
+    /// Whether the page cannot open a cluster until the user intervenes.
     #[must_use]
-    pub const fn is_final(&self) -> bool {
+    pub const fn is_blocked(&self) -> bool {
         !matches!(self, Self::Booting | Self::Opening | Self::Open)
     }
 
@@ -227,7 +227,7 @@ pub enum Purpose {
     Exercise,
     /// To save a run as a scenario.
     Scenario,
-    /// To find another schedule for an injected bug.
+    /// To find another sequence of events that triggers an injected bug.
     Schedule,
     /// To start a new cluster from a past state.
     Branch,
@@ -240,7 +240,7 @@ pub enum Purpose {
 /// A notice that stays until the user closes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShownNotice {
-    /// A stable id.
+    /// The id of the notice, which does not change when other notices are closed.
     pub number: u64,
     pub what: PageNotice,
 }
@@ -258,15 +258,15 @@ pub enum PageNotice {
     AdminFailed(AdminId, Action, AdminError),
     /// A store reached its scheduled crash point.
     Crashed(StoreId, CrashMoment),
-    /// A message could not be read.
+    /// A message from a worker could not be decoded.
     Unreadable(String),
     /// A file could not be created.
     NoFile(protocol::QueryError),
     /// Unknown URL parameters.
     Ignored(Vec<String>),
-    /// The user tried to change the past.
+    /// The user tried to change the cluster while viewing a past state.
     InThePast,
-    /// The run is too long for a link.
+    /// The recording is too large to fit in a share link.
     TooLong,
     /// A recording from a file cannot be shown.
     NoRecording(protocol::ReplayError),
@@ -308,7 +308,7 @@ pub struct State {
     pub frame: Option<Rc<Frame>>,
     /// Set while a past moment is shown.
     pub past: Option<Past>,
-    /// The run of the user's own servers that is shown instead of the cluster.
+    /// The run of the user's own Raft implementation, if it is shown instead of the cluster.
     pub watched: Option<WatchedRun>,
     /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
     pub lab: lab::Lab,
@@ -358,7 +358,7 @@ pub struct State {
     pub inspector: Inspector,
     /// The symptom finder.
     pub finder: Finder,
-    /// The user's own log.
+    /// The state of the dialog that analyzes a log file from the user.
     pub own_log: OwnLog,
     /// The list of lessons, and the open lesson.
     pub lessons: Lessons,
@@ -371,8 +371,8 @@ pub struct State {
     pub queries: SortedMap<RequestId, Purpose>,
     /// The replay worker's progress in virtual time, if it has reported any.
     pub job_at: Option<VirtualTime>,
-    /// Storage usage while the browser's storage is full, and the cluster whose deletion awaits
-    /// confirmation.
+    /// Set while browser storage is full: the storage usage, and the cluster that the user is about
+    /// to delete, if any.
     pub storage: Option<(StorageUse, Option<ClusterName>)>,
     /// The order of the stores in their ring.
     pub ring: Ring,
@@ -389,7 +389,7 @@ pub struct State {
     pub(crate) resumes_after_own_raft: bool,
     /// Actions that were sent but are not yet reflected in a frame.
     pub(crate) pending_actions: Vec<PendingAction>,
-    /// The speed that the page asked for since the newest frame.
+    /// The speed that the page has requested but that no frame reflects yet.
     pub(crate) pending_speed: PendingSpeed,
     /// Measures whether virtual time reaches the requested speed.
     pub(crate) speed_monitor: SpeedMonitor,
@@ -409,7 +409,7 @@ impl State {
         bug.is_some_and(|bug| !bug.guesses.is_empty())
     }
 
-    /// Whether this line would reveal the bug that the user is guessing.
+    /// Whether the event feed line `what` would reveal the bug that the user is guessing.
     #[must_use]
     pub fn reveals_bug(&self, what: &What) -> bool {
         let names_bug = match what {
@@ -580,7 +580,7 @@ impl State {
         ring
     }
 
-    /// The leader of the highest term among the running stores.
+    /// The leader with the highest term among the stores that are alive.
     #[must_use]
     pub fn leader(&self) -> Option<&StoreFrame> {
         let frame = self.frame.as_ref()?;
@@ -592,7 +592,7 @@ impl State {
             .max_by_key(|store| store.term)
     }
 
-    /// The highest commit index that any store knows.
+    /// The highest commit index of any store.
     #[must_use]
     pub fn commit_index(&self) -> LogIndex {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
@@ -613,7 +613,7 @@ impl State {
     /// Whether the running voters among `stores` form a quorum.
     #[must_use]
     pub fn has_quorum(&self, stores: &[StoreId]) -> bool {
-        match self.joint_votes(stores) {
+        match self.running_joint_voter_counts(stores) {
             Some(sets) => sets
                 .iter()
                 .all(|(votes, total)| is_majority(*votes, *total)),

@@ -2,7 +2,7 @@
 
 use log_check::Answer;
 
-/// The state of the dialog.
+/// The state of the dialog that analyzes a log file from the user.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct OwnLog {
     /// Whether a log was opened and has no final verdict yet.

@@ -27,7 +27,7 @@ pub struct PartitionTool {
     pub tool: Tool,
     /// The stores on the far side of the partition.
     pub far_side: SortedSet<StoreId>,
-    /// The partition line: its start and its current end.
+    /// The start point and current end point of the partition line being drawn.
     pub line: Option<PartitionLine>,
     /// The stores selected as voters.
     pub voters: SortedSet<StoreId>,
@@ -99,7 +99,8 @@ impl Default for Forms {
 /// The state of the *Share* dialog.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Share {
-    /// The part of the URL that identifies a moment, or `None` until the user requests a link.
+    /// The part of the share URL that identifies the point in time, or `None` until the user
+    /// requests a link.
     pub link: Option<String>,
     /// The text that was copied last.
     pub copied: Option<String>,
@@ -132,7 +133,8 @@ pub enum Panel {
     Inspect,
     /// The client form and its operations.
     Client,
-    /// The lesson. Only a panel in the small layout; other layouts show it beside the stage.
+    /// The lesson panel, used only in the small layout. Other layouts show the lesson beside the
+    /// stage.
     Lesson,
 }
 
@@ -152,7 +154,7 @@ impl Panel {
 pub enum Overlay {
     /// The menu of a store, at this position in page pixels.
     StoreMenu(StoreId, f64, f64),
-    /// The menu of links, at this position in page pixels.
+    /// The menu for one or more network links, at this position in page pixels.
     LinkMenu(Links, f64, f64),
     /// The workload dialog.
     Workload,

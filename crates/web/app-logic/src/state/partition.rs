@@ -34,12 +34,12 @@ impl State {
     /// The line being drawn, or `None` while it is short enough to count as a click.
     #[must_use]
     pub fn drawn_line(&self) -> Option<PartitionLine> {
-        self.partition.line.filter(is_long_enough)
+        self.partition.line.filter(is_drag)
     }
 }
 
 /// Whether the line is long enough to count as a drag rather than a click.
-pub(crate) fn is_long_enough((from, to): &PartitionLine) -> bool {
+pub(crate) fn is_drag((from, to): &PartitionLine) -> bool {
     from.distance(*to) >= MIN_LINE_LENGTH
 }
 
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn second_partition_preserves_first() {
+    fn new_partition_keeps_existing_partition() {
         let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
         state.partition.far_side = [1, 3].map(StoreId::new).into();
         let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);

@@ -24,7 +24,7 @@ pub enum ScenePart {
 /// A moment of the past that is shown instead of the present.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Past {
-    /// The first moment of a recording or a prepared run.
+    /// The start time of a recording or a prepared run.
     pub(crate) begin: VirtualTime,
     /// The key moment of a scene.
     pub(crate) subject: Option<VirtualTime>,
@@ -57,7 +57,7 @@ pub(crate) struct LiveRun {
 impl Past {
     /// Whether a recorded run is shown, rather than the past of the page's own cluster.
     #[must_use]
-    pub const fn is_file(&self) -> bool {
+    pub const fn is_recording(&self) -> bool {
         self.own.is_some()
     }
 }
@@ -74,10 +74,11 @@ impl State {
     /// Whether a recording or a prepared run is shown instead of the page's own cluster.
     #[must_use]
     pub fn shows_recording(&self) -> bool {
-        self.past.as_ref().is_some_and(Past::is_file)
+        self.past.as_ref().is_some_and(Past::is_recording)
     }
 
-    /// Whether the shown run has a heading of its own: a scene, an injected bug or a course test.
+    /// Whether a heading is displayed for the current recording. Scenes, injected bugs and course
+    /// tests have one.
     #[must_use]
     pub fn has_run_heading(&self) -> bool {
         let is_named = self.has_scene() || self.shown_bug.is_some();
@@ -100,17 +101,19 @@ impl State {
         })
     }
 
-    /// The shown scene and the time in seconds. The time is `None` at the scene's key moment.
+    /// The id of the displayed scene, and the displayed time formatted in seconds. The time is
+    /// `None` at the scene's key moment, where it opens by default.
     #[must_use]
-    pub fn scene_moment(&self) -> Option<(&'static str, Option<String>)> {
+    pub fn scene_and_time(&self) -> Option<(&'static str, Option<String>)> {
         let (scene, part) = (self.scene?, self.scene_part()?);
         let now = self.frame.as_ref()?.now.get();
         let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
         Some((scene, (part != ScenePart::Subject).then(at)))
     }
 
-    /// The settings for a cluster that continues from the shown moment. Prepared runs often use
-    /// very long election timeouts, which are reset to the default.
+    /// The settings for a new cluster that continues from the displayed state. Prepared runs often
+    /// suppress elections with a very long timeout. In that case the election and client timeouts
+    /// are reset to their defaults.
     #[must_use]
     pub fn settings_to_continue(&self) -> Option<Settings> {
         let mut settings = self.frame.as_ref()?.settings;

@@ -44,7 +44,7 @@ impl State {
     pub fn is_running(&self) -> bool {
         let shown = match &self.past {
             // The page drives the playback of a recording, so the frame's pace does not apply.
-            Some(past) if past.is_file() => Some(past.played_ms.is_some()),
+            Some(past) if past.is_recording() => Some(past.played_ms.is_some()),
             _ => self.frame.as_ref().map(|frame| frame.pace.running),
         };
         self.phase == Phase::Open && self.pending_speed.running.or(shown).unwrap_or(false)
@@ -62,9 +62,9 @@ impl State {
         self.pending_speed.permille.or(shown).unwrap_or(1_000)
     }
 
-    /// Clears the pending speed once the frames must reflect it. Called once per frame, or once per
-    /// frame interval while paused.
-    pub(crate) fn age_pending_speed(&mut self) {
+    /// Clears the pending speed on the second call after it was requested, because the first frame
+    /// may predate the request. Called once per frame, or once per frame interval while paused.
+    pub(crate) fn expire_pending_speed(&mut self) {
         if !std::mem::take(&mut self.pending_speed.is_next_frame_late) {
             self.pending_speed = PendingSpeed::default();
         }
@@ -93,7 +93,7 @@ impl State {
     /// Drops the pending actions that a new frame reflects.
     pub(crate) fn drop_applied_actions(&mut self) {
         self.pending_actions.retain(|pending| !pending.is_done);
-        self.age_pending_speed();
+        self.expire_pending_speed();
     }
 
     /// Applies `read` to the pending actions, newest first, and returns the first `Some` result.
@@ -107,8 +107,8 @@ impl State {
             .find_map(|pending| read(&pending.action))
     }
 
-    /// The process state of a store or the scheduler, or `None` if it does not exist. A process
-    /// that lags behind virtual time only briefly counts as running.
+    /// The process state of a store or the scheduler, or `None` if it does not exist. A slow
+    /// process is reported as `Up` until its delay is long enough to be shown.
     #[must_use]
     pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
         // In a student's cluster, the first server has the same id as the scheduler.

@@ -30,7 +30,7 @@ pub struct Place {
     pub(crate) exercise: Option<ExerciseRun>,
 }
 
-/// The open panels.
+/// The panels and tabs that are open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Layout {
     pub(crate) tab: Tab,
@@ -39,7 +39,7 @@ pub(crate) struct Layout {
     pub(crate) details: bool,
 }
 
-/// The position of the shown frame.
+/// Identifies the displayed frame, so that it can be shown again after a reload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ShownMoment {
     pub(crate) event: EventId,
@@ -49,7 +49,7 @@ pub(crate) struct ShownMoment {
     pub(crate) recording: Option<ShownRecording>,
 }
 
-/// A scene, link or other recorded run.
+/// Identifies the displayed recording, such as a scene or a run opened from a share link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ShownRecording {
     /// The id of a built-in scene. Other runs are reopened only if the URL names them.
@@ -65,14 +65,15 @@ pub(crate) struct ShownRecording {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ExerciseRun {
     pub(crate) recording: Vec<u8>,
-    /// Whether the goal was reached or missed by the end of the recording.
+    /// The outcome at the end of the recording: `Some(true)` if the goal was reached, `Some(false)`
+    /// if it was missed, or `None` if undecided.
     pub(crate) is_reached: Option<bool>,
 }
 
-/// The progress of restoring a place, and of saving an exercise for the next reload.
+/// Tracks restoring the view state after a reload, and saving an exercise for the next reload.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct Reload {
-    /// The place to restore as soon as the cluster is ready.
+    /// The view state to restore as soon as the cluster is ready.
     pub(crate) pending: Option<Place>,
     /// The moment to show as soon as its recording is open.
     pub(crate) moment: Option<ShownMoment>,
@@ -80,11 +81,11 @@ pub(crate) struct Reload {
     pub(crate) exercise: Option<ExerciseRun>,
     /// Whether the conductor's worker begins by replaying `exercise`.
     pub(crate) replays_exercise: bool,
-    /// Whether the replay of a branch has reached its end.
+    /// Whether a cluster that was branched from a past state has finished replaying its history.
     pub(crate) is_replayed: bool,
     /// The last request for the exercise's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,
-    /// Whether the exercise's goal had been reached or missed when `request` was sent.
+    /// The outcome of the exercise when `request` was sent. See [`ExerciseRun::is_reached`].
     pub(crate) is_reached: Option<bool>,
 }
 
@@ -96,7 +97,7 @@ pub(crate) struct SaveRequest {
 }
 
 impl Place {
-    /// Encodes the place as a string for browser storage.
+    /// Encodes the view state as a string for browser storage.
     #[must_use]
     pub fn encode(&self) -> String {
         BASE64_URL_SAFE_NO_PAD.encode(codec::encode(self))
@@ -109,21 +110,22 @@ impl Place {
     }
 }
 
-/// Whether a cluster at `now` has not run since `then`. Its stores restart at the next whole
-/// millisecond.
+/// Whether `now` is equal to `then` or less than a millisecond later. The tolerance is needed
+/// because stores restart at the next whole millisecond after a reload.
 pub(crate) fn is_same_instant(then: VirtualTime, now: VirtualTime) -> bool {
     then <= now && now.since(then) < US_PER_MS
 }
 
 impl State {
-    /// The place to restore after a reload. Embeds have none: they always start as configured.
+    /// The view state to restore after a reload. Returns `None` for embeds, which always start as
+    /// configured.
     #[must_use]
-    pub fn place(&self) -> Option<Place> {
+    pub fn view_state(&self) -> Option<Place> {
         if self.setup.embed || self.reload.pending.is_some() {
             return self.reload.pending.clone();
         }
         let frame = self.frame.as_ref()?;
-        let recording = self.past.as_ref().filter(|past| past.is_file());
+        let recording = self.past.as_ref().filter(|past| past.is_recording());
         let own = match recording.and_then(|past| past.own.as_ref()) {
             Some(own) => own.frame.as_ref()?,
             None => self.live_frame()?,
@@ -163,7 +165,7 @@ impl State {
 
     /// Whether the cluster is persisted in browser storage and therefore survives a reload.
     #[must_use]
-    pub fn is_saved(&self) -> bool {
+    pub fn is_cluster_persisted(&self) -> bool {
         match self.disks {
             Some(DiskKind::Memory { .. }) => false,
             _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
@@ -186,7 +188,7 @@ impl State {
         let (Some(past), Some(frame)) = (&self.past, &self.frame) else {
             return false;
         };
-        !past.is_file()
+        !past.is_recording()
             && frame.event.segment < past.live.event.segment
             && is_same_instant(frame.now, past.live.now)
     }

@@ -1,4 +1,4 @@
-//! The presenter view: one large sentence about the newest event.
+//! The presenter view, which describes the latest important event in a large headline.
 
 use types::{
     action::Action,
@@ -21,7 +21,7 @@ pub enum Present {
     Enter,
     /// Leaves the presenter view.
     Leave,
-    /// Goes to the next headline. After the latest one, runs until another appears.
+    /// Goes to the next headline. If there is none yet, runs the cluster until one appears.
     Next,
     /// Goes to the previous headline. In a playlist, `Next` and `Previous` continue into the
     /// adjacent chapter.
@@ -42,7 +42,8 @@ pub struct Presenter {
 const MIN_WIDE_STAGE_WIDTH: f64 = 560.0;
 
 impl State {
-    /// Whether the stage uses the phone layout. The presenter view keeps its own layout on phones.
+    /// Whether the stage uses the small layout: in a small window, or in the presenter view if the
+    /// stage is narrow.
     #[must_use]
     pub fn is_stage_small(&self) -> bool {
         self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE_WIDTH
@@ -63,8 +64,9 @@ impl State {
         })
     }
 
-    /// The times that the presenter steps through, unordered. Each has a headline.
-    pub(crate) fn lecture_steps(&self) -> impl Iterator<Item = VirtualTime> {
+    /// The times that the presenter view steps through, in no particular order: every headline, and
+    /// the key moment and end of a scene.
+    pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
         let past = self.past.as_ref().filter(|past| past.subject.is_some());
         let scene = past
             .into_iter()
@@ -72,7 +74,8 @@ impl State {
         self.headlines().map(|line| line.at).chain(scene.flatten())
     }
 
-    /// Whether the scene's own text describes this moment: its key moment or its end.
+    /// Whether the displayed time is the scene's key moment or its end. The scene provides its own
+    /// text for both.
     #[must_use]
     pub fn is_at_scene_key_moment_or_end(&self) -> bool {
         let end = self.past.as_ref().map(|past| past.live.now);

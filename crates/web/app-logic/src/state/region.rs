@@ -31,7 +31,8 @@ impl State {
         region_class(all.map(|entry| entry.region.id), region)
     }
 
-    /// Whether the region that is shown has a peer on `store`. The peer may not exist there yet.
+    /// Whether the displayed region lists a peer on `store`, even if the store has not created that
+    /// peer yet.
     #[must_use]
     pub fn is_member(&self, store: StoreId) -> bool {
         self.region()

@@ -4,7 +4,7 @@
 pub struct Search {
     /// The text that the user typed.
     pub text: String,
-    /// The position of the selected result. Enter opens it.
+    /// The index of the highlighted search result, which the Enter key opens.
     pub at: usize,
 }
 

@@ -8,7 +8,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         embed::{self, Options},
-        files::{is_file, url_param},
+        files::{is_custom_file, url_param},
     },
 };
 
@@ -31,7 +31,8 @@ pub struct Setup {
     pub options: Options,
     /// Whether the cluster is simulated, if the URL specifies it.
     pub simulated: Option<bool>,
-    /// Whether the cluster should be new. If one with this name exists, the page asks what to do.
+    /// Whether the URL asks for a new cluster. If the name is already taken, the page asks the user
+    /// what to do.
     pub is_new: bool,
     /// Whether the page takes the cluster over from another tab. Set by the link that opens an
     /// embed in its own tab.
@@ -91,7 +92,7 @@ pub enum SetupError {
     Duplicate(String),
     /// The first parameter has no effect without the second one.
     Requires(&'static str, &'static str),
-    /// The parameter opens a second run, which embeds do not support.
+    /// The parameter is not supported in embeds, because it would open a second run.
     NotEmbedded(&'static str),
 }
 
@@ -182,7 +183,7 @@ impl Setup {
                 _ => setup.parse_setting(&mut settings, &name, &text),
             }
         }
-        setup.check_embed(&names);
+        setup.validate_embed_parameters(&names);
         setup.play_scene_as_recording();
         match settings.validate() {
             Ok(settings) => setup.settings = settings,
@@ -202,14 +203,15 @@ impl Setup {
         }
     }
 
-    /// The name prefix for clusters that continue from a moment of this page.
+    /// The name prefix for new clusters that are branched from a past state on this page.
     #[must_use]
     pub fn cluster_name_prefix(&self) -> ClusterName {
         let stem = if self.embed { EMBED_PREFIX } else { "cluster" };
         parse_cluster_name(stem).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// A full page plays a scene as a recording and keeps its own cluster. An embed runs it live.
+    /// Makes a full page play the URL's scene as a recording, so that its own cluster is
+    /// unaffected. Does nothing in an embed, which runs the scene live.
     fn play_scene_as_recording(&mut self) {
         if !self.embed {
             let scene = self.options.scenario.take();
@@ -224,8 +226,8 @@ impl Setup {
         self.lesson.is_some() || self.cluster.is_branch() || self.simulated.unwrap_or(self.embed)
     }
 
-    /// Whether the cluster continues a recorded run. Embeds do this because they have no other
-    /// cluster to return to. Must match `early.js`.
+    /// Whether the live cluster resumes from the recording in the URL instead of playing it back.
+    /// Only embeds do this, because they have no other cluster to return to. Must match `early.js`.
     #[must_use]
     pub fn is_continued(&self) -> bool {
         let is_recorded = matches!(self.run, Some(OtherRun::Recording(_)));
@@ -336,18 +338,18 @@ impl Setup {
     #[must_use]
     pub fn lesson_url(&self, lesson: Option<&str>) -> String {
         match lesson {
-            Some(_) => self.lessons_url() + &url_param("lesson", lesson),
-            None => self.plain_url(DEFAULT_CLUSTER),
+            Some(_) => self.lesson_cluster_url() + &url_param("lesson", lesson),
+            None => self.url_with_default_settings(DEFAULT_CLUSTER),
         }
     }
 
     /// The URL of the lesson cluster, with no lesson open.
     #[must_use]
-    pub fn lessons_url(&self) -> String {
-        self.plain_url("lesson")
+    pub fn lesson_cluster_url(&self) -> String {
+        self.url_with_default_settings("lesson")
     }
 
-    fn plain_url(&self, name: &str) -> String {
+    fn url_with_default_settings(&self, name: &str) -> String {
         let cluster = parse_cluster_name(name).unwrap_or_else(|_| self.named.clone());
         self.without_exercise().url(&cluster, default_settings())
     }
@@ -369,10 +371,10 @@ impl Setup {
         named.collect()
     }
 
-    /// A name for another cluster with the URL's settings. The same URL always yields the same
-    /// name.
+    /// The cluster name to use if the named cluster cannot be opened with the URL's settings. The
+    /// same URL always yields the same name.
     #[must_use]
-    pub fn alternate_name(&self) -> ClusterName {
+    pub fn alternate_cluster_name(&self) -> ClusterName {
         if self.is_new {
             return placeholder_cluster_name();
         }
@@ -382,8 +384,8 @@ impl Setup {
         parse_cluster_name(&name).unwrap_or_else(|_| hashed_name("cluster", text))
     }
 
-    /// Switches an embed to its next cluster because the current one is open elsewhere. Returns
-    /// `false` if none is left.
+    /// Switches an embed to the next numbered cluster name, for use when the current cluster is
+    /// already open elsewhere. Returns `false` if no name is left.
     pub fn advance_embed_slot(&mut self) -> bool {
         if !self.embed {
             return false;
@@ -424,7 +426,7 @@ const fn disks_value(is_simulated: bool) -> &'static str {
 fn parse_lesson_id(text: &str) -> Option<String> {
     let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '-';
     let is_id = !text.is_empty() && text.chars().all(is_plain);
-    (is_id || is_file(text)).then(|| text.to_owned())
+    (is_id || is_custom_file(text)).then(|| text.to_owned())
 }
 
 /// Checks the syntax of a bug name. The symptom finder reports unknown names.
@@ -446,7 +448,7 @@ fn embed_cluster_name(cluster: &str, settings: Settings) -> ClusterName {
     hashed_name(EMBED_PREFIX, &url(cluster, settings))
 }
 
-/// A name made from `stem` and the hash of `text`.
+/// Builds a cluster name from `stem` and the hash of `text`.
 fn hashed_name(stem: &str, text: &str) -> ClusterName {
     // FNV-1a is short and gives the same hash in every build.
     let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {

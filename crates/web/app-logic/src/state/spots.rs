@@ -8,14 +8,15 @@ use crate::state::geometry::{Geometry, Point, Side};
 /// The width and height of a label, in pixels.
 const LABEL_SIZE: Point = Point::new(222.0, 48.0);
 /// The spacing of the grid of candidate label positions, in pixels.
-const SEARCH_STEP: f64 = 14.0;
+const LABEL_GRID_STEP: f64 = 14.0;
 /// The top and bottom margins of the stage that are reserved for other elements, in pixels.
 const VERTICAL_MARGINS: (f64, f64) = (62.0, 52.0);
 
 /// A line through two points.
 pub type PartitionLine = (Point, Point);
 
-/// The cross product of the line and the point. Its sign indicates which side the point is on.
+/// The cross product of the line's direction and the vector from its start to `at`. The sign
+/// indicates which side of the line `at` is on.
 fn side_of_line((from, to): PartitionLine, at: Point) -> f64 {
     (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x)
 }
@@ -78,8 +79,8 @@ impl Geometry {
         };
         let target = self.centroid(stores)?;
         let steps = |from: f64, to: f64| {
-            let count = ((to - from) / SEARCH_STEP).max(0.0) as usize;
-            (0..=count).map(move |nth| from + nth as f64 * SEARCH_STEP)
+            let count = ((to - from) / LABEL_GRID_STEP).max(0.0) as usize;
+            (0..=count).map(move |nth| from + nth as f64 * LABEL_GRID_STEP)
         };
         let (left, right) = (
             LABEL_SIZE.x / 2.0 + 8.0,

@@ -10,7 +10,8 @@ use types::{
     view::FactBody,
 };
 
-/// A replica is reported after this much virtual time without progress, in microseconds.
+/// How long a replica must make no progress before it is reported as stalled, in virtual
+/// microseconds.
 const STALL_THRESHOLD_US: u64 = 4_000_000;
 
 /// What a replica needs to make progress.
@@ -18,13 +19,13 @@ const STALL_THRESHOLD_US: u64 = 4_000_000;
 pub enum Need {
     /// The store is a member of the region, but has no peer yet.
     Peer,
-    /// A snapshot: the leader has compacted the next entries.
+    /// The replica needs a snapshot, because the leader has compacted the entries that it lacks.
     Snapshot,
-    /// Entries that the leader has committed.
+    /// The replica lacks entries that the leader has committed.
     Entries,
 }
 
-/// A replica without progress.
+/// A lagging replica that is making no progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stall {
     /// The region of the replica.
@@ -158,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn down_partitioned_or_current_replica_is_not_stalled() {
+    fn down_partitioned_or_caught_up_replica_is_not_stalled() {
         let reported = |change: &dyn Fn(&mut Frame)| {
             let mut stalls = Stalls::default();
             for now in [1_000_000, 9_000_000] {

@@ -11,8 +11,9 @@ use types::{
 
 use super::{State, is_alive};
 
-/// A leader counts a follower as silent after this many heartbeat intervals without a message.
-const SILENT_HEARTBEATS: u64 = 3;
+/// The number of heartbeat intervals without a message to the leader after which a follower is
+/// shown as unresponsive.
+const MISSED_HEARTBEAT_LIMIT: u64 = 3;
 
 /// Whether the store's peer has applied a membership in which it is a learner.
 #[must_use]
@@ -55,7 +56,7 @@ impl State {
         let mut received = leader.received_at.iter();
         let (_, at) = received.find(|(from, _)| *from == follower)?;
         let settings = frame.settings;
-        let heartbeats_ms = SILENT_HEARTBEATS * settings.heartbeat_ticks * settings.tick_ms;
+        let heartbeats_ms = MISSED_HEARTBEAT_LIMIT * settings.heartbeat_ticks * settings.tick_ms;
         let limit_us = (heartbeats_ms + 2 * settings.latency_ms_max) * US_PER_MS;
         Some(frame.now.since(*at)).filter(|silence| *silence > limit_us)
     }
@@ -83,8 +84,8 @@ mod tests {
         ids.iter().copied().map(StoreId::new).collect()
     }
 
-    /// Two regions that list all five stores as members.
-    fn split_frame() -> Frame {
+    /// A frame with two regions that both have all five stores as members.
+    fn two_region_frame() -> Frame {
         let mut frame = frame(10_000_000);
         let region = |id| RegionFrame {
             region: Region {
@@ -103,7 +104,7 @@ mod tests {
 
     #[test]
     fn store_lists_only_its_own_peers_and_roles() {
-        let mut frame = split_frame();
+        let mut frame = two_region_frame();
         frame.stores[0].roles = vec![(R1, Role::Leader), (R2, Role::Leader)];
         frame.stores[0].life = ProcessStatus::Crashed;
         frame.stores[4].roles = vec![(R1, Role::Leader)];
@@ -115,7 +116,7 @@ mod tests {
 
     #[test]
     fn follower_is_silent_after_missed_heartbeats() {
-        let mut frame = split_frame();
+        let mut frame = two_region_frame();
         let [recent, silent] = [2, 3].map(StoreId::new);
         frame.stores[0].received_at = vec![
             (recent, VirtualTime::new(9_950_000)),
@@ -128,7 +129,7 @@ mod tests {
 
     #[test]
     fn stale_candidate_uses_its_own_voter_set() {
-        let mut frame = split_frame();
+        let mut frame = two_region_frame();
         let joint = Some(JointVoters {
             old: store_ids(&[1, 2, 3]),
             new: store_ids(&[3, 4, 5]),

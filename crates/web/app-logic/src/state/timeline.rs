@@ -1,7 +1,8 @@
 //! The history of the stores in virtual time: roles, process states, messages, and actions of the
 //! user.
 //!
-//! It is built from frames and their facts only. It has a gap where facts are missing.
+//! The history is built only from frames and the facts (state changes) that they report. It has a
+//! gap wherever facts were skipped.
 
 use std::collections::VecDeque;
 use types::sorted::SortedMap;
@@ -24,16 +25,17 @@ use crate::{
 
 /// Maximum number of workload samples kept (20 minutes).
 const MAX_SAMPLES: usize = 2_400;
-/// Maximum number of changes kept per track.
+/// Maximum number of value changes kept in each `Track`.
 const MAX_CHANGES: usize = 256;
 /// Maximum number of messages kept.
-const MAX_TRACES: usize = 1_500;
-/// Maximum number of marks kept.
+const MAX_MESSAGE_TRACES: usize = 1_500;
+/// Maximum number of milestone marks kept on the timeline.
 const MAX_MARKS: usize = 160;
-/// Number of consecutive complete frames after which the message history counts as complete.
+/// The message history counts as complete again after this many consecutive frames that omit no
+/// messages.
 const MIN_COMPLETE_FRAMES: u32 = 8;
 
-/// The history of a value. Each value holds until the next one.
+/// The history of a value over virtual time. Each value is in effect until the next one starts.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Track<T>(VecDeque<(VirtualTime, T)>);
 
@@ -97,7 +99,7 @@ pub enum ProcessState {
     Down,
 }
 
-/// A message, and whether it arrived.
+/// A recorded message and its outcome: in flight, delivered or lost.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trace {
     pub message: MessageFrame,
@@ -126,7 +128,7 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// Records a frame.
+    /// Adds the roles, process states, messages and workload samples in `frame` to the history.
     pub fn record(&mut self, frame: &Frame) {
         let (_, before) = self.seen.unwrap_or((frame.event, frame.now));
         if frame.facts_skipped > 0 {
@@ -225,7 +227,7 @@ impl Timeline {
     /// The first time at or after `begin` when the store was down, if any. Frames show the last
     /// role of a crashed store, so a role can appear to begin after the crash.
     #[must_use]
-    pub fn first_down_after(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
+    pub fn first_down_time_since(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
         let mut spans = self.process_history(store)?.spans();
         let down = spans.find(|(_, end, state)| {
             **state == ProcessState::Down && end.is_none_or(|end| end > begin)
@@ -233,7 +235,7 @@ impl Timeline {
         down.map(|(since, ..)| since.max(begin))
     }
 
-    /// Whether the history of messages is complete now.
+    /// Whether the recent frames reported every message, so that the recent history has no gaps.
     #[must_use]
     pub const fn has_all_messages(&self) -> bool {
         self.missed == 0
@@ -245,7 +247,7 @@ impl Timeline {
         &self.traces
     }
 
-    /// The marks, oldest first.
+    /// The feed lines that are marked on the timeline as milestones, oldest first.
     #[must_use]
     pub fn marks(&self) -> &VecDeque<Line> {
         &self.marks
@@ -276,7 +278,7 @@ impl Timeline {
             MIN_COMPLETE_FRAMES
         };
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
-        // A lost message appears in several consecutive frames.
+        // A lost message appears in several consecutive frames, so record it only once.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
         let flights = Flight::all_in(frame).filter(|flight| flight.message.region == region);
         let mut flights: SortedMap<MessageKey, Flight> = flights
@@ -309,9 +311,9 @@ impl Timeline {
             )
         };
         let mut rare = self.traces.iter().filter(|trace| is_rare(trace)).count();
-        let mut surplus = self.traces.len().saturating_sub(MAX_TRACES);
+        let mut surplus = self.traces.len().saturating_sub(MAX_MESSAGE_TRACES);
         self.traces.retain(|trace| {
-            let keep = surplus == 0 || is_rare(trace) && rare <= MAX_TRACES / 4;
+            let keep = surplus == 0 || is_rare(trace) && rare <= MAX_MESSAGE_TRACES / 4;
             rare -= usize::from(is_rare(trace));
             surplus -= usize::from(!keep);
             keep
@@ -330,8 +332,8 @@ impl Trace {
     }
 }
 
-/// Whether a line of the feed gets a mark: actions of the user, and changes that affect the whole
-/// cluster.
+/// Whether a feed line is important enough for a mark on the timeline. Most user actions qualify,
+/// as do crashes, restored snapshots, splits and membership changes.
 fn is_milestone(what: &What) -> bool {
     match what {
         What::Action(Action::Set { .. } | Action::Submit { .. } | Action::Message { .. }) => false,
@@ -426,7 +428,7 @@ mod tests {
         }
     }
 
-    /// The start of each role and term of a store.
+    /// The role and term changes of `store`, each with the time at which it happened.
     fn role_history(timeline: &Timeline, store: StoreId) -> Vec<(u64, Option<(Role, u64)>)> {
         let track = timeline.role(R1, store).expect("track should exist");
         let spans = track.spans().map(|(begin, _, role)| match role {
@@ -492,7 +494,10 @@ mod tests {
         timeline.add_marks(&feed);
         let at = VirtualTime::new(20_000);
         assert_eq!(timeline.marks().front().map(|mark| mark.at), Some(at));
-        assert_eq!(timeline.first_down_after(S1, VirtualTime::ZERO), Some(at));
+        assert_eq!(
+            timeline.first_down_time_since(S1, VirtualTime::ZERO),
+            Some(at)
+        );
     }
 
     #[test]
@@ -507,9 +512,12 @@ mod tests {
         let elected = timeline
             .last_elected_at(R1, S1)
             .expect("S1 should have been leader");
-        assert_eq!(timeline.first_down_after(S1, elected), Some(elected));
+        assert_eq!(timeline.first_down_time_since(S1, elected), Some(elected));
         timeline.record(&frame(9_000));
-        assert_eq!(timeline.first_down_after(S1, VirtualTime::new(9_000)), None);
+        assert_eq!(
+            timeline.first_down_time_since(S1, VirtualTime::new(9_000)),
+            None
+        );
     }
 
     fn frame_with_messages(now: u64, messages: Vec<MessageFrame>) -> Frame {
@@ -560,11 +568,11 @@ mod tests {
             (oldest.kind, oldest.sent.get()),
             (MessageKind::RequestVote, 99_998)
         );
-        assert_eq!(timeline.traces().len(), MAX_TRACES);
+        assert_eq!(timeline.traces().len(), MAX_MESSAGE_TRACES);
     }
 
     #[test]
-    fn messages_between_frames_are_traced_up_to_limit() {
+    fn messages_delivered_between_frames_are_traced_up_to_limit() {
         let mut timeline = Timeline::default();
         timeline.record(&frame_with_messages(1_000, Vec::new()));
         let mut next = frame_with_messages(101_000, Vec::new());

@@ -1,4 +1,4 @@
-//! The event that the user chooses in the last row of the menu *Run until…*.
+//! The custom stop condition that the user builds in the last row of the *Run until…* menu.
 
 use types::{
     frame::StoreFrame,
@@ -9,9 +9,10 @@ use types::{
 use super::State;
 
 impl State {
-    /// The selectable events with their locale keys. Term and index default to the next value.
+    /// The events that the user can choose as a stop condition, with their translation keys. The
+    /// term and index events default to one more than the highest term and commit index.
     #[must_use]
-    pub fn until_events(&self) -> [(&'static str, UntilEvent); 8] {
+    pub fn selectable_stop_events(&self) -> [(&'static str, UntilEvent); 8] {
         let highest = |field: fn(&StoreFrame) -> u64| {
             let stores = self.frame.iter().flat_map(|frame| &frame.stores);
             stores.map(field).max().unwrap_or_default()
@@ -46,7 +47,7 @@ impl State {
     /// Whether the event can still occur after the shown moment. Each term and index is reached
     /// only once.
     #[must_use]
-    pub fn can_happen(&self, until: Until) -> bool {
+    pub fn can_still_occur(&self, until: Until) -> bool {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
         let mut stores = stores.filter(|store| until.store.is_none_or(|only| store.id == only));
         stores.all(|store| match until.event {
@@ -65,7 +66,7 @@ mod tests {
     use crate::{commands::tests::open_page, state::tests::frame};
 
     #[test]
-    fn reached_term_can_be_awaited_only_on_lagging_store() {
+    fn reached_term_can_still_occur_only_on_lagging_store() {
         let mut now = frame(900);
         let terms = [7, 7, 6];
         for (store, term) in now.stores.iter_mut().zip(terms) {
@@ -73,18 +74,18 @@ mod tests {
         }
         let behind = now.stores[2].id;
         let state = open_page(now);
-        let next = state.until_events();
+        let next = state.selectable_stop_events();
         assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();
         let at = |store: StoreId| Until {
             store: Some(store),
             ..reached
         };
-        assert!(!state.can_happen(reached));
-        assert!(state.can_happen(at(behind)));
+        assert!(!state.can_still_occur(reached));
+        assert!(state.can_still_occur(at(behind)));
         assert!(
             next.iter()
-                .all(|(_, event)| state.can_happen(event.anywhere()))
+                .all(|(_, event)| state.can_still_occur(event.anywhere()))
         );
     }
 }

@@ -2,8 +2,8 @@
 
 use types::time::VirtualTime;
 
-/// The default scale, in pixels per second of real time. Slow virtual time is therefore drawn
-/// larger.
+/// The default scale, in pixels per second of real time. At lower speeds, a second of virtual time
+/// therefore takes up more pixels.
 const DEFAULT_SCALE: f64 = 100.0;
 /// The smallest and the largest scale, in pixels per second of virtual time.
 const SCALE_RANGE: (f64, f64) = (2.0, 50_000.0);
@@ -13,9 +13,10 @@ const US_PER_SECOND: f64 = 1e6;
 /// A pan or zoom of the timeline.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum ViewportChange {
-    /// Zooms by a factor around a point this many pixels left of the right edge.
+    /// Zooms by a factor (first field) around an anchor point. The second field is the anchor's
+    /// distance from the right edge, in pixels.
     Zoom(f64, f64),
-    /// Moves this many pixels into the past.
+    /// Pans toward the past by this many pixels.
     Back(f64),
     /// The pointer was pressed on the timeline.
     Grab,
@@ -53,7 +54,8 @@ impl Viewport {
         self.end = self.end.or(Some(now));
     }
 
-    /// Enlarges a short run of `length_us` microseconds until it fills `width` pixels.
+    /// Zooms in until `length_us` microseconds fill `width` pixels. Resets to the default scale if
+    /// the period is too long to need zooming in.
     pub fn zoom_in_to_fit(&mut self, length_us: u64, width: f64) {
         let scale = width / (length_us.max(1) as f64 / US_PER_SECOND);
         self.scale = (scale > DEFAULT_SCALE).then(|| scale.min(SCALE_RANGE.1));

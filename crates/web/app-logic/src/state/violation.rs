@@ -30,7 +30,7 @@ pub enum Mark {
 }
 
 impl Line {
-    /// The time of the line's latest event.
+    /// The time of the most recent event that this feed line reports.
     #[must_use]
     pub fn latest_event_time(&self) -> VirtualTime {
         match &self.what {
@@ -41,8 +41,8 @@ impl Line {
 }
 
 impl State {
-    /// The violation to display, if any. It is hidden before it occurs, and in the live view once
-    /// the cluster has run past it.
+    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
+    /// or if the live cluster has continued past it.
     #[must_use]
     pub fn visible_violation(&self) -> Option<&Violation> {
         let (violation, frame) = (self.violation.as_deref()?, self.frame.as_deref()?);
@@ -77,7 +77,7 @@ impl State {
     /// The number of voters that had persisted the entry at the time of the violation, and the
     /// total number of voters. Returns `None` if no available frame has that information.
     #[must_use]
-    pub fn replicas_at_violation(&self) -> Option<(usize, usize)> {
+    pub fn replica_count_at_violation(&self) -> Option<(usize, usize)> {
         let violation = self.violation.as_deref()?;
         let newest = self.past.as_ref().map(|past| &*past.live);
         let mut frames = self.frame.as_deref().into_iter().chain(newest);
@@ -102,9 +102,9 @@ impl State {
         is_region.then(|| (holders.count(), voters.len()))
     }
 
-    /// Another store that became leader in the term of the violation.
+    /// A store other than the violating one that became leader in the same term, if any.
     #[must_use]
-    pub fn other_leader(&self) -> Option<StoreId> {
+    pub fn other_leader_in_violation_term(&self) -> Option<StoreId> {
         let violation = self.violation.as_deref()?;
         let mut steps = violation.trace.iter();
         let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn violation_is_visible_from_its_event() {
+    fn violation_is_visible_only_at_its_time_in_live_view() {
         assert_eq!(page_with_violation(3_999).visible_violation(), None);
         assert!(page_with_violation(4_000).visible_violation().is_some());
         // The live run has continued past the violation.
@@ -219,10 +219,13 @@ mod tests {
     #[test]
     fn replica_count_includes_only_matching_entries() {
         assert_eq!(
-            page_with_violation(4_000).replicas_at_violation(),
+            page_with_violation(4_000).replica_count_at_violation(),
             Some((1, 5))
         );
-        assert_eq!(page_with_violation(3_999).replicas_at_violation(), None);
+        assert_eq!(
+            page_with_violation(3_999).replica_count_at_violation(),
+            None
+        );
     }
 
     #[test]

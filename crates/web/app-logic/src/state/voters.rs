@@ -26,9 +26,9 @@ pub struct JointProgress {
 /// A decision that needs both majorities.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum JointSubject {
-    /// The leader's last entry.
+    /// Committing the leader's last entry, which has this index.
     Entry(LogIndex),
-    /// The election of this candidate.
+    /// Electing this candidate.
     Election(StoreId),
 }
 
@@ -63,7 +63,7 @@ impl State {
     /// For the old and the new configuration, the number of running voters in `stores` and the
     /// total number of voters. Returns `None` outside joint consensus.
     #[must_use]
-    pub fn joint_votes(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
+    pub fn running_joint_voter_counts(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
         let joint = self.joint()?;
         Some([&joint.old, &joint.new].map(|voters| {
             let mut here = stores.to_vec();
@@ -84,10 +84,10 @@ impl State {
         }
     }
 
-    /// Whether a store's button is shown as pressed: the store is selected, or, with the voters
-    /// tool, chosen as a voter.
+    /// Whether the button of `store` is shown as pressed. With the voters tool, this means that the
+    /// store is chosen as a voter. With any other tool, it means that the store is selected.
     #[must_use]
-    pub fn is_pressed(&self, store: StoreId) -> bool {
+    pub fn is_store_button_pressed(&self, store: StoreId) -> bool {
         match self.partition.tool {
             Tool::Voters => self.partition.voters.contains(&store),
             Tool::Select | Tool::Partition => self.selected == Some(store),
@@ -133,8 +133,8 @@ impl State {
         })
     }
 
-    /// Whether the leader's entry at `index` lacks the old and the new majority. Returns `None`
-    /// outside joint consensus or if the entry is committed.
+    /// For the old and the new voter set, whether a majority has yet to persist the leader's entry
+    /// at `index`. Returns `None` outside joint consensus or if the entry is committed.
     #[must_use]
     pub fn missing_majorities(&self, index: LogIndex) -> Option<(bool, bool)> {
         let leader = self.joint().and(self.leader())?;

@@ -10,44 +10,45 @@ pub struct WatchedRun {
     /// The id of the request that opened the run. This request and all later ones are dropped when
     /// the run closes.
     pub(crate) request_id: RequestId,
-    /// The key moments that explain the run.
+    /// The points in time that are highlighted to explain the run, called key moments.
     pub moments: Vec<WatchedMoment>,
     /// The log index that the moments refer to, or 0 for none.
     pub(crate) entry: u64,
-    /// Whether the user can act on its servers.
+    /// Whether the user can perform actions, such as a crash, on the servers in this run.
     pub(crate) can_act: bool,
-    /// Whether the servers are under manual control, in which case the run continues past its end.
+    /// Whether the servers are still running under the user's control. If so, playback continues
+    /// past the last recorded frame.
     pub(crate) is_live: bool,
     /// The server command that the user is typing.
     pub command: String,
-    /// The time at which the run opens.
+    /// The virtual time that is shown first when the run opens.
     pub(crate) first: VirtualTime,
     /// The saved connection phase of the built-in cluster. While this run is shown, the page's
     /// phase is overridden with `Phase::Open`.
     pub(crate) phase: Phase,
-    /// Where playback stops. `None` plays to the end.
+    /// The time at which playback pauses, or `None` to play to the end.
     pub(crate) until: Option<VirtualTime>,
 }
 
 impl State {
     /// The key moment at the shown time, if any.
     #[must_use]
-    pub fn watched_moment(&self) -> Option<&WatchedMoment> {
+    pub fn shown_key_moment(&self) -> Option<&WatchedMoment> {
         let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
         run.moments.iter().rfind(|moment| moment.at == frame.now)
     }
 
     /// The log index that the key moments refer to, or `None` if the shown time is not near them.
     #[must_use]
-    pub fn watched_entry(&self) -> Option<LogIndex> {
+    pub fn key_moment_log_index(&self) -> Option<LogIndex> {
         let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
         let (begin, end) = run.span();
         (run.entry > 0 && begin <= frame.now && frame.now <= end).then(|| LogIndex::new(run.entry))
     }
 
-    /// Whether the shown moment proves that `server` misbehaved.
+    /// Whether the shown key moment is evidence that `server` violated an invariant.
     pub(super) fn is_violator(&self, server: StoreId) -> bool {
-        let moment = self.watched_moment().filter(|moment| moment.is_proof);
+        let moment = self.shown_key_moment().filter(|moment| moment.is_proof);
         moment.is_some_and(|moment| moment.server == Some(server))
     }
 
@@ -57,13 +58,15 @@ impl State {
         self.watched.is_some() && self.shows_recording()
     }
 
-    /// Whether the user can act on the servers of the shown run.
+    /// Whether the user can perform actions, such as a crash, on their own servers in the shown
+    /// run.
     #[must_use]
     pub fn can_act_on_own_servers(&self) -> bool {
         self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.can_act)
     }
 
-    /// Whether the shown run continues past its end.
+    /// Whether the user's servers are still running, so that playback continues past the last
+    /// recorded frame.
     #[must_use]
     pub fn has_live_servers(&self) -> bool {
         self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.is_live)

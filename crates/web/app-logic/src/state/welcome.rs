@@ -29,7 +29,7 @@ impl State {
 
     /// The action that the welcome card should suggest in the current state.
     #[must_use]
-    pub fn first_step(&self) -> FirstStep {
+    pub fn suggested_first_step(&self) -> FirstStep {
         let is_down = |store: &StoreId| {
             let status = self.process_state(*store);
             matches!(

@@ -7,8 +7,8 @@ use types::{
 
 use crate::state::{PageNotice, State};
 
-/// The first frame of a run reports failures up to this age, in virtual microseconds. Older ones
-/// belong to the history of a scene or a branch.
+/// Maximum age of a failure that is reported from the first frame of a run, in virtual
+/// microseconds. Older failures happened before the user opened the scene or branch.
 const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
 impl State {
@@ -40,7 +40,7 @@ impl State {
     }
 
     /// Removes the notices about blocked operators once the scheduler is able to run them.
-    pub(super) fn clear_wait_notices(&mut self) {
+    pub(super) fn clear_blocked_operator_notices(&mut self) {
         if self.ensure_scheduler_can_act().is_ok() {
             self.notices
                 .retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));

@@ -18,7 +18,7 @@ impl State {
         purposes.any(|purpose| *purpose == Purpose::Schedule)
     }
 
-    pub(super) fn request_schedule(&mut self) -> Vec<Effect> {
+    pub(super) fn request_other_schedule(&mut self) -> Vec<Effect> {
         let invariant = self.violation.as_ref().map(|violation| violation.invariant);
         let demo = self.shown_bug.as_ref().map(|bug| bug.demo.clone());
         let (Some(invariant), Some(demo)) = (invariant, demo) else {
@@ -39,7 +39,7 @@ impl State {
         real_ms: f64,
     ) -> Vec<Effect> {
         // The user may have closed the run in the meantime.
-        let shown = self.past.as_ref().filter(|past| past.is_file());
+        let shown = self.past.as_ref().filter(|past| past.is_recording());
         let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.shown_bug)
         else {
             return Vec::new();
@@ -67,8 +67,11 @@ impl State {
     }
 
     /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
-    pub(super) fn open_named_bug(&mut self) -> Vec<Effect> {
-        let demo = self.finder.cause().and_then(|cause| cause.demo.clone());
+    pub(super) fn open_bug_from_url(&mut self) -> Vec<Effect> {
+        let demo = self
+            .finder
+            .expanded_cause()
+            .and_then(|cause| cause.demo.clone());
         let demo = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug));
         let Some(demo) = demo.map(Box::new) else {
             return Vec::new();
@@ -82,8 +85,8 @@ impl State {
         Vec::new()
     }
 
-    /// Starts playing a bug's run. A run opened from a link seeks to just before the last action
-    /// instead, so that the user can watch its consequences.
+    /// Starts playing the run that demonstrates `bug`. If the run was opened from a link, seeks to
+    /// just before the last action instead, so that the user can watch its consequences.
     pub(super) fn start_bug_run(
         &mut self,
         bug: &ShownBug,
@@ -122,7 +125,8 @@ impl State {
         };
     }
 
-    /// The store on which the run shows the effect of its bug.
+    /// The store on which the effect of `bug` is visible: the one that violated an invariant, or
+    /// else the one that the demo specifies.
     #[must_use]
     pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
         let violation = self.violation.as_ref().map(|violation| violation.store);
@@ -194,7 +198,8 @@ mod tests {
         }
     }
 
-    /// A page whose URL names a bug, with the id of the request for the bug's run.
+    /// Opens a page whose URL names a bug. Returns the page, the id of the request for the bug's
+    /// run, and the demo.
     fn page_with_bug_link() -> (State, protocol::RequestId, Demo) {
         let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
         let mut state = State::new(setup, Theme::Auto, Lang::En);
@@ -259,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn other_schedule_replaces_run_until_closed() {
+    fn found_schedule_replaces_shown_bug_run() {
         let (mut state, id, demo) = page_with_bug_link();
         let result = Ok(bug_run_result(demo.clone()));
         receive(&mut state, FromConductor::Replay { id, result });

@@ -1,4 +1,4 @@
-//! Updates the client's form.
+//! Handles input in the form that sends client requests.
 
 use super::Effect;
 use crate::state::{

@@ -21,7 +21,8 @@ use crate::state::{
 pub enum ClusterMsg {
     /// Updates a field of the settings form. Carries the setting's name and the new text.
     EditSetting(String, String),
-    /// Commits a field on blur: the setting's name and its final text. A live setting takes effect.
+    /// Commits a field when it loses focus. Carries the setting's name and the final text. The
+    /// change takes effect if the setting can be changed at runtime.
     ApplySetting(String, String),
     /// Changes settings of the running cluster.
     Set(Vec<(&'static str, u64)>),
@@ -62,7 +63,8 @@ impl State {
     pub(crate) fn update_cluster(&mut self, msg: ClusterMsg) -> Vec<Effect> {
         match msg {
             ClusterMsg::EditSetting(name, text) => {
-                // Applied only on blur, because a partially typed number would also be valid.
+                // Do not apply the value until the field loses focus, because a partially typed
+                // number would also be valid.
                 self.forms.settings.edit(name, text);
                 Vec::new()
             }
@@ -85,7 +87,7 @@ impl State {
                 Vec::new()
             }
             ClusterMsg::Start => self.start_cluster(),
-            // The script of a scene may have changed settings.
+            // A scene resets to its initial settings, because its script may have changed them.
             ClusterMsg::Reset { use_url_settings } => {
                 self.reset_cluster(match use_url_settings || self.host.scene.is_some() {
                     true => self.setup.settings,
@@ -126,11 +128,11 @@ impl State {
         let is_live = query == Query::Recording && !self.shows_recording();
         vec![match is_live {
             true => Effect::send(ToConductor::Query { id, query }),
-            false => self.query_effect(id, query),
+            false => self.build_query_effect(id, query),
         }]
     }
 
-    /// The settings in the form.
+    /// The current settings with the user's edits from the form applied.
     ///
     /// # Errors
     ///
@@ -141,7 +143,8 @@ impl State {
             setup::set_setting(&mut settings, name, text)?;
         }
         let is_new = self.overlay == Some(Overlay::NewCluster);
-        // In a cluster with fixed members, a store without a replica would never get one.
+        // Unless the user chose a replica count, use the default (one replica per store) for a new
+        // preset or fixed membership. With fixed membership, replicas cannot be added later.
         let is_other_preset = settings.preset != self.settings().preset;
         let is_everywhere = is_other_preset || settings.dialect().fixed_membership;
         if is_new && is_everywhere && !self.forms.settings.is_edited(setup::REPLICAS) {
@@ -150,9 +153,10 @@ impl State {
         settings.validate()
     }
 
-    /// The text of a setting in the form: what the user typed, or the value that results from it.
+    /// The text to show in the form field of setting `name`: what the user typed, or else the
+    /// setting's effective value.
     #[must_use]
-    pub fn form_text(&self, name: &str) -> String {
+    pub fn setting_field_text(&self, name: &str) -> String {
         let settings = self.form_settings();
         let mut settings = settings.unwrap_or_else(|_| self.settings());
         // A region cannot have more replicas than there are stores.
@@ -185,8 +189,8 @@ impl State {
             .filter(|_| self.leader().is_none())
     }
 
-    /// Commits the text of a settings field. Edits to live settings are applied as soon as the
-    /// whole form is valid.
+    /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
+    /// running cluster as soon as the whole form is valid.
     pub(crate) fn apply_setting(&mut self, name: String, text: String) -> Vec<Effect> {
         self.forms.settings.edit(name, text);
         let (Some(Overlay::Settings), Ok(wanted)) = (&self.overlay, self.form_settings()) else {
@@ -305,7 +309,7 @@ impl State {
 
     /// Opens another cluster with the URL's settings and keeps this one.
     pub(crate) fn open_alternate_cluster(&self) -> Vec<Effect> {
-        let cluster = self.setup.alternate_name();
+        let cluster = self.setup.alternate_cluster_name();
         vec![Effect::Navigate(
             self.setup.url(&cluster, self.setup.settings),
         )]

@@ -1,4 +1,5 @@
-//! Handles messages from the conductor: the cluster opens, frames arrive, queries are answered.
+//! Handles messages from the conductor, the worker that runs the cluster. These include lifecycle
+//! events, frames and query responses.
 
 use std::rc::Rc;
 
@@ -65,7 +66,7 @@ impl State {
         }
         if self.setup.is_continued() && !self.host.is_ready {
             // A store in the recorded run may have crashed the worker.
-            self.abandon_run(error);
+            self.abandon_recording(error);
             return self.restart_worker();
         }
         match self.phase {
@@ -80,7 +81,11 @@ impl State {
         vec![Effect::StopWorker]
     }
 
-    pub(crate) fn on_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn on_conductor_message(
+        &mut self,
+        message: FromConductor,
+        real_ms: f64,
+    ) -> Vec<Effect> {
         let answer = self.respond_to_host(&message);
         let mut effects = self.handle_message(message, real_ms);
         effects.extend(answer);
@@ -138,7 +143,7 @@ impl State {
             FromConductor::Scripted(result) if self.setup.lesson.is_none() => {
                 self.on_script_finished(result)
             }
-            // The lesson worker handles this.
+            // During a lesson, the lesson worker handles the script's result.
             FromConductor::Scripted(_) => Vec::new(),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 self.phase = Phase::CannotOpen(error);
@@ -218,7 +223,7 @@ impl State {
     }
 
     /// Drops references to removed stores, and selects the leader if no store is selected.
-    fn sync_stores(&mut self) {
+    fn sync_store_selections(&mut self) {
         let stores = self.stores();
         self.ring.sync(&stores);
         let tool = &mut self.partition;
@@ -285,8 +290,8 @@ impl State {
         {
             self.overlay = None;
         }
-        self.clear_wait_notices();
-        self.sync_stores();
+        self.clear_blocked_operator_notices();
+        self.sync_store_selections();
         let mut effects = Vec::from_iter(self.report_ready());
         let is_playback = !self.setup.is_continued();
         if let Some(run) = self.setup.run.take_if(|_| is_playback) {
@@ -295,17 +300,17 @@ impl State {
         }
         let recording = self.setup.options.recording.take_if(|_| is_playback);
         effects.extend(self.pause_for_lab());
-        effects.extend(self.start_url_test());
-        effects.extend(self.fetch_named_file());
+        effects.extend(self.play_test_from_url());
+        effects.extend(self.fetch_file_from_url());
         if let Some(url) = recording {
             self.new_request(Purpose::OpenRun);
             effects.push(Effect::FetchRecording(url));
         }
         effects.extend(self.isolate_removed_leader(real_ms));
-        effects.extend(self.show_waiting_bug(real_ms));
+        effects.extend(self.retry_deferred_demo(real_ms));
         effects.extend(self.poll_inspector(real_ms));
-        effects.extend(self.stop_at_headline());
-        effects.extend(self.report_changes());
+        effects.extend(self.pause_at_new_headline());
+        effects.extend(self.report_state_to_host());
         effects
     }
 
@@ -403,7 +408,7 @@ impl State {
                     && is_down
                     && self.past.is_some()
                 {
-                    // The last answer may be from a later moment than the shown one.
+                    // Clear the inspector, because its data may be from after the shown moment.
                     self.inspector.view = None;
                 }
                 Vec::new()
@@ -435,7 +440,7 @@ impl State {
     pub(crate) fn act(&mut self, action: Action) -> Vec<Effect> {
         self.overlay = None;
         if matches!(action, Action::Workload(Some(_))) && self.dock.panel == Panel::Client {
-            // The timeline shows the workload's graphs.
+            // Switch to the timeline, because it shows the workload's graphs.
             self.dock.panel = Panel::Timeline;
         }
         self.send_action(action, Purpose::Act)
@@ -465,7 +470,7 @@ impl State {
             false if self.shows_moment_before_reload() => self.go_live(),
             false => self.cancel_view_jobs(),
         };
-        // The run now diverges from the scene.
+        // After a user action, the run no longer follows the scene's script.
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
             let blocked = self.blocked_links().to_vec();

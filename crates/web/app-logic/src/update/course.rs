@@ -1,4 +1,4 @@
-//! Updates course tests: fetches them, and plays one.
+//! Fetches and plays the course tests from TinyKV and MIT 6.824.
 
 use protocol::{OtherRun, course::CourseTest};
 
@@ -32,12 +32,12 @@ impl State {
     pub(super) fn on_tests_loaded(&mut self, tests: Vec<CourseTest>) -> Vec<Effect> {
         self.course.all.extend(tests);
         self.course.files += 1;
-        self.start_url_test()
+        self.play_test_from_url()
     }
 
-    /// Plays the test named in the URL once the cluster and the test list are available. An unknown
-    /// name opens the search with similar tests.
-    pub(super) fn start_url_test(&mut self) -> Vec<Effect> {
+    /// Plays the test named in the URL once the cluster and the test list are available. If no test
+    /// has that name, opens the search dialog to suggest similar ones.
+    pub(super) fn play_test_from_url(&mut self) -> Vec<Effect> {
         let Some(name) = self.setup.test.clone().filter(|_| self.frame.is_some()) else {
             return Vec::new();
         };
@@ -177,7 +177,7 @@ mod tests {
     }
 
     /// A replay result for a test that failed in its second step.
-    fn failure_event(id: protocol::RequestId) -> Event {
+    fn failed_test_event(id: protocol::RequestId) -> Event {
         let step_starts = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
         let frames = vec![frame(1_000), frame(901_000)];
         let result = ReplayResult {
@@ -208,7 +208,7 @@ mod tests {
         receive_frame(&mut state);
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
-        state.update(failure_event(id), 0.0);
+        state.update(failed_test_event(id), 0.0);
         let next = state.past.as_ref().and_then(|past| past.next);
         assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
         assert!(state.is_playing_recording());
@@ -218,14 +218,14 @@ mod tests {
     }
 
     #[test]
-    fn test_left_while_loading_is_not_shown() {
+    fn course_test_closed_while_loading_is_not_shown() {
         let mut state = page_with_test(Some("TestBasic2B"));
         receive_frame(&mut state);
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
         state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
         assert!(state.shown_test().is_none());
-        state.update(failure_event(id), 0.0);
+        state.update(failed_test_event(id), 0.0);
         assert!(state.past.is_none());
     }
 

@@ -44,14 +44,14 @@ impl State {
         }
     }
 
-    /// Handles the recording named in the URL. A full page shows it; an embed continues from its
-    /// end.
+    /// Handles the download of the recording named in the URL. The standalone page shows the
+    /// recording, whereas an embed resumes the cluster from the recording's end.
     pub(super) fn on_recording_loaded(&mut self, result: Result<Vec<u8>, String>) -> Vec<Effect> {
         let is_continued = self.setup.is_continued();
         match result {
             Ok(recording) if is_continued => self.setup.run = Some(OtherRun::Recording(recording)),
             Ok(recording) => return self.open_run(OtherRun::Recording(recording)),
-            Err(reason) => self.abandon_run(reason),
+            Err(reason) => self.abandon_recording(reason),
         }
         match is_continued {
             true => self.open_cluster(false),
@@ -59,9 +59,9 @@ impl State {
         }
     }
 
-    /// Reports that the recorded run cannot be continued. Also drops the goal, which does not apply
-    /// to the fallback cluster.
-    pub(super) fn abandon_run(&mut self, reason: String) {
+    /// Discards a recording that cannot be loaded or replayed, and notifies the user. Also drops
+    /// the exercise goal, which does not apply to the fallback cluster.
+    pub(super) fn abandon_recording(&mut self, reason: String) {
         let options = &mut self.setup.options;
         (self.setup.run, options.recording, options.goal) = (None, None, None);
         self.queries
@@ -111,7 +111,7 @@ impl State {
                 line_numbers: scene.line_numbers.clone(),
                 at: self.setup.options.at,
             })],
-            // The conductor replays the run first.
+            // Wait for the conductor to finish replaying the recording.
             None if self.setup.is_continued() => Vec::new(),
             None => self.start_with_url_options(),
         }
@@ -144,11 +144,11 @@ impl State {
                 });
             }
             Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
-            Err(reason) if self.setup.is_continued() => self.abandon_run(reason),
+            Err(reason) if self.setup.is_continued() => self.abandon_recording(reason),
             Err(reason) => self.abandon_scene(&reason),
         }
         match self.host.is_ready {
-            // The scene has reached its key moment in the meantime.
+            // The cluster was already started by an earlier result from the same script.
             true => Vec::new(),
             false => self.start_with_url_options(),
         }
@@ -212,7 +212,8 @@ impl State {
         self.report_ready()
     }
 
-    /// Sends the `ready` event once there is a frame. Before that, the state has no stores.
+    /// Sends the pending `ready` event to the host page. Waits for the first frame, because the
+    /// reported state would otherwise have no stores.
     pub(super) fn report_ready(&mut self) -> Option<Effect> {
         let can_report = self.host.is_ready && self.frame.is_some();
         let is_due = can_report && std::mem::take(&mut self.host.is_ready_pending);
@@ -330,7 +331,7 @@ impl State {
         let job = ReplayJob::Share { is_live };
         effects.push(Effect::send(ToConductor::Replay { id, job }));
         if at.is_some() && self.past.is_some() {
-            // Seek back, because later jobs refer to the shown moment.
+            // Seek back to the shown moment, because later replay jobs assume that position.
             effects.push(go(self.new_request(Purpose::Act), Goal::Event(frame.event)));
         }
         effects
@@ -368,7 +369,7 @@ impl State {
     }
 
     /// Sends the cluster's state to the host page if it changed.
-    pub(super) fn report_changes(&mut self) -> Option<Effect> {
+    pub(super) fn report_state_to_host(&mut self) -> Option<Effect> {
         if !self.setup.embed || !self.host.is_ready {
             return None;
         }
@@ -379,7 +380,7 @@ impl State {
         event
     }
 
-    /// Reports the reader's answer to the host page.
+    /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
     pub(super) fn report_answer(&self, nth: usize) -> Option<Effect> {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
         let is_right = view.answers.get(nth)?.right;
@@ -412,7 +413,7 @@ impl State {
     pub(super) fn on_host_result(&mut self, message: FromLesson) -> Vec<Effect> {
         match message {
             FromLesson::Line { id, result } => match result {
-                Ok(actions) => self.act_for_host(id, actions),
+                Ok(actions) => self.execute_host_actions(id, actions),
                 Err(reason) => self.reject_request(id, &reason),
             },
             FromLesson::Goal(GoalResult::Unreadable(reason)) => self.report_host_error(&reason),
@@ -427,7 +428,11 @@ impl State {
     }
 
     /// Executes the actions of one request. The result of the last one becomes the response.
-    fn act_for_host(&mut self, host_request: RequestId, mut actions: Vec<Action>) -> Vec<Effect> {
+    fn execute_host_actions(
+        &mut self,
+        host_request: RequestId,
+        mut actions: Vec<Action>,
+    ) -> Vec<Effect> {
         let Some(last) = actions.pop() else {
             return vec![Effect::PostToHost(host::response(host_request, Ok("null")))];
         };
@@ -447,7 +452,7 @@ mod tests {
     use super::*;
     use crate::{commands::tests::open_page, state::tests::frame, update::Event};
 
-    fn run_commands(effects: Vec<Effect>) -> Vec<Run> {
+    fn sent_run_commands(effects: Vec<Effect>) -> Vec<Run> {
         let run = |effect| match effect {
             Effect::Send(message) => match *message {
                 ToConductor::Run(run) => Some(run),
@@ -459,14 +464,14 @@ mod tests {
     }
 
     #[test]
-    fn hidden_embed_pauses_and_resumes_run_until() {
+    fn embed_pauses_when_hidden_and_resumes_when_visible() {
         let mut state = open_page(frame(1_000));
         let until = Run::Until(UntilEvent::Leader.anywhere());
         state.run(until);
-        assert_eq!(run_commands(state.set_visible(false)), [Run::Pause]);
-        assert_eq!(run_commands(state.set_visible(false)), []);
-        assert_eq!(run_commands(state.set_visible(true)), [until]);
-        assert_eq!(run_commands(state.set_visible(true)), []);
+        assert_eq!(sent_run_commands(state.set_visible(false)), [Run::Pause]);
+        assert_eq!(sent_run_commands(state.set_visible(false)), []);
+        assert_eq!(sent_run_commands(state.set_visible(true)), [until]);
+        assert_eq!(sent_run_commands(state.set_visible(true)), []);
     }
 
     #[test]
@@ -475,11 +480,11 @@ mod tests {
         // The host page can pause while the embed is out of view.
         state.set_visible(false);
         state.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
-        assert_eq!(run_commands(state.set_visible(true)), []);
+        assert_eq!(sent_run_commands(state.set_visible(true)), []);
         state.run(Run::Play);
         state.run(Run::Pause);
-        assert_eq!(run_commands(state.set_visible(false)), []);
-        assert_eq!(run_commands(state.set_visible(true)), []);
+        assert_eq!(sent_run_commands(state.set_visible(false)), []);
+        assert_eq!(sent_run_commands(state.set_visible(true)), []);
     }
 
     #[test]
@@ -492,7 +497,7 @@ mod tests {
     }
 
     #[test]
-    fn every_request_is_answered_and_one_error_shown() {
+    fn host_requests_are_all_answered_with_one_error_notice() {
         let mut state = open_page(frame(1_000));
         let mut request = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
@@ -535,7 +540,7 @@ mod tests {
             let sets_goal = |effect: &Effect| matches!(effect, Effect::Lesson(_));
             assert_eq!(effects.iter().any(sets_goal), is_replayed);
             assert_eq!(state.notices.len(), usize::from(!is_replayed));
-            assert_eq!(run_commands(effects).last(), Some(&Run::Play));
+            assert_eq!(sent_run_commands(effects).last(), Some(&Run::Play));
         }
     }
 
@@ -552,7 +557,7 @@ mod tests {
     }
 
     #[test]
-    fn scene_sets_settings_and_runs_script_first() {
+    fn scene_applies_settings_and_script_before_playing() {
         let mut state = open_page(frame(1_000));
         state.setup.embed = true;
         state.setup.options.scenario = Some("figure-8");
@@ -573,7 +578,7 @@ mod tests {
         assert!(!state.host.is_ready);
         state.phase = Phase::Open;
         assert_eq!(
-            run_commands(state.on_script_finished(Ok(false))).last(),
+            sent_run_commands(state.on_script_finished(Ok(false))).last(),
             Some(&Run::Play)
         );
         assert!(state.host.is_ready);

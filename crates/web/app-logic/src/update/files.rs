@@ -17,7 +17,7 @@ impl State {
     }
 
     /// Fetches the scenario or playlist named in the URL, unless it has already been requested.
-    pub(super) fn fetch_named_file(&mut self) -> Option<Effect> {
+    pub(super) fn fetch_file_from_url(&mut self) -> Option<Effect> {
         if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.is_requested, true) {
             return None;
         }
@@ -29,7 +29,7 @@ impl State {
     /// Opens a file that the user dropped or chose.
     pub(super) fn open_scenario(&mut self, text: String) -> Vec<Effect> {
         if self.setup.embed {
-            // An embed has only one run.
+            // An embed cannot switch to another run.
             self.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
@@ -49,13 +49,13 @@ impl State {
 
     pub(super) fn on_file_loaded(&mut self, file: ScenarioFile) -> Vec<Effect> {
         let Some(awaited) = self.files.awaited.checked_sub(1) else {
-            // Another file in the playlist was rejected.
+            // No files are expected anymore, because another file in the playlist was rejected.
             return Vec::new();
         };
         self.files.awaited = awaited;
         let file = Rc::new(file);
         if self.is_waiting_for_file() {
-            return self.start_with_file(file);
+            return self.open_cluster_with_file(file);
         }
         if !self.files.chapters.is_empty() {
             return self.on_chapter_loaded(&file);
@@ -77,7 +77,7 @@ impl State {
     }
 
     /// Opens the cluster of an embed or an exercise. URL parameters override the file.
-    fn start_with_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
+    fn open_cluster_with_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let options = &mut self.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
         options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
@@ -98,8 +98,8 @@ impl State {
         effects
     }
 
-    /// Reports an unusable file. A cluster that was waiting for it opens without the file or the
-    /// goal.
+    /// Notifies the user that a file is invalid. If the cluster was waiting for the file, opens the
+    /// cluster without a scenario or a goal.
     pub(super) fn reject_file(&mut self, reason: String) -> Vec<Effect> {
         (self.files.awaited, self.files.chapters) = (0, Vec::new());
         self.notify(PageNotice::File(reason));
@@ -123,7 +123,7 @@ impl State {
             }
             self.files.chapters.push(Chapter { name, file: None });
         }
-        effects.extend(self.start_lecture());
+        effects.extend(self.start_playlist());
         effects
     }
 
@@ -136,11 +136,11 @@ impl State {
                 chapter.file = Some(file.clone());
             }
         }
-        self.start_lecture()
+        self.start_playlist()
     }
 
     /// Opens the URL's chapter in the presenter view once all files have loaded.
-    fn start_lecture(&mut self) -> Vec<Effect> {
+    fn start_playlist(&mut self) -> Vec<Effect> {
         if self.files.awaited > 0 {
             return Vec::new();
         }
@@ -149,7 +149,8 @@ impl State {
         self.open_chapter(step.min(self.files.chapters.len() - 1))
     }
 
-    /// Shows a chapter, counted from 0. Does nothing if there is none.
+    /// Opens the playlist chapter at the zero-based index `nth`. Does nothing if it is out of
+    /// range.
     pub(super) fn open_chapter(&mut self, nth: usize) -> Vec<Effect> {
         let Some(Chapter { name, file }) = self.files.chapters.get(nth).cloned() else {
             return Vec::new();

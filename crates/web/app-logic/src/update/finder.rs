@@ -37,9 +37,9 @@ pub enum FinderMsg {
     Test(String),
     /// Clears the text to show the catalog of the current course.
     Browse,
-    /// Expands a symptom by its position, or collapses it with `None`.
+    /// Expands the symptom at this index. `None` collapses it.
     Symptom(Option<usize>),
-    /// Expands the fix of a cause by its position, or collapses it with `None`.
+    /// Expands the cause at this index to show its fix. `None` collapses it.
     Cause(Option<usize>),
     /// Marks the cause with this id as ruled out, or removes the mark.
     RuleOut(String, bool),
@@ -56,7 +56,7 @@ pub enum FinderMsg {
 }
 
 impl State {
-    /// Sends the text to the finder's worker.
+    /// Sends the current query text and filters to the symptom finder's worker.
     pub(crate) fn query_finder(&mut self) -> Vec<Effect> {
         self.finder.query_number += 1;
         vec![Effect::Finder(Question {
@@ -101,7 +101,7 @@ impl State {
             }
             FinderMsg::Symptom(nth) => self.finder.expand(nth),
             FinderMsg::Cause(nth) => self.finder.cause = nth,
-            FinderMsg::Show => return self.show_bug(real_ms),
+            FinderMsg::Show => return self.start_selected_demo(real_ms),
             FinderMsg::Watch => return self.watch_bug(),
             FinderMsg::Guess => return self.start_quiz(real_ms),
             FinderMsg::RunStep(nth) => return self.run_step(nth, real_ms),
@@ -117,7 +117,10 @@ impl State {
 
     /// Opens a run with the bug of the selected cause.
     fn watch_bug(&mut self) -> Vec<Effect> {
-        let demo = self.finder.cause().and_then(|cause| cause.demo.clone());
+        let demo = self
+            .finder
+            .expanded_cause()
+            .and_then(|cause| cause.demo.clone());
         demo.map_or_else(Vec::new, |demo| {
             self.open_run(OtherRun::Bug {
                 demo: Box::new(demo),
@@ -142,7 +145,7 @@ impl State {
             is_wrong: false,
         };
         let guesses = causes.iter().map(guess).collect();
-        // The finder must not show the answer when the user returns to it.
+        // Select the cause only temporarily, so that the finder does not reveal the answer.
         let selected = self.finder.cause.replace(nth);
         let effects = self.watch_bug();
         self.finder.cause = selected;
@@ -152,7 +155,8 @@ impl State {
         effects
     }
 
-    /// The store on which the effect of a bug is visible.
+    /// Chooses the store that a demo targets: the leader or a running follower, depending on
+    /// `target`. Prefers the selected store if it is a suitable follower.
     ///
     /// # Errors
     ///
@@ -176,15 +180,15 @@ impl State {
         selected.or_else(other).ok_or(DisabledReason::NoPeer)
     }
 
-    fn show_bug(&mut self, real_ms: f64) -> Vec<Effect> {
-        let cause = self.finder.cause();
+    fn start_selected_demo(&mut self, real_ms: f64) -> Vec<Effect> {
+        let cause = self.finder.expanded_cause();
         let demo = cause.and_then(|cause| Some((cause.title.clone(), cause.demo.clone()?)));
         demo.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
     }
 
     /// Retries a demo that was deferred until a leader exists, unless the user has closed the
     /// finder.
-    pub(super) fn show_waiting_bug(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn retry_deferred_demo(&mut self, real_ms: f64) -> Vec<Effect> {
         let waiting = self.finder.waiting.take();
         let waiting = waiting.filter(|_| self.overlay == Some(Overlay::Finder));
         waiting.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
@@ -238,7 +242,7 @@ impl State {
     }
 
     fn run_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
-        let Some(all) = self.demo_step(nth).and_then(Result::ok) else {
+        let Some(all) = self.demo_step_msgs(nth).and_then(Result::ok) else {
             return Vec::new();
         };
         let leader = self.leader().map(|leader| leader.id);
@@ -270,8 +274,13 @@ impl State {
         )
     }
 
-    /// Starts an election whose vote requests reach only the leader, and holds back its replies.
-    fn hold_vote_msgs(&self, store: StoreId, leader: StoreId) -> Result<Vec<Msg>, DisabledReason> {
+    /// Builds the messages that make `store` start an election. Its vote requests reach only the
+    /// leader, and the leader's replies are delayed.
+    fn delayed_vote_msgs(
+        &self,
+        store: StoreId,
+        leader: StoreId,
+    ) -> Result<Vec<Msg>, DisabledReason> {
         if store == leader {
             return Err(DisabledReason::IsLeader);
         }
@@ -318,10 +327,10 @@ impl State {
         effects
     }
 
-    /// The messages for a demo step, or why it is disabled. Returns `None` if there is no such
-    /// step.
+    /// The messages that perform the demo step at index `nth`, or the reason why that step is
+    /// disabled. Returns `None` if there is no such step.
     #[must_use]
-    pub fn demo_step(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
+    pub fn demo_step_msgs(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
         let guide = self.finder.guide.as_ref()?;
         let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
         let leader = || {
@@ -336,15 +345,15 @@ impl State {
             Step::CrashLeader => leader().and_then(|leader| single(commands::CRASH.on(leader))),
             Step::CutOff => single(commands::ISOLATE.on(store)),
             Step::Heal => single(commands::HEAL.command()),
-            Step::Write => Ok(write_msgs(KEYS_PER_STEP, guide.written, None)),
-            Step::WriteHere => Ok(write_msgs(ISOLATED_KEYS, guide.written, Some(store))),
-            Step::ReadHere => Ok(vec![read_msg(store)]),
+            Step::Write => Ok(put_request_msgs(KEYS_PER_STEP, guide.written, None)),
+            Step::WriteHere => Ok(put_request_msgs(ISOLATED_KEYS, guide.written, Some(store))),
+            Step::ReadHere => Ok(vec![get_request_msg(store)]),
             Step::Compact => single(commands::COMPACT.command()),
             Step::Lead => {
                 self.leader_admin_msgs([store], |peer| AdminCommand::TransferLeader { to: peer.id })
             }
             Step::Campaign => single(commands::CAMPAIGN.on(store)),
-            Step::HoldVote => leader().and_then(|leader| self.hold_vote_msgs(store, leader)),
+            Step::HoldVote => leader().and_then(|leader| self.delayed_vote_msgs(store, leader)),
             Step::Remove => single(commands::REMOVE_PEER.on(store)),
             Step::RemoveLeader => {
                 leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
@@ -352,22 +361,22 @@ impl State {
             Step::RemoveTwo => leader().and_then(|leader| {
                 let mut followers = self.voting_stores();
                 followers.retain(|store| *store != leader);
-                self.leader_admin_msgs(followers, remove_peer)
+                self.leader_admin_msgs(followers, remove_peer_command)
             }),
             Step::RemoveUnheard => leader().and_then(|leader| {
                 let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
-                all.extend(self.leader_admin_msgs([leader], remove_peer)?);
+                all.extend(self.leader_admin_msgs([leader], remove_peer_command)?);
                 Ok(all)
             }),
             Step::Add => single(commands::ADD_PEER.on(store)),
-            Step::Split => self.split_at("").map(|action| vec![Msg::Act(action)]),
+            Step::Split => self.split_action("").map(|action| vec![Msg::Act(action)]),
             Step::FillDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: true })]),
             Step::FreeDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: false })]),
         })
     }
 }
 
-fn remove_peer(peer: PeerMeta) -> AdminCommand {
+fn remove_peer_command(peer: PeerMeta) -> AdminCommand {
     AdminCommand::Step(OperatorStep::RemovePeer { peer })
 }
 
@@ -377,7 +386,7 @@ fn nth_key(nth: u64) -> Bytes {
 
 /// Builds `count` put requests. Every call uses the same keys with new values, so that stale values
 /// are recognizable.
-fn write_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
+fn put_request_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     let put = |nth| Command::Put {
         cf: ColumnFamily::Default,
         key: nth_key(nth),
@@ -387,7 +396,7 @@ fn write_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     (0..count).map(put).map(submit).collect()
 }
 
-fn read_msg(store: StoreId) -> Msg {
+fn get_request_msg(store: StoreId) -> Msg {
     let command = Command::Get {
         cf: ColumnFamily::Default,
         key: nth_key(0),
@@ -449,11 +458,11 @@ mod tests {
         assert_eq!(state.finder.expanded_symptom(), None);
         search(&mut state, "panic: request timeout");
         assert!(state.finder.expanded_symptom().is_some());
-        assert_eq!(state.finder.cause(), None);
+        assert_eq!(state.finder.expanded_cause(), None);
     }
 
     #[test]
-    fn checklist_survives_reopening_but_not_a_new_symptom() {
+    fn ruled_out_causes_persist_until_symptom_changes() {
         let mut state = ready_page();
         expand_cause(&mut state, "panic: request timeout", "last-two");
         let id = "slow-machine".to_owned();
@@ -466,7 +475,7 @@ mod tests {
         assert!(
             state
                 .finder
-                .cause()
+                .expanded_cause()
                 .is_some_and(|cause| cause.id == "last-two")
         );
         search(&mut state, "find no region");
@@ -492,7 +501,7 @@ mod tests {
             Msg::Finder(FinderMsg::Query("something else".to_owned())),
         );
         state.update(Event::Finder(Ok(old)), 0.0);
-        assert!(state.finder.is_waiting());
+        assert!(state.finder.is_query_pending());
     }
 
     #[test]
@@ -631,7 +640,7 @@ mod tests {
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
         let heal = heal.expect("demo has a heal step");
         assert_eq!(
-            state.demo_step(heal),
+            state.demo_step_msgs(heal),
             Some(Err(DisabledReason::NoPartition))
         );
         assert_eq!(

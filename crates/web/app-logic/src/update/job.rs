@@ -1,5 +1,5 @@
-//! Replay jobs that the user is waiting for. Each can be canceled, and none changes the view after
-//! the user has navigated away.
+//! Tracks and cancels the replay jobs that the user is waiting for. A job must not change the view
+//! after the user has navigated away.
 
 use protocol::{Goal, RequestId, ToConductor};
 
@@ -26,7 +26,7 @@ impl Purpose {
 }
 
 impl State {
-    /// The newest job that the user waits for.
+    /// The request id of the most recent replay job that the user is waiting for.
     #[must_use]
     pub fn pending_job(&self) -> Option<RequestId> {
         let mut jobs = self.queries.iter().rev();
@@ -49,20 +49,20 @@ impl State {
 
     /// Cancels all jobs. If a seek was pending, the page returns to the present.
     pub(crate) fn cancel_jobs(&mut self) -> Vec<Effect> {
-        let mut effects = self.end_jobs();
+        let mut effects = self.terminate_jobs();
         let shown = self.frame.as_ref().filter(|_| self.past.is_some());
         let shown = shown.map(|frame| (Goal::Time(frame.now), frame.region.id));
         if self.is_seeking() {
             effects.extend(self.go_live());
         } else if let Some((moment, region)) = shown {
-            // The next worker has to seek to the shown moment first.
-            effects.extend(self.request_moment(moment, region));
+            // The new replay worker has no position yet, so seek it to the shown moment.
+            effects.extend(self.request_seek(moment, region));
         }
         effects
     }
 
     /// Terminates the replay worker and drops the pending jobs.
-    pub(crate) fn end_jobs(&mut self) -> Vec<Effect> {
+    pub(crate) fn terminate_jobs(&mut self) -> Vec<Effect> {
         let opens_run = self.is_opening_run();
         let is_sharing = self.queries.values().any(|job| *job == Purpose::Share);
         if is_sharing && self.overlay == Some(Overlay::Share) {

@@ -30,7 +30,8 @@ pub enum LabMsg {
     Leave,
     /// Forwards a command to the lab worker.
     Command(Command),
-    /// Seeks to a time in microseconds, right after the step of this server.
+    /// Seeks to a time in microseconds. If a server is given, shows the state right after that
+    /// server's step.
     Seek(u64, Option<u32>),
     /// Plays the steps that led to the bug.
     Play,
@@ -57,7 +58,7 @@ impl From<Command> for Msg {
 }
 
 /// Whether `msg` requires the cluster view, so that the page must leave *Run your own Raft* first.
-pub(super) fn needs_cluster(msg: &Msg) -> bool {
+pub(super) fn requires_cluster_view(msg: &Msg) -> bool {
     match msg {
         Msg::Open(overlay) => matches!(
             overlay,
@@ -102,8 +103,8 @@ impl State {
                 return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
             }
             LabMsg::SaveOutput(on) => self.lab.saves_output = on,
-            LabMsg::TypeCommand(text) => return self.update_command(Some(text)),
-            LabMsg::SendCommand => return self.update_command(None),
+            LabMsg::TypeCommand(text) => return self.edit_or_send_command(Some(text)),
+            LabMsg::SendCommand => return self.edit_or_send_command(None),
             LabMsg::Key(key) => self.lab.form.key = key,
             LabMsg::Value(value) => self.lab.form.value = value,
             LabMsg::Via(store) => self.lab.form.via = store,
@@ -175,7 +176,7 @@ impl State {
         self.close_watched_run()
     }
 
-    /// Reports to the worker that the stage has closed, or that another server is selected.
+    /// Notifies the lab worker if the user has closed its run or selected another server.
     pub(super) fn sync_lab(&mut self) -> Option<Effect> {
         let request = if !self.lab.is_staged {
             return None;
@@ -208,7 +209,7 @@ impl State {
             return Vec::new();
         }
         match &mut self.past {
-            Some(past) if past.is_file() => {
+            Some(past) if past.is_recording() => {
                 past.played_ms = None;
                 Vec::new()
             }

@@ -52,7 +52,8 @@ impl State {
         }
     }
 
-    /// Reports a numeric URL parameter that does not exist in the cluster or lesson.
+    /// Shows an error for a URL parameter whose number, such as a region id or a lesson step, is
+    /// not among the valid `choices`.
     fn report_invalid_parameter(&mut self, name: &str, number: impl Display, choices: String) {
         self.notify(PageNotice::Value(SetupError::Choice {
             name: name.to_owned(),
@@ -172,12 +173,12 @@ impl State {
             }
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
-                // The list shows why the URL's test cannot be played.
+                // Open the lesson list, which shows why the test in the URL cannot be played.
                 if self.setup.test.take().is_some() {
                     self.overlay = Some(Overlay::Lessons);
                 }
             }
-            // The page has already forwarded this message.
+            // This message was already forwarded to the conductor.
             FromLesson::Conductor(_) => {}
         }
         Vec::new()
@@ -198,7 +199,7 @@ mod tests {
     use crate::{
         state::{
             appearance::{Lang, Theme},
-            lesson::tests::in_lesson,
+            lesson::tests::page_with_lesson,
             setup::Setup,
             tests::frame,
         },
@@ -226,7 +227,7 @@ mod tests {
 
     #[test]
     fn unknown_step_and_region_are_reported() {
-        let mut state = in_lesson(StepState::Reading);
+        let mut state = page_with_lesson(StepState::Reading);
         let view = state.lessons.open.clone().expect("a lesson");
         state.setup.step = 98;
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
@@ -281,7 +282,7 @@ mod tests {
 
     #[test]
     fn timeline_fits_time_since_election() {
-        let mut state = in_lesson(StepState::Preparing);
+        let mut state = page_with_lesson(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
         state.frame = Some(now);
         let mut view = state.lessons.open.clone().expect("a lesson");
@@ -299,7 +300,7 @@ mod tests {
 
     #[test]
     fn new_step_selects_first_mentioned_store() {
-        let mut state = in_lesson(StepState::Preparing);
+        let mut state = page_with_lesson(StepState::Preparing);
         state.selected = None;
         let mut view = state.lessons.open.clone().expect("a lesson");
         view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
@@ -320,7 +321,7 @@ mod tests {
             is_scripted: false,
             is_late: false,
         };
-        let mut state = in_lesson(is_open);
+        let mut state = page_with_lesson(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);

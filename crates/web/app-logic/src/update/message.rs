@@ -17,7 +17,7 @@ pub enum MessageMsg {
     Select(MessageKey),
     /// Selects the next or previous message in delivery order.
     SelectAdjacent {
-        /// Whether to select the next one.
+        /// `true` selects the next message, and `false` the previous one.
         next: bool,
     },
     /// Applies the chosen action, such as dropping it, to an in-flight message.

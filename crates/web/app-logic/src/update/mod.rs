@@ -42,7 +42,7 @@ use protocol::{
 use symptoms::{Answer, Question};
 use types::action::Action;
 
-use self::lab::needs_cluster;
+use self::lab::requires_cluster_view;
 pub use self::{
     client::ClientMsg,
     cluster::ClusterMsg,
@@ -83,7 +83,7 @@ pub enum Event {
     Died(String),
     /// No worker could be started.
     NoWorker(String),
-    /// A message could not be read.
+    /// A message from the conductor could not be decoded, for this reason.
     Unreadable(String),
     /// A periodic real-time tick, which also fires while virtual time is paused.
     Tick,
@@ -274,7 +274,7 @@ impl State {
     /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         let mut effects = self.handle_event(event, real_ms);
-        // The worker must know the selected server before it answers a seek.
+        // Send this first, because the lab worker needs the selected server to handle a seek.
         if let Some(change) = self.sync_lab() {
             effects.insert(0, change);
         }
@@ -292,7 +292,7 @@ impl State {
                 effects
             }
             Event::Conductor(message) => {
-                self.with_cluster_phase(|state| state.on_message(*message, real_ms))
+                self.with_cluster_phase(|state| state.on_conductor_message(*message, real_ms))
             }
             Event::Lab(replies) => self.on_lab_replies(replies, real_ms),
             Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
@@ -306,8 +306,8 @@ impl State {
             }
             Event::Finder(answer) => {
                 self.on_finder_response(answer);
-                let mut effects = self.open_named_bug();
-                if self.finder.needs_tests() {
+                let mut effects = self.open_bug_from_url();
+                if self.finder.needs_course_tests() {
                     effects.extend(self.fetch_tests());
                 }
                 effects
@@ -324,13 +324,13 @@ impl State {
             Event::Recording(result) => self.on_recording_loaded(result),
             Event::Host(message) => self.on_host_message(&message, real_ms),
             Event::Tick => {
-                self.age_pending_speed();
+                self.expire_pending_speed();
                 self.poll_inspector(real_ms)
             }
             Event::Hidden => vec![Effect::StopWorker],
             Event::Restored if self.phase == Phase::BadUrl => Vec::new(),
             Event::Restored => {
-                if let Some(place) = self.place() {
+                if let Some(place) = self.view_state() {
                     self.restore(place);
                 }
                 self.restart_worker()
@@ -339,7 +339,7 @@ impl State {
     }
 
     fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        if needs_cluster(&msg) && !self.shows_watched_run() {
+        if requires_cluster_view(&msg) && !self.shows_watched_run() {
             let mut effects = self.leave_own_raft();
             effects.extend(self.handle_msg(msg, real_ms));
             return effects;

@@ -1,4 +1,5 @@
-//! Updates partitions. The user selects stores for the far side, or draws a line between them.
+//! Handles changes to network partitions and links. To create a partition, the user either selects
+//! the stores to cut off (the far side) or draws a line between the stores.
 
 use types::{action::Action, id::StoreId, sorted::SortedSet};
 
@@ -8,7 +9,7 @@ use crate::state::{
     geometry::Point,
     links::{LinkChange, Links},
     page::Tool,
-    partition::is_long_enough,
+    partition::is_drag,
 };
 
 /// A user action on the network.
@@ -18,7 +19,7 @@ pub enum NetworkMsg {
     Isolate(StoreId),
     /// Removes every partition and unblocks every link.
     Heal,
-    /// Selects a tool of the stage.
+    /// Switches the pointer tool that is used on the cluster diagram.
     SelectTool(Tool),
     /// Partitions the stores selected as the far side from the rest.
     Partition {
@@ -60,24 +61,18 @@ impl State {
             }
             NetworkMsg::MoveLine(at) => self.move_line(at),
             NetworkMsg::ChangeLinks(links, change) => {
-                let actions = self.change_links(links, change).into_iter();
+                let actions = self.link_change_actions(links, change).into_iter();
                 return actions
                     .flat_map(|action| self.send_action(action, Purpose::Act))
                     .collect();
             }
             // A line that separates no stores has no effect.
             NetworkMsg::EndLine { one_way } => match self.partition.line.take() {
-                Some(line) if is_long_enough(&line) => return self.apply_partition(one_way),
+                Some(line) if is_drag(&line) => return self.apply_partition(one_way),
                 _ => {}
             },
             NetworkMsg::CancelLine => {
-                if self
-                    .partition
-                    .line
-                    .take()
-                    .as_ref()
-                    .is_some_and(is_long_enough)
-                {
+                if self.partition.line.take().as_ref().is_some_and(is_drag) {
                     self.partition.far_side.clear();
                 }
             }
@@ -103,7 +98,7 @@ impl State {
         let far = std::mem::take(&mut self.partition.far_side);
         self.select_tool(Tool::Select);
         let action = match one_way {
-            true => self.block_links(|from, to| far.contains(&from) && !far.contains(&to)),
+            true => self.block_links_action(|from, to| far.contains(&from) && !far.contains(&to)),
             false => Action::Partition { groups },
         };
         self.act(action)

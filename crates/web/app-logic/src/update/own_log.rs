@@ -1,4 +1,4 @@
-//! Updates the dialog with the user's own log.
+//! Handles the dialog that analyzes log files from the user's own Raft implementation.
 
 use js_sys::Array;
 use log_check::Answer;
@@ -14,7 +14,8 @@ pub enum OwnLogMsg {
     Read(Array),
     /// Stops reading and discards the partial result.
     Cancel,
-    /// Opens a run with a bug that breaks the same rule. Carries the translated likely cause.
+    /// Opens a demo of a bug that violates the same invariant as the user's log. Carries the
+    /// localized description of the likely cause.
     Watch(String),
 }
 
@@ -22,7 +23,7 @@ impl State {
     pub(crate) fn update_own_log(&mut self, msg: OwnLogMsg) -> Vec<Effect> {
         match msg {
             OwnLogMsg::Read(_) if self.setup.embed => Vec::new(),
-            // The lab reports why this is the wrong kind of file.
+            // On the *Run your own Raft* page, let the lab worker report the unsupported file type.
             OwnLogMsg::Read(files) if self.setup.own_raft && self.overlay.is_none() => {
                 self.open_own_raft(Some(Effect::LabFile(files)))
             }
@@ -38,7 +39,7 @@ impl State {
                 self.own_log = OwnLog::default();
                 vec![Effect::EndLog]
             }
-            OwnLogMsg::Watch(cause) => self.watch_violation(&cause),
+            OwnLogMsg::Watch(cause) => self.open_violation_demo(&cause),
         }
     }
 
@@ -53,7 +54,7 @@ impl State {
         }
     }
 
-    fn watch_violation(&mut self, cause: &str) -> Vec<Effect> {
+    fn open_violation_demo(&mut self, cause: &str) -> Vec<Effect> {
         let answer = self.own_log.answer.as_ref();
         let proof = answer.and_then(|answer| answer.report.proof.as_ref());
         let demo = proof.and_then(|proof| proof.demos.get(self.appearance.lang as usize));
@@ -80,7 +81,8 @@ impl State {
     }
 }
 
-/// The first sentence of a cause. The second one may mention a different cause.
+/// The first sentence of a cause's description. Later sentences are omitted because they may
+/// mention a different cause.
 fn first_sentence(text: &str) -> &str {
     let ends = [". ", "。"].into_iter();
     let end = ends.filter_map(|end| Some(text.find(end)? + end.trim_end().len()));
@@ -124,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn watch_opens_bug_for_violated_rule() {
+    fn watch_opens_demo_for_violated_invariant() {
         let mut state = open_page(frame(1_000));
         let cause = "The vote is cleared. Or it is not.";
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));

@@ -11,7 +11,7 @@ use crate::state::{
 /// A user action on the page's layout or appearance.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PageMsg {
-    /// Opens the details of a verdict, or closes them.
+    /// Opens the details of a correctness check's verdict. `None` closes them.
     ShowVerdict(Option<Verdict>),
     /// Opens the details of this verdict, or closes them if they are open.
     ToggleVerdict(Verdict),
@@ -82,7 +82,7 @@ impl State {
             self.overlay = None;
             return Vec::new();
         }
-        // A confirmation may depend on what the user entered in the previous dialog.
+        // Keep the form input for a confirmation dialog, because its command may need that input.
         if !matches!(overlay, Overlay::Confirm(_)) {
             self.forms = Forms::default();
         }

@@ -41,21 +41,21 @@ pub enum PastMsg {
     GoLive,
     /// Continues from the shown moment in a new cluster with the same state.
     Branch,
-    /// Starts another cluster from copies of the disks, each store in a worker of its own.
+    /// Starts a new cluster from copies of the stores' disks. Each store runs in its own worker.
     OnRealDisks,
     /// Opens another run.
     Open(OtherRun),
-    /// Reruns a bug's run with the bug toggled on or off.
+    /// Runs the shown demo again with its bug toggled on or off.
     SwitchBug,
     /// Compares the run of an injected bug with the same run without it.
     Compare,
     /// Seeks both compared runs to this time.
     CompareAt(VirtualTime),
-    /// Returns to the run with the bug.
+    /// Closes the comparison and returns to the run with the bug.
     EndCompare,
     /// Searches for another schedule on which the bug violates the same invariant.
     OtherSchedule,
-    /// Submits the guess at this index for the shown run's bug.
+    /// Answers the quiz about which bug the shown run has, using the option at this index.
     Guess(usize),
     /// Explains why the selected store has its role.
     Why,
@@ -87,7 +87,7 @@ pub struct Picture {
 impl State {
     pub(crate) fn update_past(&mut self, msg: PastMsg) -> Vec<Effect> {
         let mut effects = match msg {
-            // These either cancel all jobs themselves or leave the view unchanged.
+            // These messages either cancel all jobs themselves or leave the view unchanged.
             PastMsg::GoLive
             | PastMsg::Open(_)
             | PastMsg::SwitchBug
@@ -137,7 +137,7 @@ impl State {
                 None => Vec::new(),
             },
             PastMsg::WhyTopic(topic) => self.request_why(topic),
-            PastMsg::OtherSchedule => self.request_schedule(),
+            PastMsg::OtherSchedule => self.request_other_schedule(),
             PastMsg::Share => self.create_share_link(),
             PastMsg::SaveScenario => self.save_scenario(),
             PastMsg::OpenScenario(text) => self.open_scenario(text),
@@ -178,7 +178,7 @@ impl State {
             return Vec::new();
         }
         if self.past.is_some() {
-            return self.request_moment(goal, region).into_iter().collect();
+            return self.request_seek(goal, region).into_iter().collect();
         }
         let resumes = self.is_running();
         let pause = if resumes {
@@ -204,7 +204,7 @@ impl State {
             next,
             own: None,
         });
-        let seek = self.request_moment(first, region);
+        let seek = self.request_seek(first, region);
         pause.into_iter().chain(seek).collect()
     }
 
@@ -218,7 +218,7 @@ impl State {
         self.go_to(Goal::Time(end))
     }
 
-    pub(crate) fn request_moment(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
+    pub(crate) fn request_seek(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
         let id = self.new_request(Purpose::Moment);
         self.past.as_mut()?.pending_seek = Some(id);
         let job = ReplayJob::Go { to, region };
@@ -232,7 +232,7 @@ impl State {
         }
         self.comparison = None;
         let mut effects = match self.has_pending_view_job() {
-            true => self.end_jobs(),
+            true => self.terminate_jobs(),
             false => Vec::new(),
         };
         let Some(past) = self.past.take() else {
@@ -265,7 +265,7 @@ impl State {
         effects
     }
 
-    /// Plays or pauses a recording or a prepared run. If the end has been reached, playback
+    /// Starts or pauses playback of the shown recording. If the end has been reached, playback
     /// restarts from the beginning.
     pub(super) fn toggle_playback(&mut self, real_ms: f64) -> Vec<Effect> {
         let (is_playing, is_live) = (self.is_playing_recording(), self.has_live_servers());
@@ -282,7 +282,7 @@ impl State {
         }
     }
 
-    /// Shows the next moment of the playback.
+    /// Advances playback according to the real time that has elapsed since the previous call.
     pub(super) fn advance_playback(&mut self, real_ms: f64) -> Vec<Effect> {
         let (speed, is_live) = (f64::from(self.speed()), self.has_live_servers());
         let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
@@ -317,7 +317,7 @@ impl State {
             name: spec.name.to_owned(),
             value: spec.get(&settings),
         };
-        // Outstanding leases rely on the old timeout.
+        // Keep the settings with lease reads, because outstanding leases rely on the old timeout.
         let may_change = settings.read_mode != ReadMode::Lease;
         let actions = changed.filter(|_| may_change).map(set).collect();
         let job = match self.setup.embed {
@@ -373,10 +373,10 @@ impl State {
         effects
     }
 
-    /// Opens another run: a recording, a scene or a bug.
+    /// Opens a recording, scene, bug demo or course test in place of the live run.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Vec<Effect> {
         if self.setup.embed {
-            // An embed has only one run.
+            // An embed cannot switch to another run.
             self.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
@@ -384,7 +384,7 @@ impl State {
             return Vec::new();
         }
         let opened_from = match self.overlay.take() {
-            // Toggling the bug reopens the run, so keep its origin.
+            // Toggling the bug reopens the run, so remember which dialog first opened it.
             None if self.shows_recording() => self.opened_from.take(),
             overlay => {
                 overlay.filter(|overlay| matches!(overlay, Overlay::Finder | Overlay::OwnLog))
@@ -403,7 +403,7 @@ impl State {
             | OtherRun::Test { .. } => None,
         };
         self.shown_bug = match &run {
-            OtherRun::Bug { demo, has_bug } => self.finder.cause().map(|cause| ShownBug {
+            OtherRun::Bug { demo, has_bug } => self.finder.expanded_cause().map(|cause| ShownBug {
                 title: cause.title.clone(),
                 effect: demo.effect.clone(),
                 demo: demo.clone(),
@@ -532,8 +532,8 @@ impl State {
         }
     }
 
-    /// Stores a live frame in the background while a recording is shown. Otherwise returns the
-    /// frame.
+    /// Saves `frame` for later and returns `None` if a recording is shown in place of the live run.
+    /// Otherwise returns `frame` for the caller to display.
     pub(crate) fn stash_live_frame(&mut self, frame: Frame) -> Option<Frame> {
         let own = self.past.as_mut().and_then(|past| past.own.as_mut());
         let Some(own) = own else {
@@ -546,9 +546,9 @@ impl State {
         None
     }
 
-    /// The effect that sends a query about the shown moment, to a live store or to the replay
-    /// worker.
-    pub(crate) fn query_effect(&self, id: RequestId, query: Query) -> Effect {
+    /// Builds the effect that sends `query`. It goes to the replay worker while a past moment is
+    /// shown, and to the live cluster otherwise.
+    pub(crate) fn build_query_effect(&self, id: RequestId, query: Query) -> Effect {
         Effect::send(if self.past.is_some() {
             let job = ReplayJob::Query(query);
             ToConductor::Replay { id, job }
@@ -648,7 +648,7 @@ impl State {
             && let Some(violation) = result.violation
         {
             self.violation = Some(Rc::from(violation));
-            // A course test has checks of its own, which its panel shows.
+            // Do not open the verdict for a course test, whose own panel shows the failure.
             self.verdict = result.test.is_none().then_some(Verdict::Invariant);
         }
         if let Some(open) = &mut self.course.open {
@@ -663,7 +663,7 @@ impl State {
         if let Some(step) = self.failed_step_start() {
             effects.extend(self.go_to(Goal::Time(step)));
         }
-        effects.extend(self.restore_recording());
+        effects.extend(self.restore_playback_position());
         effects
     }
 
@@ -692,7 +692,7 @@ impl State {
                 }
                 let region = self.frame.as_ref().map(|frame| frame.region.id);
                 let next = next.zip(region);
-                let next = next.and_then(|(next, region)| self.request_moment(next, region));
+                let next = next.and_then(|(next, region)| self.request_seek(next, region));
                 let advance = self
                     .is_playing_recording()
                     .then_some(Effect::AdvancePlayback);

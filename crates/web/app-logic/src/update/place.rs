@@ -21,7 +21,8 @@ fn clamp_speed(permille: u32) -> u32 {
 }
 
 impl State {
-    /// Begins to restore `place`. Call this before the conductor's worker starts.
+    /// Starts restoring the view state that was saved before a reload. Call this before the
+    /// conductor's worker starts.
     pub fn restore(&mut self, mut place: Place) {
         if self.setup.embed {
             return;
@@ -105,7 +106,7 @@ impl State {
             self.selected = selected;
             self.inspector.clear();
         }
-        // Another tab may have run or reset the cluster since.
+        // Another tab may have advanced or reset the cluster since the view state was saved.
         let is_same_run = is_same_instant(place.now, frame.now) && !self.is_opening_run();
         let is_earlier = |moment: &ShownMoment| {
             let is_present = (moment.event, moment.now) == (frame.event, frame.now);
@@ -117,8 +118,9 @@ impl State {
         }
     }
 
-    /// Returns to the moment of the recording that has just opened, if the user was watching it.
-    pub(super) fn restore_recording(&mut self) -> Vec<Effect> {
+    /// Restores the saved playback position and speed if the recording that has just opened is the
+    /// one that the user was watching before the reload.
+    pub(super) fn restore_playback_position(&mut self) -> Vec<Effect> {
         let (Some(moment), Some(past)) = (self.reload.moment.take(), &mut self.past) else {
             return Vec::new();
         };
@@ -179,7 +181,7 @@ impl State {
 
     /// Stores the recording that [`State::save_exercise`] requested.
     pub(super) fn on_exercise_saved(&mut self, result: Result<ReplayResult, ReplayError>) {
-        // Ignore the result while another run is open, because it is the recording of that run.
+        // If another run is open, the result is that run's recording, so ignore it.
         if let Ok(result) = result
             && !self.is_opening_run()
             && !self.shows_recording()

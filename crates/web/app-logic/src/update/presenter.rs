@@ -32,8 +32,8 @@ impl State {
                 Vec::new()
             }
             Present::Previous => {
-                let shown = self.lecture_steps().filter(|at| *at <= now).max();
-                let before = self.lecture_steps();
+                let shown = self.presenter_step_times().filter(|at| *at <= now).max();
+                let before = self.presenter_step_times();
                 let before = before.filter(|at| shown.is_some_and(|shown| *at < shown));
                 match (before.max(), chapter.checked_sub(1)) {
                     (Some(at), _) => self.go_to(Goal::Time(at)),
@@ -42,7 +42,7 @@ impl State {
                 }
             }
             Present::Next if self.past.is_some() => {
-                let next = self.lecture_steps().filter(|at| *at > now).min();
+                let next = self.presenter_step_times().filter(|at| *at > now).min();
                 match next {
                     Some(at) => self.go_to(Goal::Time(at)),
                     // Without a next chapter this does nothing, so an extra key press cannot close
@@ -59,8 +59,9 @@ impl State {
         }
     }
 
-    /// Pauses virtual time when the presenter's next headline appears.
-    pub(crate) fn stop_at_headline(&mut self) -> Vec<Effect> {
+    /// Pauses virtual time once a new headline event appears after the presenter has pressed
+    /// *Next*.
+    pub(crate) fn pause_at_new_headline(&mut self) -> Vec<Effect> {
         let newest = self.headlines().next().map(|line| line.number);
         match self.presenter.until {
             Some(until) if newest.is_some_and(|newest| newest > until) => {
@@ -125,24 +126,24 @@ mod tests {
     }
 
     #[test]
-    fn next_runs_until_new_headline() {
+    fn next_button_plays_until_new_headline() {
         let mut state = presenting_page();
         let sent = state.update_presenter(Present::Next);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
-        assert_eq!(state.stop_at_headline(), []);
+        assert_eq!(state.pause_at_new_headline(), []);
         let crash = Action::Crash {
             store: StoreId::new(2),
         };
         state
             .feed
             .record_action(VirtualTime::new(9_500), &crash, &[]);
-        let sent = state.stop_at_headline();
+        let sent = state.pause_at_new_headline();
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
-        assert_eq!(state.stop_at_headline(), []);
+        assert_eq!(state.pause_at_new_headline(), []);
     }
 
     #[test]
-    fn presenter_keys_apply_only_in_presenter() {
+    fn presenter_keys_apply_only_in_presenter_view() {
         let mut state = presenting_page();
         assert_eq!(
             press_key("b", &state),

@@ -16,7 +16,7 @@ pub enum RegionMsg {
     Show(RegionId),
     /// Shows the next or the previous region in key order.
     ShowAdjacent {
-        /// Whether to show the next one.
+        /// `true` shows the next region, and `false` the previous one.
         next: bool,
     },
     /// Sets the split key in the form.
@@ -39,7 +39,7 @@ impl State {
                 self.forms.split_key = text;
                 Vec::new()
             }
-            RegionMsg::Split => match self.split_at(&self.forms.split_key) {
+            RegionMsg::Split => match self.split_action(&self.forms.split_key) {
                 Ok(action) => self.act(action),
                 Err(_) => Vec::new(),
             },
@@ -76,7 +76,7 @@ impl State {
             .frame
             .as_ref()
             .map(|frame| match self.shows_moment_before_reload() {
-                // The restart has the same timestamp, so identify the moment by its event.
+                // The restart after the reload has the same timestamp, so use the event id too.
                 true => Goal::Moment(ReplayMoment {
                     event: frame.event,
                     now: Some(frame.now),
@@ -84,7 +84,7 @@ impl State {
                 false => Goal::Time(frame.now),
             });
         let seek = moment.filter(|_| self.past.is_some());
-        let seek = seek.and_then(|moment| self.request_moment(moment, region));
+        let seek = seek.and_then(|moment| self.request_seek(moment, region));
         show.into_iter().chain(seek).collect()
     }
 }

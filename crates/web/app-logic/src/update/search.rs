@@ -6,7 +6,7 @@ use crate::{
     update::FinderMsg,
 };
 
-/// A user action in the search.
+/// A user action in the search dialog.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SearchMsg {
     /// Sets the search text.

@@ -42,8 +42,8 @@ fn frame_with_settings(settings: Settings) -> Frame {
     }
 }
 
-/// A page opened at a URL. `resumed` is whether its cluster already existed, and `settings` are the
-/// cluster's.
+/// Opens a page at `url` whose cluster has `settings`. `resumed` indicates whether the cluster
+/// already existed.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> State {
     let mut state = page_with_query(url);
     let cluster = state.setup.cluster.clone();
@@ -103,7 +103,7 @@ fn live_setting_applies_on_blur() {
     assert_eq!(type_setting(&mut state, "loss_permille", "2000"), []);
     let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(sent_setting_changes(&effects), [("loss_permille", 200)]);
-    // In the form of a new cluster, settings take effect only at its start.
+    // Edits in the new-cluster dialog do not affect the running cluster.
     dispatch(&mut state, Msg::Open(Overlay::NewCluster));
     assert_eq!(type_setting(&mut state, "loss_permille", "300"), []);
 }
@@ -213,7 +213,7 @@ fn reset_to_url_settings_requires_confirmation() {
 }
 
 #[test]
-fn settings_conflict_keeps_cluster_or_opens_another() {
+fn settings_conflict_lets_user_keep_or_switch_cluster() {
     let mut state = opened_page("stores=3", true, default_settings());
     let go = dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenAlternate));
     let alternate = "?cluster=default-stores-3&stores=3".to_owned();
@@ -258,7 +258,7 @@ fn plain_url_keeps_cluster_and_page_options() {
 }
 
 #[test]
-fn tracking_parameter_is_reported_but_harmless() {
+fn tracking_parameter_is_ignored_with_notice() {
     let mut state = page_with_query("utm_source=mail&stores=3");
     assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
@@ -287,7 +287,7 @@ fn changing_preset_resets_derived_settings() {
     for (preset, replicas) in [("tinykv", 9), ("mit6824", 9), ("etcd", 9)] {
         assert_eq!(choose("preset", preset), Ok(replicas), "{preset}");
     }
-    // A value that the user chose does not change.
+    // Changing the preset keeps a replica count that the user entered.
     assert_eq!(choose("replicas", "4"), Ok(4));
     assert_eq!(choose("preset", "tinykv"), Ok(4));
 }

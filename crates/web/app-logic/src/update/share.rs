@@ -1,9 +1,9 @@
-//! Links to a moment of a run. The link contains everything that the replay needs, so nothing is
-//! uploaded.
+//! Creates share links to a moment of a run. A link contains everything that the replay needs, so
+//! nothing is uploaded.
 
 use protocol::{
     ReplayError, ReplayJob, ReplayResult, ToConductor,
-    link::{MAX_LENGTH, fragment},
+    link::{MAX_LENGTH, encode_fragment},
 };
 
 use super::Effect;
@@ -11,7 +11,7 @@ use crate::state::{PageNotice, Purpose, State, page::Overlay};
 
 /// The URL fragment that encodes a run, or `None` if it is too long.
 pub(super) fn encode_link(run: &[u8]) -> Option<String> {
-    Some(fragment(run)).filter(|link| link.len() <= MAX_LENGTH)
+    Some(encode_fragment(run)).filter(|link| link.len() <= MAX_LENGTH)
 }
 
 impl State {
@@ -19,8 +19,9 @@ impl State {
     pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
         (self.share.link, self.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
-        if self.scene_moment().is_some() {
-            // The scene's id is enough for a link.
+        if self.scene_and_time().is_some() {
+            // A link to a built-in scene needs only its id and the time, so no recording is
+            // required.
             return Vec::new();
         }
         // Drop any pending link request, because it refers to a different moment.
@@ -31,7 +32,7 @@ impl State {
         vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    /// Saves the run up to the moment that is shown as a scenario.
+    /// Exports the run, up to the shown moment, as a scenario file.
     pub(super) fn save_scenario(&mut self) -> Vec<Effect> {
         let id = self.new_request(Purpose::Scenario);
         let is_live = self.past.is_none();

@@ -1,4 +1,4 @@
-//! Updates which store is selected, and what the inspector shows of it.
+//! Handles actions on stores: selecting, inspecting, crashing and injecting bugs.
 
 use types::{action::Action, frame::ProcessStatus, id::StoreId};
 
@@ -18,7 +18,7 @@ pub enum StoreMsg {
     Select(Option<StoreId>),
     /// Crashes a running store, or starts one that is down.
     CrashOrStart(StoreId),
-    /// Injects a bug into a store by its name, or removes it.
+    /// Injects the named bug into a store. `None` removes the injected bug.
     InjectBug(StoreId, Option<String>),
     /// Like `InjectBug`, for the store whose menu is open, or else the selected store.
     InjectBugHere(Option<String>),
@@ -125,7 +125,7 @@ impl State {
         let send = |query| {
             let id = self.new_request(Purpose::Inspect);
             self.inspector.track_request(id);
-            self.query_effect(id, query)
+            self.build_query_effect(id, query)
         };
         due.into_iter().map(send).collect()
     }

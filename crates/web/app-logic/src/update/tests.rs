@@ -1,4 +1,4 @@
-//! Tests of the state's updates, without a browser.
+//! Tests for `State::update` that run without a browser.
 
 use protocol::{
     Answer, BUILD, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor,
@@ -105,7 +105,7 @@ fn worker_of_other_build_is_stopped() {
 }
 
 #[test]
-fn invalid_url_starts_nothing() {
+fn invalid_url_does_not_start_cluster() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
     let mut state = State::new(setup, Theme::Auto, Lang::En);
     assert_eq!(state.phase, Phase::BadUrl);
@@ -264,7 +264,7 @@ fn rejected_command_shows_error_in_form() {
 }
 
 #[test]
-fn inspector_selects_leader_and_polls_when_idle() {
+fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut state = opened_page();
     assert_eq!(state.selected, Some(StoreId::new(1)));
     state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
@@ -348,7 +348,7 @@ fn url_gets_generated_cluster_name() {
 }
 
 #[test]
-fn small_layout_tab_closes_verdict() {
+fn opening_panel_closes_verdict_in_small_layout() {
     let mut state = opened_page();
     for small in [false, true] {
         state.window.small = small;
@@ -377,7 +377,7 @@ fn files_are_named_after_the_cluster() {
 }
 
 #[test]
-fn downloaded_disks_decode() {
+fn downloaded_disk_file_can_be_decoded() {
     let mut state = opened_page();
     let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
     let [ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
@@ -428,7 +428,7 @@ fn repair_shortens_default_store_down_timeout() {
 }
 
 #[test]
-fn lateness_is_shown_after_delay() {
+fn store_is_shown_as_late_only_after_threshold() {
     let mut state = opened_page();
     let mut late = frame(2_000);
     late.stores[1].life = ProcessStatus::Late;
@@ -464,7 +464,7 @@ fn feed_reports_lateness_past_election_timeout() {
         (2_600, true, vec![2_000_000]),
         (3_000, false, vec![2_000_000]),
         (4_000, true, vec![2_000_000]),
-        // Virtual time continued between two frames.
+        // The store has recovered, but its lag may have exceeded the timeout between frames.
         (5_000, false, vec![4_000_000, 2_000_000]),
     ] {
         let mut frame = frame(now_ms * 1_000);

@@ -1,4 +1,4 @@
-//! Updates the speed of virtual time.
+//! Controls virtual time: play, pause, step, speed, and running until an event.
 
 use protocol::{Goal, ReplayError, Run, ToConductor};
 use types::{
@@ -40,7 +40,7 @@ pub enum TimeMsg {
 impl State {
     pub(crate) fn update_time(&mut self, msg: TimeMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_file) => {
+            TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_recording) => {
                 self.toggle_playback(real_ms)
             }
             TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
@@ -95,7 +95,7 @@ impl State {
                 let moment = self.violation.as_ref().map(|found| found.moment);
                 moment.filter(|moment| is_beyond(moment.at))
             }
-            // Only rare events get their own feed line.
+            // Only these infrequent events are listed individually in the feed.
             UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
                 let before = Default::default();
                 let lines = self.feed.lines.iter();
@@ -119,18 +119,18 @@ impl State {
 
     /// Handles a failed seek. `next` is the seek that was queued in the meantime.
     pub(super) fn on_seek_failed(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
-        let is_file = self.shows_recording();
+        let is_recording = self.shows_recording();
         let mut keep_view = false;
         if let ReplayError::NotFound { until, is_later } = error {
             if let Some(next) = next {
                 return self.go_to(next);
             }
             // The event may still occur in the live run.
-            if is_later && !is_file {
+            if is_later && !is_recording {
                 return self.run_until(until);
             }
             let shown = self.frame.as_ref().map(|frame| frame.now);
-            keep_view = is_file || shown < self.live_frame().map(|frame| frame.now);
+            keep_view = is_recording || shown < self.live_frame().map(|frame| frame.now);
         }
         self.notify(PageNotice::NoMoment(error));
         if keep_view {
@@ -158,9 +158,9 @@ impl State {
             return Vec::new();
         }
         if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)
-            && past.is_file()
+            && past.is_recording()
         {
-            // The speed of the page's own cluster does not change.
+            // Change only the playback speed. The live cluster keeps its own speed.
             past.speed = Some(permille);
             return Vec::new();
         }
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn back_to_seeks_via_feed_and_run_until_runs_live() {
+    fn seek_back_uses_feed_and_run_until_uses_live_cluster() {
         let mut now = frame(900);
         now.facts = vec![election_fact(100), election_fact(500)];
         let mut state = open_page(now);
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_event_is_searched_in_recording() {
+    fn event_missing_from_feed_triggers_replay_search() {
         let mut now = frame(900);
         now.facts = vec![election_fact(500)];
         let state = open_page(now.clone());
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn failed_forward_search_runs_live_until_event() {
+    fn failed_forward_search_resumes_cluster_until_event() {
         let mut state = open_page(frame(900));
         state.go_to(Goal::Time(VirtualTime::new(100)));
         let until = UntilEvent::Operation.anywhere();

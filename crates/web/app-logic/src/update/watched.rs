@@ -24,12 +24,12 @@ const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// The timeline zooms in on runs that are shorter than this many microseconds.
 const ZOOM_THRESHOLD_US: u64 = 480_000;
 /// Minimum timeline width, in pixels.
-const TIMELINE_WIDTH: f64 = 480.0;
+const MIN_TIMELINE_WIDTH: f64 = 480.0;
 /// The initially visible time span for servers that run without a test, in microseconds.
 const LIVE_SPAN_US: u64 = 5_000_000;
 /// The initial text of the command field. It is a number because the course tests use numbers as
 /// commands.
-const FIRST_COMMAND: &str = "101";
+const INITIAL_COMMAND_TEXT: &str = "101";
 
 impl State {
     /// Opens a run that the lab worker has sent.
@@ -48,14 +48,14 @@ impl State {
             request_id: id,
             can_act: watch.is_live || watch.schedule.is_some(),
             is_live: watch.is_live,
-            command: FIRST_COMMAND.to_owned(),
+            command: INITIAL_COMMAND_TEXT.to_owned(),
             moments: watch.moments,
             entry: watch.entry,
             first: watch.at,
             phase: std::mem::replace(&mut self.phase, Phase::Open),
             until: None,
         });
-        effects.extend(self.on_message(FromConductor::Replay { id, result }, real_ms));
+        effects.extend(self.on_conductor_message(FromConductor::Replay { id, result }, real_ms));
         effects
     }
 
@@ -125,14 +125,14 @@ impl State {
             return Vec::new();
         }
         let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
-        let mut effects = self.on_message(answer, real_ms);
+        let mut effects = self.on_conductor_message(answer, real_ms);
         if has_acted {
             effects.extend(self.request_frames_again());
         }
         effects
     }
 
-    /// Requests the run's frames again after a user action, which discards all later frames.
+    /// Requests the run's frames again, because a user action discards all frames after it.
     fn request_frames_again(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
@@ -176,7 +176,8 @@ impl State {
         }
     }
 
-    /// Extends the run to `frame` while the servers are live.
+    /// Makes `frame` the new end of the run. Does nothing unless the user's servers are still
+    /// running.
     pub(super) fn extend_run(&mut self, frame: &Frame) {
         if !self.has_live_servers() {
             return;
@@ -205,7 +206,7 @@ impl State {
     }
 
     /// Updates the typed command, or submits it if `text` is `None`.
-    pub(super) fn update_command(&mut self, text: Option<String>) -> Vec<Effect> {
+    pub(super) fn edit_or_send_command(&mut self, text: Option<String>) -> Vec<Effect> {
         match (text, &mut self.watched) {
             (None, _) => return self.send_command(),
             (Some(text), Some(run)) => run.command = text,
@@ -214,16 +215,16 @@ impl State {
         Vec::new()
     }
 
-    /// Runs `update` with the cluster's real connection phase, which a watched run otherwise
-    /// overrides.
+    /// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
+    /// run of the user's servers is shown, the phase is otherwise overridden with `Phase::Open`.
     pub(super) fn with_cluster_phase<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
-        self.swap_phase();
+        self.swap_cluster_phase();
         let result = update(self);
-        self.swap_phase();
+        self.swap_cluster_phase();
         result
     }
 
-    fn swap_phase(&mut self) {
+    fn swap_cluster_phase(&mut self) {
         if let Some(run) = &mut self.watched {
             std::mem::swap(&mut run.phase, &mut self.phase);
         }
@@ -240,15 +241,17 @@ impl State {
         } else {
             end.since(begin)
         };
-        let moment = self.watched_moment().and_then(|moment| moment.server);
+        let moment = self.shown_key_moment().and_then(|moment| moment.server);
         self.selected = moment.or(self.selected);
         if let Some(past) = &mut self.past {
             self.dock.viewport.follow_latest();
             self.dock.viewport.pin_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
-            self.dock.viewport.fit(length, TIMELINE_WIDTH);
+            self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
             if length < ZOOM_THRESHOLD_US {
-                self.dock.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
+                self.dock
+                    .viewport
+                    .zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
             }
             let permille = length / (MIN_PLAY_SECS * 1_000);
             let speed = SPEEDS
@@ -314,14 +317,14 @@ mod tests {
         frames: &[u64],
         shown: u64,
     ) -> Vec<Effect> {
-        let FromConductor::Replay { result, .. } = replay_frames(0, frames, shown) else {
+        let FromConductor::Replay { result, .. } = replay_result_message(0, frames, shown) else {
             unreachable!("expected a replay result");
         };
         receive_lab_reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
     /// A replay result with frames at the times in `frames`, showing the frame at `shown`.
-    fn replay_frames(id: RequestId, frames: &[u64], shown: u64) -> FromConductor {
+    fn replay_result_message(id: RequestId, frames: &[u64], shown: u64) -> FromConductor {
         let result = Ok(ReplayResult {
             frames: frames.iter().map(|now| frame(*now)).collect(),
             frame: Some(Box::new(frame(shown))),
@@ -366,7 +369,10 @@ mod tests {
         else {
             panic!("expected a frames request, got {requests:?}");
         };
-        receive(&mut state, replay_frames(id, &[1_000, 2_000], 2_001));
+        receive(
+            &mut state,
+            replay_result_message(id, &[1_000, 2_000], 2_001),
+        );
         let end = |state: &State| state.past.as_ref().map(|past| past.live.now);
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
@@ -375,7 +381,7 @@ mod tests {
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("expected a seek, got {requests:?}");
         };
-        receive(&mut state, replay_frames(id, &[], 2_100));
+        receive(&mut state, replay_result_message(id, &[], 2_100));
         assert!(state.is_playing_recording());
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
     }
@@ -385,11 +391,11 @@ mod tests {
         let mut state = page_with_watched_run(None);
         Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
         assert_eq!(
-            state.watched_entry().map(types::raft::LogIndex::get),
+            state.key_moment_log_index().map(types::raft::LogIndex::get),
             Some(7)
         );
         state.frame = Some(Rc::new(frame(3_000_000)));
-        assert_eq!(state.watched_entry(), None);
+        assert_eq!(state.key_moment_log_index(), None);
     }
 
     #[test]
@@ -428,13 +434,13 @@ mod tests {
     }
 
     #[test]
-    fn numeric_command_increments() {
+    fn numeric_command_increments_after_submit() {
         let mut state = page_with_watched_run(Some((3, 7)));
         let requests = dispatch(&mut state, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {
             matches!(message, ToConductor::Act { action: Action::Submit {
                 command: Command::Put { key, .. }, ..
-            }, .. } if key == FIRST_COMMAND)
+            }, .. } if key == INITIAL_COMMAND_TEXT)
         };
         assert!(
             matches!(&requests[..], [message] if is_command(message)),
@@ -458,7 +464,7 @@ mod tests {
         close_run_from_lab(&mut state);
         assert!(!state.is_opening_run() && !state.shows_watched_run());
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        receive(&mut state, replay_frames(id, &[], 1_000));
+        receive(&mut state, replay_result_message(id, &[], 1_000));
         assert!(state.shows_watched_run());
         assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
     }
@@ -474,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn run_that_arrives_after_leaving_is_closed() {
+    fn run_received_after_leaving_lab_is_closed() {
         let mut state = page_with_watched_run(None);
         dispatch(&mut state, LabMsg::Leave.into());
         let watch = Watch {
@@ -486,7 +492,7 @@ mod tests {
     }
 
     #[test]
-    fn pending_action_and_tool_end_with_the_run() {
+    fn closing_run_clears_pending_actions_and_tool() {
         let mut state = page_with_watched_run(Some((3, 7)));
         let store = state.stores()[0];
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
@@ -503,7 +509,7 @@ mod tests {
         let [ToConductor::Watch { id, .. }] = opened[..] else {
             panic!("expected a scene request, got {opened:?}");
         };
-        let scene = Box::new(replay_frames(id, &[1_000], 1_000));
+        let scene = Box::new(replay_result_message(id, &[1_000], 1_000));
         state.update(Event::Conductor(scene), 0.0);
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);

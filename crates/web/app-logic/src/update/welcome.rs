@@ -6,15 +6,15 @@ use crate::state::{State, layer::Layer, page::Overlay};
 impl State {
     /// Closes the welcome card if `msg` is the user's first action.
     pub(crate) fn dismiss_welcome(&mut self, msg: &Msg) -> Option<Effect> {
-        if !self.welcome || self.setup.embed || !self.counts_as_action(msg) {
+        if !self.welcome || self.setup.embed || !self.should_dismiss_welcome(msg) {
             return None;
         }
         self.welcome = false;
         Some(Effect::DismissWelcome)
     }
 
-    /// Whether `msg` counts as an action. Changes of speed and appearance do not.
-    fn counts_as_action(&self, msg: &Msg) -> bool {
+    /// Whether `msg` should dismiss the welcome card. Changes of speed and appearance do not.
+    fn should_dismiss_welcome(&self, msg: &Msg) -> bool {
         match msg {
             Msg::Close => self.top_layer() == Some(Layer::Welcome),
             Msg::Open(overlay) => !matches!(
@@ -83,17 +83,23 @@ mod tests {
     #[test]
     fn welcome_suggests_available_action() {
         assert_eq!(
-            first_visit_page(frame(1_000)).first_step(),
+            first_visit_page(frame(1_000)).suggested_first_step(),
             FirstStep::Crash(S1)
         );
         let mut paused = frame(1_000);
         paused.pace.running = false;
-        assert_eq!(first_visit_page(paused).first_step(), FirstStep::Play);
+        assert_eq!(
+            first_visit_page(paused).suggested_first_step(),
+            FirstStep::Play
+        );
         let mut lost = frame(1_000);
         for store in &mut lost.stores[..3] {
             store.life = ProcessStatus::Crashed;
         }
-        assert_eq!(first_visit_page(lost).first_step(), FirstStep::Restart(S1));
+        assert_eq!(
+            first_visit_page(lost).suggested_first_step(),
+            FirstStep::Restart(S1)
+        );
     }
 
     #[test]

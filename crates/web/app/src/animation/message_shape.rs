@@ -28,7 +28,7 @@ pub(super) struct Labels {
     pub(super) yes_no: [String; 2],
     /// The label of a `TimeoutNow` message.
     pub(super) now: String,
-    /// The region that is shown. Messages of other regions are dots.
+    /// The region that is shown. Messages of other regions are drawn as plain dots.
     pub(super) shown: Option<RegionId>,
     /// The ids of all regions, which determine their colors.
     pub(super) regions: Vec<RegionId>,
@@ -92,7 +92,7 @@ fn message_icon(message: &MessageFrame) -> &'static str {
 }
 
 /// The CSS class for the trail of a message of this kind.
-const fn line_class(kind: MessageKind) -> &'static str {
+const fn trail_css_class(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::PreVote
         | MessageKind::PreVoteResponse
@@ -119,14 +119,14 @@ const fn is_pre_vote(kind: MessageKind) -> bool {
     matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse)
 }
 
-/// The CSS classes of a message or of its flash.
+/// The CSS classes for a message, or for the line that flashes when the message is sent.
 pub(super) fn css_classes(
     base: &str,
     message: &MessageFrame,
     labels: &Labels,
     lost: bool,
 ) -> String {
-    let kind = line_class(message.kind);
+    let kind = trail_css_class(message.kind);
     let mut text = format!("{base} {kind} t{}", message.term.get() % 6);
     for (on, class) in [
         (message.kind.is_response(), " is-reply"),
@@ -189,7 +189,7 @@ pub(super) fn draw_message(
         None => set_attr(&group, "data-testid", "message"),
     }
     let label = labels.label_for(message);
-    let half = half_width(&label);
+    let half = message_half_width(&label);
     if labels.is_other_region(message) {
         group.set_inner_html(DOT_SVG);
     } else {
@@ -208,7 +208,7 @@ pub(super) fn draw_message(
     })
 }
 
-fn half_width(label: &str) -> f64 {
+fn message_half_width(label: &str) -> f64 {
     match label
         .chars()
         .map(|ch| if ch.is_ascii() { CHAR_WIDTH } else { 12.0 })
@@ -221,7 +221,7 @@ fn half_width(label: &str) -> f64 {
 
 /// The SVG arrowhead that points to the receiver. It is placed where the path crosses the outline
 /// of the message.
-fn arrow_tip(angle: f64, half: f64) -> String {
+fn arrowhead_svg(angle: f64, half: f64) -> String {
     let (along, across) = (angle::cos(angle).abs(), angle::sin(angle).abs());
     let edge = (half / along.max(1e-6)).min(11.0 / across.max(1e-6));
     let ahead = edge.min(half) + 8.0;
@@ -267,7 +267,7 @@ fn message_svg(
     }
     text.push_str(r#"</g></g><g class="carry" data-testid="pill">"#);
     if !lost {
-        text.push_str(&arrow_tip(path.angle, half));
+        text.push_str(&arrowhead_svg(path.angle, half));
     }
     if message.duplicate {
         text.push_str(&rect("pill2", 4.0, -4.0));

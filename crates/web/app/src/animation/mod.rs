@@ -1,9 +1,10 @@
 //! Animates the messages, timers and clock on the stage and the timeline.
 //!
 //! Positions are functions of virtual time, computed by [`crate::motion`] and
-//! [`crate::state::geometry`]. The painter gives the browser animations that end at the instant of
-//! the newest frame. No script runs until the next frame arrives. Nothing is animated while virtual
-//! time is paused. The painter changes only nodes and attributes that no component renders.
+//! [`crate::state::geometry`]. For each frame from the cluster, the painter starts browser
+//! animations that end at that frame's time, so no script runs until the next frame arrives.
+//! Nothing is animated while virtual time is paused. The painter changes only nodes and attributes
+//! that no component renders.
 
 mod message_shape;
 
@@ -22,7 +23,7 @@ use crate::{
     state::{
         angle,
         decimals::{decimals, px},
-        geometry::{Geometry, LANE, Point},
+        geometry::{Geometry, LANE_OFFSET, Point},
         message::name,
     },
     view::context::bool_attr,
@@ -97,7 +98,7 @@ struct Flash {
 /// A keyframe: its offset in the animation (0 to 1), the position, and the opacity.
 type Keyframe = (f64, f64, f64);
 
-/// The interval being played, and its animations.
+/// The interval of virtual time that is being animated, and the animations started for it.
 struct Scene<'a> {
     document: &'a Document,
     play: Play,
@@ -168,9 +169,10 @@ pub struct Painter {
     dots: SortedMap<MessageKey, DrawnMessage>,
     lost: SortedMap<MessageKey, DrawnMessage>,
     flashes: SortedMap<(StoreId, StoreId), Flash>,
-    /// Messages sent up to this instant have flashed already.
+    /// The virtual time up to which sent messages have already triggered a flash.
     flashed: VirtualTime,
-    /// Losses up to this time happened while preparing a lesson step and are hidden.
+    /// Message losses up to this time are hidden, because they happened while a lesson step was
+    /// being prepared.
     prepared: VirtualTime,
     playing: Vec<Animation>,
 }
@@ -180,7 +182,7 @@ impl Painter {
     /// for a granted vote, a rejected vote and `TimeoutNow`.
     pub fn update_layout(&mut self, geometry: Geometry, texts: [String; 3], reduced: bool) {
         let [yes, no, now] = texts;
-        let frame = self.motion.newest();
+        let frame = self.motion.newest_frame();
         let regions = frame.into_iter().flat_map(|frame| &frame.regions);
         let regions: Vec<RegionId> = regions.map(|item| item.region.id).collect();
         let labels = message_shape::Labels {
@@ -208,11 +210,11 @@ impl Painter {
     pub fn hide_losses(&mut self) {
         self.prepared = self
             .motion
-            .newest()
+            .newest_frame()
             .map_or(VirtualTime::ZERO, |frame| frame.now);
     }
 
-    /// Removes every message.
+    /// Removes all drawn messages and flash lines from the DOM.
     pub fn clear(&mut self) {
         let drawn = std::mem::take(&mut self.dots).into_values();
         let lost = std::mem::take(&mut self.lost).into_values();
@@ -224,7 +226,7 @@ impl Painter {
     /// Starts the animations that lead from the virtual time shown at `real_ms` to the newest
     /// frame.
     pub fn paint(&mut self, document: &Document, real_ms: f64) {
-        let mut play = self.motion.play(real_ms);
+        let mut play = self.motion.remaining_interval(real_ms);
         if self.reduced {
             (play.from, play.ms) = (play.to, 0.0);
         }
@@ -240,7 +242,7 @@ impl Painter {
         };
         update_clock(document, play.from);
         animate_timeline(&mut scene);
-        if let Some(frame) = self.motion.newest().cloned() {
+        if let Some(frame) = self.motion.newest_frame().cloned() {
             self.paint_timers(&mut scene, &frame);
             self.paint_messages(&mut scene, &frame);
         }
@@ -263,7 +265,7 @@ impl Painter {
                 ""
             };
             let angle = |elapsed: f64| format!("rotate({}deg)", px(elapsed * 360.0));
-            let halves = insert_half_keyframe(&turns);
+            let halves = insert_halfway_keyframe(&turns);
             set_class(&first, &format!("d-arc{hot}"));
             scene.play(&first, "transform", &halves, |elapsed| {
                 angle(elapsed.min(0.5))
@@ -299,12 +301,12 @@ impl Painter {
         let flights: Vec<Flight> = self.motion.dots(scene.play).cloned().collect();
         let picked = layer.get_attribute("data-picked").unwrap_or_default();
         let is_present = |id: &MessageKey| flights.iter().any(|item| key(&item.message) == *id);
-        retain_drawn(&mut self.dots, layer, is_present);
+        retain_drawn_messages(&mut self.dots, layer, is_present);
         for Flight { message, end, .. } in &flights {
             let id = key(message);
             if !self.dots.contains_key(&id) {
                 let path = geometry
-                    .link_ends(message.from, message.to, LANE)
+                    .link_ends(message.from, message.to, LANE_OFFSET)
                     .map(MessagePath::new);
                 let drawn = path.and_then(|path| {
                     message_shape::draw_message(
@@ -332,7 +334,7 @@ impl Painter {
             set_attr(
                 &drawn.group,
                 "data-held",
-                variants::holder_name(message.held),
+                variants::hold_reason_name(message.held),
             );
             set_attr(&drawn.group, "data-picked", bool_attr(is_picked));
             let play = scene.play;
@@ -377,10 +379,10 @@ impl Painter {
             .take(MAX_LOST_MARKS);
         let lost: Vec<&LostMessage> = lost.collect();
         let is_present = |id: &MessageKey| lost.iter().any(|lost| key(&lost.message) == *id);
-        retain_drawn(&mut self.lost, layer, is_present);
+        retain_drawn_messages(&mut self.lost, layer, is_present);
         for lost in lost {
             let (message, id) = (&lost.message, key(&lost.message));
-            let ends = geometry.link_ends(message.from, message.to, LANE);
+            let ends = geometry.link_ends(message.from, message.to, LANE_OFFSET);
             let Some((path, ends)) = ends.map(|ends| (MessagePath::new(ends), ends)) else {
                 continue;
             };
@@ -426,7 +428,10 @@ impl Painter {
         let Span { begin_ms, ms } = scene.span;
         for message in self.motion.flashes(since) {
             let way = (message.from, message.to);
-            let Some(ends) = geometry.link_ends(way.0, way.1, LANE).map(MessagePath::new) else {
+            let Some(ends) = geometry
+                .link_ends(way.0, way.1, LANE_OFFSET)
+                .map(MessagePath::new)
+            else {
                 continue;
             };
             if !self.flashes.contains_key(&way)
@@ -487,7 +492,7 @@ impl Flash {
 }
 
 /// Removes the drawn messages that `should_keep` rejects or that are no longer in `layer`.
-fn retain_drawn(
+fn retain_drawn_messages(
     drawn: &mut SortedMap<MessageKey, DrawnMessage>,
     layer: &Element,
     should_keep: impl Fn(&MessageKey) -> bool,
@@ -502,7 +507,7 @@ fn retain_drawn(
 }
 
 /// Inserts a keyframe where the timer is 50% elapsed, because its ring is drawn as two half arcs.
-fn insert_half_keyframe(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
+fn insert_halfway_keyframe(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
     let mut all: Vec<(f64, f64)> = Vec::new();
     for &(at, elapsed) in turns {
         if let Some(&(from, before)) = all.last()
@@ -560,7 +565,7 @@ fn animate_timeline(scene: &mut Scene<'_>) {
     let Some(background) = scene.document.get_element_by_id("lanes-ground") else {
         return;
     };
-    // Parse with the browser to keep the float parser's tables out of the binary.
+    // Use JavaScript's `parseFloat` to keep Rust's float parsing tables out of the binary.
     let number = |name: &str| {
         background
             .get_attribute(name)
@@ -594,7 +599,7 @@ fn set_class(element: &Element, classes: &str) {
     }
 }
 
-/// Sets an attribute. This fails only for invalid names.
+/// Sets an attribute, ignoring the error that only an invalid name can cause.
 fn set_attr(element: &Element, name: &str, value: &str) {
     let _ = element.set_attribute(name, value);
 }

@@ -51,7 +51,7 @@ pub type Values<'a> = (&'static str, &'a [String]);
 
 /// The factor by which an animation's duration is padded. A finishing animation triggers script
 /// execution, so the padding lets the next animation replace it before it finishes.
-const DURATION_FACTOR: f64 = 2.0;
+const DURATION_PADDING_FACTOR: f64 = 2.0;
 
 /// Animates properties of `element` during `span`. The final values persist until the animation is
 /// canceled. `offsets` are the keyframe positions, from 0 to 1.
@@ -63,12 +63,19 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
         let values: Array = values.map(|value| JsValue::from_str(value)).collect();
         set_property(&keyframes, name, &values);
     }
-    let offsets = offsets.iter().map(|at| at / DURATION_FACTOR).chain([1.0]);
+    let offsets = offsets
+        .iter()
+        .map(|at| at / DURATION_PADDING_FACTOR)
+        .chain([1.0]);
     let offsets: Array = offsets.map(JsValue::from_f64).collect();
     set_property(&keyframes, "offset", &offsets);
     let options = Object::new();
-    let step_count = span.step_count() * DURATION_FACTOR;
-    set_property(&options, "duration", &(span.ms * DURATION_FACTOR).into());
+    let step_count = span.step_count() * DURATION_PADDING_FACTOR;
+    set_property(
+        &options,
+        "duration",
+        &(span.ms * DURATION_PADDING_FACTOR).into(),
+    );
     set_property(
         &options,
         "easing",
@@ -83,6 +90,6 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
 }
 
 fn set_property(object: &Object, name: &str, value: &JsValue) {
-    // A plain object accepts any property.
+    // Setting a property on a plain object cannot fail.
     let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

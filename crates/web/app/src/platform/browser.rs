@@ -28,7 +28,7 @@ const LESSON_KEY: &str = "raft-playground-lesson";
 const MAX_RECORDING_BYTES: f64 = 64e6;
 /// The magic bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
-const MODULE_MAGIC: &[u8] = b"\0asm";
+const WASM_MAGIC: &[u8] = b"\0asm";
 /// The magic bytes of a run saved by *Run your own Raft*.
 const RUN_MAGIC: &[u8] = b"RPrn";
 
@@ -76,8 +76,8 @@ extern "C" {
     #[wasm_bindgen(method, getter)]
     fn types(this: &FileField) -> Array;
 
-    /// Redirects to the engine version that made the recording (`www/versions.js`). The promise
-    /// resolves only if this page should open it.
+    /// Redirects to the app version that made the recording, if it differs from this one
+    /// (`www/versions.js`). The promise resolves only if there is no redirect.
     #[wasm_bindgen(js_name = forwardRun)]
     fn forward_run(recording: &Blob) -> Promise;
 }
@@ -136,10 +136,10 @@ pub fn page_url_with_suffix(part: &str) -> Option<String> {
     resolve_url(&format!("./{part}")).ok()
 }
 
-/// A relative URL that opens this page's run, from the current fragment or from the `recording`
-/// URL.
+/// A relative URL that opens the same run as this page. It keeps the current URL fragment, and adds
+/// the `recording` parameter if one is given.
 #[must_use]
-pub fn run_url(recording: Option<&str>) -> String {
+pub fn current_run_url(recording: Option<&str>) -> String {
     let named = recording.map(|address| {
         let address: String = js_sys::encode_uri_component(address).into();
         format!("recording={address}")
@@ -218,7 +218,7 @@ pub fn initial_projector_mode() -> bool {
 }
 
 /// Whether to show the welcome card. By default it is shown until the user dismisses it in this
-/// browser. Tests must opt in.
+/// browser. With test hooks enabled, it is shown only if the URL requests it.
 #[must_use]
 pub fn should_show_welcome(setup: &Setup) -> bool {
     let is_new = || !setup.hooks && load_preference(WELCOME_KEY).is_none();
@@ -234,7 +234,7 @@ pub fn fetch_file(address: &str, callback: impl FnOnce(Option<String>) + 'static
     }
 }
 
-/// Turns larger text and stronger lines for a projector on or off.
+/// Enables or disables projector mode, which uses larger text and thicker lines.
 pub fn set_projector_mode(on: bool) {
     set_root_attribute("data-scale", if on { "projector" } else { "usual" });
 }
@@ -290,20 +290,20 @@ pub fn run_effect(effect: &Effect) {
             let _ = window().location().replace(address);
         }
         Effect::ReplaceUrl(address) => {
-            // A sandboxed frame cannot change its URL.
+            // Best effort: the browser does not let a sandboxed iframe change its URL.
             if let Ok(history) = window().history() {
                 let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(address));
             }
         }
         Effect::Copy(text) => {
-            // If the browser refuses, the user can still select and copy the text.
+            // Best effort: without clipboard access, the user can still copy the text manually.
             if window().is_secure_context() {
                 drop(window().navigator().clipboard().write_text(text));
             }
         }
         Effect::Picture(picture) => {
             let title = document().title();
-            // If the browser refuses to run the script, there is no picture.
+            // Best effort: if the browser blocks the script, no image is exported.
             let _ = run_script("picture.js", |script| {
                 script.set_attribute("data-part", picture.part)?;
                 script.set_attribute("data-format", picture.format)?;
@@ -311,7 +311,7 @@ pub fn run_effect(effect: &Effect) {
             });
         }
         Effect::Save { name, bytes } => {
-            // A frame without download permission ignores the click.
+            // Best effort: the browser blocks this in an iframe without download permission.
             let _ = download_file(name, bytes);
         }
         Effect::Send(_)
@@ -382,7 +382,7 @@ pub enum Chosen {
     Scenario(String),
     /// A WebAssembly module, presumably the user's own Raft, or a saved run of one.
     Program(Array),
-    /// Any other files.
+    /// Any other files, which are treated as log files.
     Logs(Array),
 }
 
@@ -405,13 +405,13 @@ pub fn listen_for_files(callback: impl Fn(Chosen) + Clone + 'static) {
     listen_for_drops(Box::new(move |files| open_files(&files, callback.clone())));
 }
 
-/// Like [`listen_for_files`], but passes the files unread.
+/// Like [`listen_for_files`], but passes the dropped files to `callback` without reading them.
 pub fn listen_for_drops(callback: Box<dyn Fn(Array)>) {
     let has_files = |drag: &Drag| {
         let data = drag.data_transfer();
         data.filter(|data| data.types().includes(&JsValue::from_str("Files"), 0))
     };
-    // The browser would open a dropped file in place of the page.
+    // Prevent the default action, which would navigate to the dropped file.
     listen("dragover", move |drag: Drag| {
         if has_files(&drag).is_some() {
             drag.prevent_default();
@@ -432,8 +432,8 @@ async fn read_magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
     Ok(Uint8Array::new(&start).to_vec())
 }
 
-/// The bytes of a recording, or `None` for any other file. Never resolves if another engine version
-/// opens it.
+/// Reads `file` as a recording. Returns `None` if it has another format or is too large. Never
+/// completes if the page redirects to the app version that made the recording.
 async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > MAX_RECORDING_BYTES {
         return Ok(None);
@@ -471,11 +471,11 @@ fn open_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
         return;
     };
     spawn_local(async move {
-        // The file may have been deleted by now; it counts as empty.
+        // Ignore read errors, which occur if the file was deleted after it was chosen.
         if let Ok(Some(bytes)) = read_recording(&first).await {
             return callback(Chosen::Recording(bytes));
         }
-        let is_program = |start: Vec<u8>| start == MODULE_MAGIC || start == RUN_MAGIC;
+        let is_program = |start: Vec<u8>| start == WASM_MAGIC || start == RUN_MAGIC;
         if read_magic(&first).await.is_ok_and(is_program) {
             return callback(Chosen::Program(files));
         }

@@ -1,5 +1,5 @@
-//! Messaging between an embed and its host page. `www/embed.frame.js` also sends the host the
-//! required height and unhandled keys, and reports when the embed is out of view.
+//! Messaging between an embed and its host page. Separately, `www/embed.frame.js` sends the embed's
+//! height and unhandled key presses to the host page, and reports when the embed is out of view.
 
 use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, Window};

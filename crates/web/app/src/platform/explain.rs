@@ -1,4 +1,4 @@
-//! Detects when the user hovers over or focuses a term that has an explanation.
+//! Detects when the user hovers over or focuses a glossary term or log entry that has a tooltip.
 
 use std::{cell::RefCell, rc::Rc};
 

@@ -89,7 +89,7 @@ pub fn handle_navigation_key(event: &KeyboardEvent) -> bool {
         return false;
     }
     match event.key().as_str() {
-        "Tab" => trap_tab(event.shift_key()),
+        "Tab" => trap_tab_focus(event.shift_key()),
         "ArrowRight" | "ArrowDown" => {
             move_focus_in_group(|at, count| at.map_or(0, |at| (at + 1) % count))
         }
@@ -102,8 +102,9 @@ pub fn handle_navigation_key(event: &KeyboardEvent) -> bool {
     }
 }
 
-/// Keeps the Tab key inside the open dialog or menu.
-fn trap_tab(back: bool) -> bool {
+/// Wraps the focus around when Tab would move it out of the open dialog or menu. Returns whether
+/// the key press was handled.
+fn trap_tab_focus(back: bool) -> bool {
     let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
         return false;
     };
@@ -111,7 +112,7 @@ fn trap_tab(back: bool) -> bool {
         let is_disabled = element.matches(":disabled").unwrap_or(false);
         element.tab_index() >= 0 && !is_disabled && is_visible(element)
     };
-    let mut stops = to_elements(overlay.query_selector_all(TAB_STOP_SELECTOR).ok());
+    let mut stops = to_html_elements(overlay.query_selector_all(TAB_STOP_SELECTOR).ok());
     stops.retain(is_stop);
     let (Some(begin), Some(end)) = (stops.first(), stops.last()) else {
         return true;
@@ -125,8 +126,8 @@ fn trap_tab(back: bool) -> bool {
     true
 }
 
-/// Focuses another item of the group. Tabs and radio buttons take effect at once, as ARIA requires
-/// for their roles.
+/// Focuses the item of the current group whose index `next` computes. Tabs and radio buttons are
+/// also activated, following the ARIA patterns. Returns whether an item was focused.
 fn move_focus_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
     let Some(focused) = active_element() else {
         return false;
@@ -137,7 +138,7 @@ fn move_focus_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
     let Some(group) = focused.closest(GROUP_SELECTOR).ok().flatten() else {
         return false;
     };
-    let mut items = to_elements(group.query_selector_all(ITEM_SELECTOR).ok());
+    let mut items = to_html_elements(group.query_selector_all(ITEM_SELECTOR).ok());
     items.retain(is_visible);
     if items.is_empty() {
         return false;
@@ -157,7 +158,7 @@ fn is_visible(element: &HtmlElement) -> bool {
     element.offset_parent().is_some() && folded.ok().flatten().is_none()
 }
 
-fn to_elements(found: Option<NodeList>) -> Vec<HtmlElement> {
+fn to_html_elements(found: Option<NodeList>) -> Vec<HtmlElement> {
     let Some(found) = found else {
         return Vec::new();
     };

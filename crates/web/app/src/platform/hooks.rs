@@ -13,7 +13,7 @@ use crate::platform::browser;
 pub const FIRST_REQUEST_ID: RequestId = 0x8000_0000;
 /// The name of the `window` property shared by the page and the tests. The object has the functions
 /// `send` and `receive`, which take bytes, and `frame`, the bytes of the newest frame.
-pub const PORT: &str = "playgroundPort";
+pub const PORT_PROPERTY: &str = "playgroundPort";
 
 /// The object through which tests exchange messages with the conductor.
 #[derive(Debug, Clone)]
@@ -26,12 +26,12 @@ impl Hooks {
         let hooks = Self(Object::new());
         let send = Closure::<dyn Fn(ArrayBuffer)>::new(move |bytes| send.emit(bytes));
         set_property(&hooks.0, "send", &send.into_js_value());
-        set_property(browser::window().unchecked_ref(), PORT, &hooks.0);
+        set_property(browser::window().unchecked_ref(), PORT_PROPERTY, &hooks.0);
         hooks
     }
 
-    /// Forwards a response to a hook's request. Returns `false` if the message is for the page.
-    /// `bytes` is the encoded `message`.
+    /// Forwards `message` to the test if it responds to a test's request, and returns whether it
+    /// did. `bytes` is the encoded message. Frames are stored for the test but not intercepted.
     #[must_use]
     pub fn intercept(&self, message: &FromConductor, bytes: &JsValue) -> bool {
         let id = match message {

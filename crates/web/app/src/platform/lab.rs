@@ -1,4 +1,5 @@
-//! The browser side of *Run your own Raft*: its worker, its lazily fetched files, and the focus.
+//! Browser integration for the *Run your own Raft* page: its worker, its lazily fetched assets, and
+//! focus management.
 
 use lab_protocol::{Command, FromLab, ToLab};
 use wasm_bindgen::JsValue;
@@ -12,7 +13,7 @@ use crate::{
 
 /// The Fluent files of the lab page, without their language tag and extension.
 const LOCALE_FILES: [&str; 2] = ["own-raft", "checker"];
-/// A worker that has not replied for this long is considered hung, in real milliseconds.
+/// How long the worker may take to reply before it is considered hung, in real milliseconds.
 const HANG_TIMEOUT_MS: f64 = 10_000.0;
 
 /// The connection to the lab worker.
@@ -35,17 +36,18 @@ impl Worker {
     }
 
     pub fn send(&mut self, request: &ToLab) {
-        self.restart_if_hung(matches!(request, ToLab::Command(Command::Back)));
+        self.terminate_if_hung(matches!(request, ToLab::Command(Command::Back)));
         self.helper.send(request);
     }
 
-    /// Opens a program or a saved run.
+    /// Sends the user's compiled program or a saved run to the worker, which opens it.
     pub fn open(&mut self, file: &JsValue) {
-        self.restart_if_hung(true);
+        self.terminate_if_hung(true);
         self.helper.send_value(file);
     }
 
-    /// Records a reply. After an error, the next request starts a new worker.
+    /// Resets the hang timer when the worker replies. On an error, terminates the worker, so that
+    /// the next request starts a new one.
     pub fn on_reply(&mut self, is_error: bool) {
         self.waiting_since_ms = None;
         if is_error {
@@ -55,7 +57,7 @@ impl Worker {
 
     /// Terminates the worker if it is hung and the user is leaving the run. The user's servers run
     /// in the worker, so an infinite loop in their code blocks it.
-    fn restart_if_hung(&mut self, leaves_run: bool) {
+    fn terminate_if_hung(&mut self, leaves_run: bool) {
         let now = browser::now_ms();
         let since = *self.waiting_since_ms.get_or_insert(now);
         if leaves_run && now - since > HANG_TIMEOUT_MS {

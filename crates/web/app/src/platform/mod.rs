@@ -1,4 +1,4 @@
-//! The page's access to the browser: workers, files, storage, focus, and the hooks for tests.
+//! Wrappers for browser APIs: workers, files, storage, focus and test hooks.
 
 pub mod animate;
 pub mod browser;

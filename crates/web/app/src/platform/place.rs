@@ -1,5 +1,5 @@
-//! Saves the user's view state (layout, selection, shown moment) in `sessionStorage`, per tab and
-//! URL.
+//! Saves the user's view state (layout, selection and timeline position) in `sessionStorage`, per
+//! tab and URL.
 
 use js_sys::Reflect;
 use web_sys::Storage;
@@ -11,7 +11,8 @@ fn storage_and_key() -> Option<(Storage, String)> {
     Some((window().session_storage().ok()??, key))
 }
 
-/// Saves the view state. If the storage is full or blocked, a reload starts from the URL alone.
+/// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
+/// state in the URL.
 pub fn save(place: Option<Place>) {
     if let Some((place, (storage, key))) = place.zip(storage_and_key()) {
         let _ = storage.remove_item(&key);

@@ -48,8 +48,8 @@ fn scroll_into_panel(element: &Element) {
     panel.set_scroll_top(panel.scroll_top() + by.round() as i32);
 }
 
-/// The downward scroll needed to bring an element into a panel. Both are `(top, bottom)`. If the
-/// element does not fit, its top takes priority.
+/// How many pixels to scroll `panel` down to make `element` visible. Both are `(top, bottom)`
+/// coordinates. An element that is taller than the panel is aligned at its top.
 fn scroll_distance(panel: (f64, f64), element: (f64, f64)) -> f64 {
     let (above, below) = (
         element.0 - MARGIN_PX - panel.0,

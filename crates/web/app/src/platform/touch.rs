@@ -1,5 +1,5 @@
-//! A long press on a store opens its menu, as a right click does. Browsers on iPhones and iPads
-//! send no event for it, so the page detects it.
+//! Opens a store's context menu on a long press. Browsers on iOS and iPadOS do not fire a
+//! `contextmenu` event for a long press, so the page detects it from pointer events.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -12,7 +12,8 @@ use crate::platform::browser;
 const LONG_PRESS_MS: i32 = 400;
 /// Maximum movement during a long press, in pixels.
 const MOVE_TOLERANCE: i32 = 10;
-/// The selector for long-press targets. With the partition tool, a touch draws a line instead.
+/// Matches the stores that accept a long press. None do while the partition tool is active, because
+/// a touch then draws the partition line.
 const STORE_SELECTOR: &str = ".stage:not(.is-partitioning) .store";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -17,8 +17,7 @@ use crate::{
 /// The `window` property that holds the worker started by `early.js`.
 const EARLY_WORKER_PROPERTY: &str = "conductor";
 const WORKER_SCRIPT: &str = "worker.js";
-/// Number of messages between garbage collections. Rendering each one leaves about 250 KB of
-/// garbage.
+/// Number of messages between garbage collections. Rendering a message allocates about 250 KB.
 const MESSAGES_PER_GC: u32 = 30;
 /// The event that makes the page send [`ToConductor::Visible`].
 const VISIBILITY_EVENT: &str = "visibilitychange";
@@ -40,8 +39,8 @@ pub struct Link {
 type Tap = Rc<RefCell<Option<Callback<ArrayBuffer>>>>;
 
 impl Link {
-    /// Creates the link without starting the worker. Messages go to `events`, except those for the
-    /// hooks.
+    /// Creates the connection without starting the worker. Incoming messages go to `events`, except
+    /// responses to test hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
         memory::collect_garbage_every(MESSAGES_PER_GC);
@@ -137,8 +136,8 @@ impl Link {
     }
 }
 
-/// Takes the worker that `early.js` started to compile the engine in parallel with the page.
-/// Terminates it if its role differs.
+/// Takes the worker that `early.js` started while the page was loading. If that worker's role is
+/// not `role`, terminates it and returns `None`.
 fn take_early_worker(role: &str) -> Option<Worker> {
     let name = JsValue::from_str(EARLY_WORKER_PROPERTY);
     let worker = Reflect::get(&browser::window(), &name).ok()?;

@@ -16,7 +16,7 @@ use crate::{
     animation::Painter,
     commands::shortcuts::{self, Focus, KeyPress},
     i18n::{Locale, variants},
-    motion::PLAY_MS,
+    motion::FRAME_PLAYBACK_MS,
     platform::{
         browser, embed::HostWindow, explain, focus, helper::Helper, hooks::Hooks, lab, measure,
         place, reveal::Revealed, touch, worker::Link,
@@ -24,7 +24,7 @@ use crate::{
     state::{
         Phase, State,
         appearance::Lang,
-        files::{OWN_FILE, is_file},
+        files::{OWN_FILE, is_custom_file},
         host,
         page::Overlay,
     },
@@ -36,10 +36,10 @@ use crate::{
 /// [`crate::animation`] interpolates between frames, and each frame contains all events since the
 /// previous one.
 const FRAME_INTERVAL_MS: i32 = 145;
-/// The frame interval with reduced motion, where nothing moves between frames.
+/// The frame interval when the user prefers reduced motion, which disables interpolation.
 const REDUCED_MOTION_INTERVAL_MS: i32 = 290;
-/// The frame interval while a new cluster has no leader, or when a frame overflowed with events.
-const FAST_INTERVAL_MS: i32 = 28;
+/// The frame interval while a new cluster has no leader, or after a frame hit its event limit.
+const FAST_FRAME_INTERVAL_MS: i32 = 28;
 /// Delay before retrying a failed locale download, in real milliseconds.
 const RETRY_DELAY_MS: i32 = 3_000;
 /// How long a cluster is considered new after it starts, in real milliseconds.
@@ -51,9 +51,9 @@ const POLL_COUNT: u32 = 3;
 /// The interval between playback steps, in real milliseconds.
 const PLAYBACK_STEP_MS: i32 = 100;
 /// Windows narrower than this many pixels use the small layout.
-const SMALL_LAYOUT_WIDTH: f64 = 1_024.0;
+const WINDOW_BREAKPOINT_PX: f64 = 1_024.0;
 /// Embeds narrower than this many pixels use the small layout.
-const SMALL_EMBED_WIDTH: f64 = 600.0;
+const EMBED_BREAKPOINT_PX: f64 = 600.0;
 /// Maximum window height at which the dock starts collapsed, in pixels.
 const COLLAPSED_DOCK_MAX_HEIGHT: f64 = 740.0;
 
@@ -66,7 +66,7 @@ pub enum AppMsg {
     /// Requests the next frame from the conductor, if the frame with this number is still the
     /// newest.
     Credit(u32),
-    /// A poll while paused: the number of the last frame, and the remaining polls.
+    /// A poll timer fired while paused. Holds the frame number and the number of polls left.
     Poll(u32, u32),
     /// The size of the window or the stage changed.
     Measure,
@@ -76,7 +76,7 @@ pub enum AppMsg {
     Locale(Lang, Option<String>),
     /// The download of the deferred translations finished. The text is `None` on failure.
     More(Lang, Option<String>),
-    /// Retry fetching the deferred texts.
+    /// Retries the download of the deferred translations.
     FetchMore,
     /// The download of the term explanations finished. The text is `None` on failure.
     Terms(Lang, Option<String>),
@@ -92,11 +92,11 @@ pub enum AppMsg {
 pub struct App {
     state: State,
     locale: Locale,
-    /// Whether the deferred texts have been requested.
+    /// Whether the deferred translations have been requested.
     has_deferred_texts: bool,
-    /// Whether the checkers' texts were requested in the current language.
+    /// Whether the checker translations have been requested for the current language.
     has_checker_texts: bool,
-    /// The explanations of terms. They are fetched when the user opens the first one.
+    /// The glossary, which is fetched when the user first opens an explanation.
     terms: Option<Locale>,
     /// Whether the initial locale file is still loading. The page stays empty until it arrives.
     is_loading_locale: bool,
@@ -118,7 +118,7 @@ pub struct App {
     stage: measure::SizeObserver,
     /// The number of frames received.
     frames: u32,
-    /// Whether the conductor waits for permission to send the next frame.
+    /// Whether the conductor is waiting for a flow control credit before it sends the next frame.
     owes_credit: bool,
     /// The dialog or menu that was open at the last render, and whether the blocking screen was
     /// shown.
@@ -246,7 +246,7 @@ impl Component for App {
             }
             AppMsg::VisibilityChanged => {
                 // The browser may discard a hidden tab without a `pagehide` event.
-                place::save(self.state.place());
+                place::save(self.state.view_state());
                 self.grant_credit();
                 !browser::document().hidden()
             }
@@ -296,12 +296,13 @@ impl Component for App {
         }
         self.stage.observe();
         self.update_layout();
-        self.move_focus();
+        self.update_overlay_focus();
         self.revealed.update();
         self.lab_focus.update(&self.state, &self.lab_assets);
         let fetched = ctx.link().callback(AppMsg::LabFiles);
         self.lab_assets.fetch(&self.state, fetched);
-        if !self.has_deferred_texts && (self.state.frame.is_some() || self.state.phase.is_final()) {
+        if !self.has_deferred_texts && (self.state.frame.is_some() || self.state.phase.is_blocked())
+        {
             self.has_deferred_texts = true;
             browser::enable_styles();
             fetch_texts("more", self.locale.lang, ctx, AppMsg::More);
@@ -319,7 +320,7 @@ impl App {
         match &event {
             PageEvent::Finder(_) => self.finder.on_response(),
             PageEvent::Lab(replies) => self.lab.on_reply(replies.is_err()),
-            PageEvent::Hidden => place::save(self.state.place()),
+            PageEvent::Hidden => place::save(self.state.view_state()),
             PageEvent::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             _ => {}
         }
@@ -331,15 +332,15 @@ impl App {
         let was_playing = self.state.shows_watched_run() && self.state.is_playing_recording();
         self.dispatch(event);
         if is_watched || was_playing && !self.state.is_playing_recording() {
-            self.move_to_frame(ctx);
+            self.animate_to_frame(ctx);
         }
         true
     }
 
-    /// Animates to the frame that a seek returned.
-    fn move_to_frame(&mut self, ctx: &Context<Self>) {
+    /// Animates the stage to the current frame after a seek. Long jumps are not animated.
+    fn animate_to_frame(&mut self, ctx: &Context<Self>) {
         if let Some(frame) = self.state.frame.clone() {
-            let before = self.painter.motion.newest().map(|before| before.now);
+            let before = self.painter.motion.newest_frame().map(|before| before.now);
             if before.is_some_and(|before| frame.now.since(before) > MAX_PLAYBACK_STEP_US) {
                 self.painter.motion.reset();
             }
@@ -347,7 +348,7 @@ impl App {
         }
         if !self.state.is_running() {
             // No further frame will arrive to update the clock.
-            self.schedule_poll(ctx, PLAY_MS as i32 + 1, 1);
+            self.schedule_poll(ctx, FRAME_PLAYBACK_MS as i32 + 1, 1);
         }
     }
 
@@ -363,7 +364,7 @@ impl App {
         if is_frame {
             self.on_frame(ctx);
         } else if is_replayed {
-            self.move_to_frame(ctx);
+            self.animate_to_frame(ctx);
         }
         // While the cluster runs, skip rendering a query's answer: the next frame will show it.
         let waits = is_answer && self.state.is_running();
@@ -389,7 +390,7 @@ impl App {
         } else {
             // While paused, grant credit immediately. The conductor sends a frame only on a change.
             self.grant_credit();
-            self.schedule_poll(ctx, PLAY_MS as i32 + 1, POLL_COUNT);
+            self.schedule_poll(ctx, FRAME_PLAYBACK_MS as i32 + 1, POLL_COUNT);
         }
     }
 
@@ -399,7 +400,7 @@ impl App {
         let is_full = frame.facts_skipped > 0 || frame.arrived.len() == MAX_FRAME_ARRIVALS;
         let is_reduced = self.painter.prefers_reduced_motion();
         match is_full || (is_new && !is_reduced) {
-            true => FAST_INTERVAL_MS,
+            true => FAST_FRAME_INTERVAL_MS,
             false if is_reduced => REDUCED_MOTION_INTERVAL_MS,
             false => FRAME_INTERVAL_MS,
         }
@@ -471,12 +472,12 @@ impl App {
                     self.post_to_host(&host::response(*ask, Ok(&host::quote_json(&link))));
                 }
                 Effect::FetchLessons => {
-                    self.fetch_for_lesson("index.toml", |_, text| ToLesson::List(text));
+                    self.fetch_scenario_file("index.toml", |_, text| ToLesson::List(text));
                 }
                 Effect::FetchTests => {
                     for file in COURSE_FILES {
                         let make = |file, text| ToLesson::Tests { file, text };
-                        self.fetch_for_lesson(&format!("course/{file}"), make);
+                        self.fetch_scenario_file(&format!("course/{file}"), make);
                     }
                 }
                 Effect::FetchLesson(id, step) => self.begin_lesson(id, *step),
@@ -504,7 +505,7 @@ impl App {
         }
     }
 
-    /// Sends a message to the conductor, or to the lab worker if that provides the shown run.
+    /// Sends a message to the conductor, or to the lab worker if it concerns the user's own run.
     fn send(&mut self, message: &ToConductor) {
         let is_about_run = matches!(
             message,
@@ -521,7 +522,7 @@ impl App {
 
     /// Fetches a file from `scenarios/`. `make` turns its name and content into a message for the
     /// lesson worker.
-    fn fetch_for_lesson(
+    fn fetch_scenario_file(
         &self,
         file: &str,
         make: impl FnOnce(String, String) -> ToLesson + 'static,
@@ -545,10 +546,10 @@ impl App {
         });
     }
 
-    /// Starts a lesson.
+    /// Fetches the lesson `id` and opens it at `step` in the lesson worker.
     fn begin_lesson(&mut self, id: &str, step: usize) {
         self.forward_to_lesson_worker();
-        if is_file(id) {
+        if is_custom_file(id) {
             let to_lesson = self.to_lesson.clone();
             let file = if id == OWN_FILE { "the file" } else { id }.to_owned();
             return browser::fetch_file(id, move |text| {
@@ -556,7 +557,7 @@ impl App {
                 to_lesson.emit(ToLesson::Open { file, text, step });
             });
         }
-        self.fetch_for_lesson(&format!("lessons/{id}.toml"), move |file, text| {
+        self.fetch_scenario_file(&format!("lessons/{id}.toml"), move |file, text| {
             ToLesson::Open { file, text, step }
         });
     }
@@ -594,7 +595,7 @@ impl App {
         }
     }
 
-    /// Fetches the explanations of terms, unless they are loaded in the current language.
+    /// Fetches the glossary, unless it is already loaded in the current language.
     fn fetch_terms(&mut self, ctx: &Context<Self>) {
         let lang = self.state.appearance.lang;
         if self.terms.as_ref().is_some_and(|terms| terms.lang == lang) {
@@ -604,7 +605,7 @@ impl App {
     }
 
     /// Moves the focus into a dialog or menu that opened, and back after it closed.
-    fn move_focus(&mut self) {
+    fn update_overlay_focus(&mut self) {
         let is_gated = !matches!(
             self.state.phase,
             Phase::Booting | Phase::Opening | Phase::Open
@@ -627,9 +628,9 @@ impl App {
     /// Reads the sizes of the window and the stage. Returns whether the layout changes.
     fn measure_layout(&mut self) -> bool {
         let limit = if self.state.setup.embed {
-            SMALL_EMBED_WIDTH
+            EMBED_BREAKPOINT_PX
         } else {
-            SMALL_LAYOUT_WIDTH
+            WINDOW_BREAKPOINT_PX
         };
         let stage =
             measure::area_by_id("stage").map(|stage| (stage.size.x.round(), stage.size.y.round()));
@@ -711,7 +712,7 @@ impl App {
     }
 }
 
-/// Fetches a locale file of this kind, such as `terms.en.ftl`.
+/// Fetches the locale file `{kind}.{lang}.ftl` and sends its content in `msg`.
 fn fetch_texts(
     kind: &str,
     lang: Lang,

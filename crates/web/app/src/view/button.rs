@@ -1,4 +1,4 @@
-//! Buttons that send one message.
+//! Button helpers. Each button dispatches a fixed message when it is clicked.
 
 use yew::prelude::*;
 
@@ -51,7 +51,7 @@ pub fn icon_button(
     render_button(cx, false, (class, id.into(), icon_name), label, msg.into())
 }
 
-/// A button with a class, a test id and an icon, and a label that is already translated.
+/// A button with an already translated `label`. `names` holds its CSS class, test id and icon name.
 pub fn labeled_button(
     cx: ViewContext<'_>,
     names: (&'static str, AttrValue, &str),

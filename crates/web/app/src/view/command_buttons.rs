@@ -1,4 +1,4 @@
-//! Commands as buttons and menu entries.
+//! Renders commands as buttons and menu entries.
 
 use types::{frame::StoreFrame, id::StoreId, store::Region};
 use yew::prelude::*;
@@ -15,7 +15,8 @@ use crate::{
     update::Msg,
 };
 
-/// Renders a command as a menu entry. A disabled entry shows the reason, unless an embed hides it.
+/// Renders a command as a menu entry, with the reason if it is disabled. Renders nothing if the
+/// embed does not allow the command.
 pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
@@ -27,7 +28,7 @@ pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let msg = reason.is_none().then_some(Msg::Run(command));
     let why = reason.map(|why| cx.t(why.key())).unwrap_or_default();
     let item = menu::menu_item(cx, id, view.icon, label, view.shortcut, msg, &why);
-    match reason.and_then(|why| why.topic(command.store())) {
+    match reason.and_then(|why| why.why_topic(command.store())) {
         Some(topic) => html! { <div class="mi-why">{ item }{ why::why_button(cx, topic) }</div> },
         None => item,
     }
@@ -41,13 +42,13 @@ pub fn menu_entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
         .collect()
 }
 
-/// Menu entries for global commands.
-pub fn global_entries(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
+/// Renders a menu entry for each command that needs no target store.
+pub fn global_menu_entries(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
     let entry = |def: &&'static Definition| menu_entry(cx, def.command());
     commands.iter().map(entry).collect()
 }
 
-/// A button with a label. If it is disabled, its title shows the reason.
+/// Renders a labeled button for `command`. If the command is disabled, the tooltip shows why.
 pub fn button(cx: ViewContext<'_>, command: Command) -> Html {
     button_with_message(cx, command, Msg::Run(command))
 }
@@ -67,7 +68,7 @@ fn button_with_message(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html 
     }
 }
 
-/// A button with only an icon.
+/// Renders an icon-only toolbar button for `command`. The button appears pressed if `on` is set.
 pub fn tool_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
@@ -90,7 +91,7 @@ fn is_hidden(view: &CommandView) -> bool {
     view.availability == Err(DisabledReason::NotAllowed)
 }
 
-/// The label and the shortcut, or why the command is disabled.
+/// The tooltip text: the command's label, followed by its shortcut or the reason it is disabled.
 fn tooltip(cx: ViewContext<'_>, view: &CommandView) -> String {
     let label = cx.t(view.label);
     match (&view.availability, view.shortcut) {
@@ -100,7 +101,7 @@ fn tooltip(cx: ViewContext<'_>, view: &CommandView) -> String {
     }
 }
 
-/// A group of commands, with the less common ones collapsed.
+/// Renders a group of command buttons. The commands in `more` start collapsed.
 fn render_command_group(
     cx: ViewContext<'_>,
     title: String,
@@ -124,7 +125,7 @@ fn render_command_group(
     }
 }
 
-/// The store commands below the inspector's *Store* tab.
+/// Renders the store's command buttons at the bottom of the inspector's *Store* tab.
 pub fn render_store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let title = cx.tr("commands-store", [("store", id.to_string().into())]);
@@ -134,7 +135,7 @@ pub fn render_store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     render_command_group(cx, title, &common.map(|def| def.on(id)), &more)
 }
 
-/// The commands for the shown region and its peer on a store.
+/// Renders the command buttons for the shown region and its peer on `store`.
 pub fn render_region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
@@ -142,7 +143,7 @@ pub fn render_region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let title = cx.tr("region-here", [("region", region.id.to_string().into())]);
     let mut commands = peer_commands(region, store.id);
     let more = commands.split_off(commands.len().min(2));
-    let on_all = commands::ON_REGION.iter().map(|def| def.command());
+    let on_all = commands::REGION_COMMANDS.iter().map(|def| def.command());
     let more: Vec<Command> = more.into_iter().chain(on_all).collect();
     render_command_group(cx, title, &commands, &more)
 }
@@ -150,8 +151,8 @@ pub fn render_region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 /// The region commands for a store, most common first.
 pub fn peer_commands(region: &Region, store: StoreId) -> Vec<Command> {
     let commands = match region.peer_on(store) {
-        Some(_) => commands::WITH_PEER,
-        None => commands::WITHOUT_PEER,
+        Some(_) => commands::PEER_COMMANDS,
+        None => commands::NO_PEER_COMMANDS,
     };
     commands.iter().map(|command| command.on(store)).collect()
 }

@@ -27,13 +27,13 @@ pub struct ViewContext<'a> {
 }
 
 impl ViewContext<'_> {
-    /// The text for `key`.
+    /// Returns the translation for the locale key `key`.
     #[must_use]
     pub fn t(&self, key: &str) -> String {
         self.locale.t(key)
     }
 
-    /// The text for `key` with values inserted.
+    /// Returns the translation for the locale key `key`, with `args` filled into its placeholders.
     #[must_use]
     pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
         self.locale.tr(key, args)
@@ -64,7 +64,7 @@ impl ViewContext<'_> {
         self.send.reform(move |_| msg.clone())
     }
 
-    /// A listener that sends what the user typed.
+    /// An `input` listener that dispatches the message that `make` builds from the field's text.
     #[must_use]
     pub fn on_input<M: Into<Msg>>(
         &self,
@@ -77,7 +77,8 @@ impl ViewContext<'_> {
         })
     }
 
-    /// A listener that sends what the user chose from a list, or the final text of a field.
+    /// A `change` listener that dispatches the message that `make` builds from the value of a
+    /// `<select>` or `<input>` element.
     #[must_use]
     pub fn on_change<M: Into<Msg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
         self.send.reform(move |event: Event| {
@@ -91,7 +92,7 @@ impl ViewContext<'_> {
         })
     }
 
-    /// A listener that sends whether a checkbox is checked.
+    /// A checkbox listener that dispatches the message that `make` builds from the checked state.
     #[must_use]
     pub fn on_toggle<M: Into<Msg>>(&self, make: impl Fn(bool) -> M + 'static) -> Callback<Event> {
         self.send.reform(move |event: Event| {
@@ -100,7 +101,8 @@ impl ViewContext<'_> {
         })
     }
 
-    /// A listener for a submitted form.
+    /// A `submit` listener that dispatches `msg` and prevents the browser's default form
+    /// submission.
     #[must_use]
     pub fn on_submit(&self, msg: impl Into<Msg>) -> Callback<SubmitEvent> {
         let msg = msg.into();
@@ -115,7 +117,7 @@ impl ViewContext<'_> {
     pub fn on_enter(&self, msg: impl Into<Msg>) -> Callback<KeyboardEvent> {
         let (send, msg) = (self.send.clone(), msg.into());
         Callback::from(move |event: KeyboardEvent| {
-            // While an input method composes a character, Enter confirms it.
+            // Ignore Enter during IME composition, where it confirms the composed text.
             if event.key() != "Enter" || event.is_composing() {
                 return;
             }

@@ -1,4 +1,4 @@
-//! The panel of the shown course test.
+//! The side panel that describes the open course test.
 
 use protocol::{
     Goal,
@@ -111,8 +111,8 @@ fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
     }
 }
 
-/// Renders a caption with the test step at the shown moment. The small layout shows the step in the
-/// panel instead.
+/// Renders a caption for the test step at the current playback position. The small layout shows the
+/// step in the panel instead.
 pub fn render_step_caption(cx: ViewContext<'_>) -> Option<Html> {
     let (_, test) = cx.state.shown_test()?;
     let step = cx.state.test_step()?;

@@ -38,7 +38,7 @@ const LOG_COLUMNS: u64 = 14;
 /// Renders the embedded page.
 pub fn render_embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
-    // The title and caption default to those of the scene.
+    // Without a custom title or caption, use those of the scene.
     let scene = options.scenario.or(cx.state.scene);
     let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
     let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
@@ -68,13 +68,13 @@ pub fn render_embed(cx: ViewContext<'_>) -> Html {
             }
             { verdict::render_panel(cx) }
             { render_side_panels(cx) }
-            { render_rows(cx) }
+            { render_timeline_and_logs(cx) }
             <footer class="em-bar">{ render_playback_controls(cx) }</footer>
         </div>
     }
 }
 
-/// The panels beside the stage, or below it in a narrow embed.
+/// Renders the panels beside the stage, or below it in a narrow embed.
 fn render_side_panels(cx: ViewContext<'_>) -> Html {
     let shows = |part| cx.state.setup.options.shows(part);
     let (has_client, has_inspector) = (shows(Part::Client), shows(Part::Inspector));
@@ -94,8 +94,8 @@ fn render_side_panels(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The timeline and the logs, with one row for each store.
-fn render_rows(cx: ViewContext<'_>) -> Html {
+/// Renders the timeline and the log matrix, if the embed's options enable them.
+fn render_timeline_and_logs(cx: ViewContext<'_>) -> Html {
     let shows = |part| cx.state.setup.options.shows(part);
     let (has_timeline, has_log) = (shows(Part::Timeline), shows(Part::Log));
     if !(has_timeline || has_log) {
@@ -164,10 +164,12 @@ fn render_full_page_link(cx: ViewContext<'_>) -> Html {
         format!("&at={}", decimals(at.get() as f64 / 1e6, 6))
     });
     let address = match (setup.options.scenario, &setup.lesson) {
-        _ if cx.state.setup.is_continued() => browser::run_url(setup.options.recording.as_deref()),
+        _ if cx.state.setup.is_continued() => {
+            browser::current_run_url(setup.options.recording.as_deref())
+        }
         _ if let Some(file) = &setup.options.file => setup.exercise_url(file),
         (Some(scenario), _) => format!("?scenario={scenario}{at}"),
-        (None, Some(_)) => setup.lessons_url() + &cx.state.lesson_parameters(),
+        (None, Some(_)) => setup.lesson_cluster_url() + &cx.state.lesson_parameters(),
         (None, None) => setup.url(&setup.cluster, cx.state.settings()) + "&take_over=1",
     };
     let text = cx.t("embed-open-full");

@@ -1,4 +1,4 @@
-//! Inline explanations: one sentence about the hovered term, and its name in other systems.
+//! Tooltips that explain a glossary term in one sentence and give its name in other systems.
 
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use crate::{
     view::context::ViewContext,
 };
 
-/// The text of a term that is explained on hover, focus and touch.
+/// Renders the glossary term `key`, which shows its explanation on hover, focus or touch.
 pub fn explained_term(cx: ViewContext<'_>, key: &'static str) -> Html {
     labeled_term(key, cx.t(key))
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::{
     commands,
-    i18n::injected_bugs::{self, is_offered},
+    i18n::injected_bugs::{self, is_injectable},
     state::{Phase, finder::Guide, page::Overlay},
     update::{FinderMsg, Msg, PastMsg, PlayTest},
     view::{
@@ -58,7 +58,7 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
             { render_own_raft_offer(cx) }
         </>
     };
-    dialog::render_frame(cx, "finder", cx.t("finder-title"), content)
+    dialog::render_modal(cx, "finder", cx.t("finder-title"), content)
 }
 
 /// Renders the offer to run the user's own code. Embeds cannot run it and link to the full page.
@@ -114,7 +114,7 @@ fn render_filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
     }
 }
 
-/// Says whether an error line matched, and what the user can do next.
+/// Renders a status line that reports whether a known error message matched and what to do next.
 fn render_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let next = match (answer.course, answer.outcome) {
         (None, Outcome::Empty | Outcome::NoMatch) => "finder-select-course",
@@ -248,7 +248,7 @@ fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
                 <div>{ render_demo_buttons(cx, cause) }{ render_related_links(cx, cause) }</div>
                 if cause.demo.is_some() {
                     <small role="status"><b>{ cx.t("finder-show") }</b>{ " " }{ shows }</small>
-                } else if is_offered(&cause.bug) {
+                } else if is_injectable(&cause.bug) {
                     <small>
                         { cx.tr("finder-bug", [("bug", injected_bugs::title(&cause.bug).into())]) }
                     </small>
@@ -258,7 +258,7 @@ fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     }
 }
 
-/// The scene and the lesson that show the cause.
+/// Renders links to the scene and the lesson that demonstrate `cause`, if there are any.
 fn render_related_links(cx: ViewContext<'_>, cause: &Cause) -> Html {
     html! {
         <>
@@ -361,7 +361,7 @@ pub fn render_demo_guide(cx: ViewContext<'_>) -> Html {
 }
 
 fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Html {
-    let why = match cx.state.demo_step(nth) {
+    let why = match cx.state.demo_step_msgs(nth) {
         Some(Err(why)) => Some(cx.t(why.key())),
         _ => None,
     };
@@ -371,7 +371,7 @@ fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Ht
         std::cmp::Ordering::Greater => "btn sm",
     };
     let store = guide.store.to_string();
-    let text = cx.tr(step_key(step), [("store", store.into())]);
+    let text = cx.tr(step_locale_key(step), [("store", store.into())]);
     html! {
         <li><button type="button" {class} data-testid="guide-step" data-step={step.name()}
             aria-disabled={bool_attr(why.is_some())} title={why}
@@ -381,7 +381,7 @@ fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Ht
     }
 }
 
-const fn step_key(step: Step) -> &'static str {
+const fn step_locale_key(step: Step) -> &'static str {
     match step {
         Step::Crash => "step-crash",
         Step::Restart => "step-restart",

@@ -33,7 +33,7 @@ pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> 
                         StoreMsg::InjectBugHere(Some(name).filter(|name| !name.is_empty()))
                     })}>
                     <option value="">{ cx.t("bugs-correct") }</option>
-                    { for CHAPTERS.iter().map(|chapter| render_chapter(cx, *chapter)) }
+                    { for CHAPTERS.iter().map(|chapter| render_bug_group(cx, *chapter)) }
                 </Select>
             </label>
             <small>
@@ -44,7 +44,7 @@ pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> 
     }
 }
 
-fn render_chapter(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
+fn render_bug_group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
     let option = |name: &&'static str| {
         html! {
             <option value={*name} title={injected_bugs::symptom(cx.locale, name)}>

@@ -60,7 +60,7 @@ pub fn render_goal(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The playlist's chapters. Empty without a playlist.
+/// Renders the playlist's chapters, or nothing if no playlist is open.
 pub fn render_chapters(cx: ViewContext<'_>) -> Html {
     let files = &cx.state.files;
     if files.chapters.is_empty() {

@@ -16,7 +16,7 @@ use crate::{
     update::{LessonMsg, Msg},
 };
 
-/// The panel of the open lesson, or of the course test that is shown.
+/// Renders the side panel for the open lesson or course test.
 pub fn render_lesson_panel(cx: ViewContext<'_>) -> Html {
     if let Some((open, test)) = cx.state.shown_test() {
         return course::render_test_panel(cx, open, test);
@@ -127,7 +127,7 @@ fn render_paragraphs(text: &str) -> Html {
     all.collect()
 }
 
-/// The answers to choose from, and the reply to the chosen one.
+/// Renders the answers to a multiple-choice question, and the feedback for the selected answer.
 fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
     if view.answers.is_empty() {
         return Html::default();
@@ -175,7 +175,8 @@ fn render_performed_actions(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-/// Help for a reader who cannot complete a step.
+/// Renders the button that performs the current step for the reader. If the step takes too long,
+/// also offers to restart it.
 fn render_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let StepState::Open {
         is_scripted,
@@ -214,7 +215,7 @@ fn render_next_button(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-/// The end of a lesson: further reading, an exercise, and the next lesson.
+/// Renders the end of a lesson: further reading, an exercise, and a link to the next lesson.
 fn render_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <div class="ls-end">
@@ -245,7 +246,7 @@ pub fn render_lesson_list(cx: ViewContext<'_>) -> Html {
                     </a>
                 </li></ul>
                 <h2>{ cx.t("lessons-paths") }</h2>
-                <ul>{ for index.paths.iter().map(|one| render_path(cx, one)) }</ul>
+                <ul>{ for index.paths.iter().map(|one| render_learning_path(cx, one)) }</ul>
                 { course::render_test_list(cx) }
                 <a href="?view=submissions" data-testid="submissions">
                     { cx.t("lessons-submissions") }
@@ -259,7 +260,7 @@ pub fn render_lesson_list(cx: ViewContext<'_>) -> Html {
         },
         (None, None) => html! { <p class="dg-body mut">{ cx.t("lesson-loading") }</p> },
     };
-    dialog::render_frame(cx, "lessons", cx.t("lessons-title"), content)
+    dialog::render_modal(cx, "lessons", cx.t("lessons-title"), content)
 }
 
 fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
@@ -289,7 +290,7 @@ fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
 }
 
 /// Renders a recommended lesson sequence for one audience. Clicking it opens its first lesson.
-fn render_path(cx: ViewContext<'_>, path: &Path) -> Html {
+fn render_learning_path(cx: ViewContext<'_>, path: &Path) -> Html {
     let first = path.lessons.first();
     html! {
         <li>

@@ -1,4 +1,4 @@
-//! The layout for narrow windows: the stage, three panels, and the playback controls below them.
+//! The layout for narrow windows: the stage, tabbed panels, and the playback controls below them.
 
 use yew::prelude::*;
 
@@ -32,7 +32,7 @@ pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
             </header>
             { banner::render_banner(cx) }
             { run_heading::render_heading(cx) }
-            if cx.state.shows_details() { { ruler::render_key_space(cx) } }
+            if cx.state.should_show_details() { { ruler::render_key_space(cx) } }
             { stage::render_stage(cx) }
             <section class="mo-dock" aria-label={cx.t("panels-label")}>
                 { render_tabs(cx, card.is_none()) }
@@ -46,7 +46,8 @@ pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The tabs. None of them is selected while a verdict covers the panels.
+/// Renders the panel tabs. No tab is selected if `shown` is false, which means that a check result
+/// or the welcome card covers the panels.
 fn render_tabs(cx: ViewContext<'_>, shown: bool) -> Html {
     let tab = |panel: Panel, id: &'static str, text: String| {
         let on = shown && cx.state.dock.panel == panel;

@@ -1,5 +1,5 @@
-//! Components. [`app::App`] and the submissions page hold state; the others are functions from
-//! the state to HTML.
+//! The UI components. Only [`app::App`] and the submissions page hold application state. The other
+//! views are functions that render that state as HTML.
 
 pub mod app;
 pub mod button;
@@ -79,7 +79,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
                 if cx.state.has_side_panel() { { lesson::render_lesson_panel(cx) } }
                 { overlay::banner::render_banner(cx) }
                 { run_heading::render_heading(cx) }
-                if cx.state.shows_details() { { ruler::render_key_space(cx) } }
+                if cx.state.should_show_details() { { ruler::render_key_space(cx) } }
                 if let Some(compare) = compare::render_comparison(cx) {
                     { compare }
                 } else {
@@ -100,7 +100,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
             <p class="heard" aria-live="polite">{ stage::describe_leader(cx) }</p>
             // *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
             if !cx.state.setup.own_raft || cx.state.phase == Phase::BadUrl {
-                { overlay::blocking_screen::render_screen(cx) }
+                { overlay::blocking_screen::render_blocking_screen(cx) }
             }
             { overlay::render_overlay(cx) }
             { overlay::banner::render_notices(cx) }

@@ -77,16 +77,16 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
                         Msg::OwnLog(OwnLogMsg::Cancel)) }
                 </p>
             }
-            if let Some(answer) = log.answer.as_ref().filter(|answer| is_final(answer)) {
+            if let Some(answer) = log.answer.as_ref().filter(|answer| is_verdict_final(answer)) {
                 { render_report(cx, &answer.report) }
             }
         </div>
     };
-    dialog::render_frame(cx, "own-log", cx.t("own-log-title"), content)
+    dialog::render_modal(cx, "own-log", cx.t("own-log-title"), content)
 }
 
-/// Whether the verdict is final. A violation is final even before the whole log has been read.
-fn is_final(answer: &Answer) -> bool {
+/// Whether the verdict is final, because the whole log has been read or a violation was found.
+fn is_verdict_final(answer: &Answer) -> bool {
     answer.percent == 100 || matches!(answer.report.verdict, Verdict::Violation(_))
 }
 
@@ -110,7 +110,7 @@ fn render_report(cx: ViewContext<'_>, report: &Report) -> Html {
                         Msg::Run(commands::OWN_RAFT.command())) }
                 </p>
             }
-            if let Some(found) = &report.proof { { render_proof(cx, found, report) } }
+            if let Some(found) = &report.proof { { render_violation_evidence(cx, found, report) } }
             else { <p class="ol-open">{ render_run_button(cx, report) }</p> }
             if let Some(reason) = &report.reason {
                 <p class="ol-open">
@@ -136,7 +136,7 @@ fn render_run_button(cx: ViewContext<'_>, report: &Report) -> Html {
     }
 }
 
-fn render_proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
+fn render_violation_evidence(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
     let rule = verdicts::invariant_key(proof.invariant);
     let number = proof.invariant.number();
     let cause = cx.locale.translate(&proof.cause);

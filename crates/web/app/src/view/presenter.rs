@@ -106,7 +106,8 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
     }
 }
 
-/// The other stores that voted for a leader, as a list in a sentence.
+/// Formats the stores that voted for `leader` in `term`, such as "S2 and S3". The leader's own vote
+/// is omitted. Returns `None` if the event feed has no such votes.
 fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -> Option<String> {
     let vote = |line: &Line| {
         let What::Fact(fact) = &line.what else {

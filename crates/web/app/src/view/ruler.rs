@@ -16,7 +16,7 @@ use crate::{
     },
     state::{
         decimals::{decimals, px},
-        geometry::COMPACT_ABOVE,
+        geometry::COMPACT_LAYOUT_THRESHOLD,
         is_alive,
         page::Overlay,
     },
@@ -35,11 +35,11 @@ pub fn format_key_range(cx: ViewContext<'_>, region: &Region) -> String {
     if region.start.is_empty() && region.end.is_empty() {
         return cx.t("region-all-keys");
     }
-    let (start, end) = clipped_bounds(region);
+    let (start, end) = truncated_key_bounds(region);
     format!("[{start}, {end})")
 }
 
-fn clipped_bounds(region: &Region) -> (String, String) {
+fn truncated_key_bounds(region: &Region) -> (String, String) {
     let (start, end) = format::display_bounds(&region.start, &region.end);
     (clip(&start, 16), clip(&end, 16))
 }
@@ -52,7 +52,7 @@ pub fn render_key_space(cx: ViewContext<'_>) -> Html {
     html! {
         <section class="ruler" data-testid="ruler" aria-label={cx.t("ruler-title")}>
             { render_header(cx, frame) }
-            { render_track(cx, frame) }
+            { render_region_list(cx, frame) }
             { render_scheduler(cx) }
         </section>
     }
@@ -65,7 +65,7 @@ pub fn render_bare_key_space(cx: ViewContext<'_>) -> Html {
     let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
         return Html::default();
     };
-    html! { <section class="ruler" data-testid="ruler">{ render_track(cx, frame) }</section> }
+    html! { <section class="ruler" data-testid="ruler">{ render_region_list(cx, frame) }</section> }
 }
 
 fn render_header(cx: ViewContext<'_>, frame: &Frame) -> Html {
@@ -95,7 +95,7 @@ fn render_header(cx: ViewContext<'_>, frame: &Frame) -> Html {
     }
 }
 
-fn render_track(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_region_list(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let send = cx.send.clone();
     let walk = Callback::from(move |event: KeyboardEvent| {
         let is_next = match event.key().as_str() {
@@ -112,13 +112,13 @@ fn render_track(cx: ViewContext<'_>, frame: &Frame) -> Html {
         <div class={classes!("ru-track", tight)} role="listbox" tabindex="0"
             data-testid="region-list"
             aria-label={cx.t("ruler-label")} aria-orientation="horizontal"
-            aria-activedescendant={dom_id(frame.region.id)} onkeydown={walk}>
+            aria-activedescendant={region_element_id(frame.region.id)} onkeydown={walk}>
             { for frame.regions.iter().map(|item| render_segment(cx, frame, item)) }
         </div>
     }
 }
 
-fn dom_id(region: RegionId) -> String {
+fn region_element_id(region: RegionId) -> String {
     format!("region-{}", region.get())
 }
 
@@ -126,7 +126,7 @@ fn render_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Htm
     let region = &item.region;
     let selected = region.id == frame.region.id;
     let leader = item.leader.filter(|leader| is_leader_alive(cx, *leader));
-    let (start, end) = clipped_bounds(region);
+    let (start, end) = truncated_key_bounds(region);
     let led = leader.map_or_else(|| cx.t("nobody"), |leader| leader.to_string());
     let name = cx.tr(
         "ruler-region",
@@ -144,7 +144,8 @@ fn render_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Htm
     html! {
         <div class={classes!("ru-seg", color, selected.then_some("is-sel"))}
             style={format!("flex-grow:{}", decimals(relative_width(frame, item), 2))}
-            key={region.id.get()} id={dom_id(region.id)} role="option" data-testid="region"
+            key={region.id.get()} id={region_element_id(region.id)}
+            role="option" data-testid="region"
             aria-selected={bool_attr(selected)} title={name.clone()}
             data-region={region.id.get().to_string()} data-start={display_bytes(&region.start)}
             data-end={display_bytes(&region.end)} data-epoch={region.epoch.to_string()}
@@ -202,13 +203,13 @@ fn render_size_bar(frame: &Frame, item: &RegionFrame) -> Html {
     html! { <i class="ru-bar" style={format!("width:{}%", px(share))}></i> }
 }
 
-/// Whether the region's last known leader still runs.
+/// Whether the store that hosts a region's last known leader is still running.
 pub(super) fn is_leader_alive(cx: ViewContext<'_>, leader: StoreId) -> bool {
     let store = cx.state.store(leader);
     store.is_some_and(|store| is_alive(&store.life))
 }
 
-/// The scheduler and its state.
+/// Renders the scheduler and its current status.
 fn render_scheduler(cx: ViewContext<'_>) -> Html {
     let Some(life) = cx.state.scheduler_status() else {
         return html! {
@@ -243,15 +244,15 @@ fn render_scheduler(cx: ViewContext<'_>) -> Html {
                 </span>
             </button>
             { command_buttons::tool_button(cx, commands::BALANCE.command(), balances && !dead) }
-            { command_buttons::tool_button(cx, commands::CUT_SCHEDULER.command(), cut) }
-            { command_buttons::tool_button(cx, commands::SCHEDULER_POWER.command(), false) }
+            { command_buttons::tool_button(cx, commands::ISOLATE_SCHEDULER.command(), cut) }
+            { command_buttons::tool_button(cx, commands::TOGGLE_SCHEDULER.command(), false) }
             if open { { menu::render_scheduler_menu(cx) } }
         </div>
     }
 }
 
 /// Maximum number of bars below a store card on a crowded stage.
-const MAX_BARS: usize = 16;
+const MAX_REGION_BARS: usize = 16;
 
 /// Renders a chip for each region that has a peer on `store`, or nothing if there is only one
 /// region. A crowded stage uses bars instead, which are taller for regions that the store leads.
@@ -265,7 +266,7 @@ pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         return Html::default();
     };
     let here = cx.state.regions_on(store);
-    let is_crowded = frame.stores.len() > COMPACT_ABOVE;
+    let is_crowded = frame.stores.len() > COMPACT_LAYOUT_THRESHOLD;
     let chip = |&(id, leads): &(RegionId, bool)| {
         let selected = (id == frame.region.id).then_some("is-sel");
         if is_crowded {
@@ -285,7 +286,7 @@ pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         here.iter()
             .map(|(id, leads)| (id.to_string().len() - 1, *leads)),
     );
-    let shown = if is_crowded { MAX_BARS } else { fit };
+    let shown = if is_crowded { MAX_REGION_BARS } else { fit };
     html! {
         <span class="chips" aria-hidden="true">
             { for here.iter().take(shown).map(chip) }
@@ -296,8 +297,8 @@ pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// How many chips fit below a store card. Each chip is given as its number of digits and whether
-/// its store leads.
+/// Counts the region chips that fit below a store card. Each item holds the number of digits in the
+/// region id and whether the store is the region's leader.
 fn count_fitting_chips(chips: impl Iterator<Item = (usize, bool)>) -> usize {
     /// The width of a store card without the counter for hidden chips, in pixels.
     const AVAILABLE_WIDTH: usize = 156;

@@ -1,5 +1,4 @@
-//! The heading of a shown run, in its own row above the stage: a scene, an injected bug, or the
-//! step of a course test.
+//! The heading above the stage that describes the current scene, injected bug or course test step.
 
 use types::id::StoreId;
 use yew::prelude::*;
@@ -48,7 +47,8 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The text for the current part of the scene, or `None` without a scene or before its key moment.
+/// The caption for the current part of the scene. Returns `None` if no scene is open or the scene
+/// has not reached its key event yet.
 pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
     if let Some(file) = cx.state.shown_file() {
         let caption = file
@@ -59,7 +59,7 @@ pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
         let task = |goal: String| cx.tr("exercise-goal", [("goal", goal.into())]);
         return caption.or_else(|| goal.map(task));
     }
-    // In an embed the scene is live.
+    // An embed runs its scene on the live cluster, so the scene's name comes from the URL options.
     let scene = cx.state.scene.or(cx.state.setup.options.scenario)?;
     let end = match cx.state.scene_part()? {
         ScenePart::Before => return None,
@@ -135,7 +135,7 @@ fn render_quiz(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     }
 }
 
-/// A button back to the dialog that opened the shown run.
+/// Renders a button that returns to the dialog from which the current run was opened, if any.
 pub fn back_to_dialog_button(cx: ViewContext<'_>) -> Html {
     let from = cx.state.opened_from.as_ref();
     from.map_or_else(Html::default, |from| back_button(cx, from))

@@ -1,5 +1,5 @@
-//! The search: commands, prepared runs and symptoms in one list. Pasted text goes to the symptom
-//! finder.
+//! The search dialog, which lists matching commands, scenes, lessons, course tests and symptoms.
+//! Pasted test output is forwarded to the symptom finder.
 
 use protocol::{OtherRun, SCENES, course::CourseTest, lesson::Entry};
 use symptoms::{Found, Outcome};
@@ -79,7 +79,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let is_chosen = at > 0 || !cx.state.forms.search.text.trim().is_empty();
     let chosen = all.clone().nth(at).filter(|_| is_chosen);
     let chosen = chosen.and_then(|hit| hit.msg.clone());
-    let is_waiting = cx.state.finder.is_waiting();
+    let is_waiting = cx.state.finder.is_query_pending();
     let is_empty = count == 0 && !cx.state.forms.search.text.trim().is_empty() && !is_waiting;
     html! {
         <section class="dialog cmdk" role="dialog" aria-modal="true" data-testid="search"
@@ -120,7 +120,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
     let option = |(nth, hit): (usize, &Hit)| {
         let place = from + nth;
         let is_on = place == at;
-        let click = on_run_hit(cx, hit.msg.clone());
+        let click = on_activate_result(cx, hit.msg.clone());
         html! {
             <div id={format!("hit-{place}")} role="option" aria-selected={bool_attr(is_on)}
                 aria-disabled={bool_attr(hit.msg.is_none())} data-testid="search-hit"
@@ -145,7 +145,8 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
     }
 }
 
-/// The best matching commands. Available ones come first, then those about the selected store.
+/// The commands that best match the query. Enabled commands come first. Ties favor the selected
+/// store.
 fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let mut stores = cx.state.stores();
@@ -161,7 +162,7 @@ fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
         let text = cx.t(view.label);
         let store = command.store();
         let about = store.map(|store| store.to_string()).unwrap_or_default();
-        // Shortcuts act on the selected store.
+        // Shortcuts act on the selected store, so do not show them for other stores.
         let has_key = store.is_none() || store == cx.state.selected;
         let misses = match_score(query, &format!("{text} {about} {}", view.id))?;
         let rank = (view.availability.is_err(), misses);
@@ -169,7 +170,7 @@ fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
             Ok(_) => (Some(Msg::Run(command)), about),
             Err(why) => {
                 let more = format!("{about} {}", cx.t(why.key()));
-                match why.topic(store) {
+                match why.why_topic(store) {
                     Some(topic) => {
                         let msg = PastMsg::WhyTopic(topic).into();
                         (Some(msg), format!("{more}. {}", cx.t("why-ask")))
@@ -191,7 +192,7 @@ fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let all = cx.state.commands(&stores).into_iter();
     let mut hits: Vec<_> = all.filter_map(hit).collect();
     small_sort::sort_by_key(&mut hits, |(rank, _)| *rank);
-    // The same command for other stores is listed only if the user types a number.
+    // List each command only once, unless the query contains a digit and so may name a store.
     let mut named = SortedSet::new();
     let names_store = query.contains(|ch: char| ch.is_ascii_digit());
     hits.retain(|(_, hit)| named.insert(hit.id.clone()) || names_store);
@@ -301,7 +302,7 @@ fn symptom_hits(cx: ViewContext<'_>) -> Vec<Hit> {
 }
 
 /// A listener that closes the search dialog and runs the selected result.
-fn on_run_hit(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
+fn on_activate_result(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
     let send = cx.send.clone();
     Callback::from(move |()| {
         if let Some(msg) = &msg {
@@ -311,7 +312,7 @@ fn on_run_hit(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
     })
 }
 
-/// The arrow keys select a result, and Enter opens it.
+/// A key listener that selects a result with the arrow keys and opens it with Enter.
 fn on_keydown(
     cx: ViewContext<'_>,
     at: usize,
@@ -319,7 +320,7 @@ fn on_keydown(
     chosen: Option<Msg>,
 ) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
-    let choose = on_run_hit(cx, chosen);
+    let choose = on_activate_result(cx, chosen);
     Callback::from(move |event: KeyboardEvent| {
         // Leave these keys to the input method while it is composing a character.
         if event.is_composing() || count == 0 {
@@ -349,7 +350,7 @@ fn on_paste(cx: ViewContext<'_>) -> Callback<Event> {
     })
 }
 
-/// The text with its first match highlighted.
+/// Renders `text` with the first occurrence of `query` highlighted.
 fn highlight_match(text: &str, query: &str) -> Html {
     let query = query.trim().to_ascii_lowercase();
     let at = text.to_ascii_lowercase().find(&query);

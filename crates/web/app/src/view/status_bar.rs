@@ -17,11 +17,11 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     let settings = frame.settings;
     let class = classes!(
         "status-bar",
-        (!cx.state.shows_details()).then_some("is-calm")
+        (!cx.state.should_show_details()).then_some("is-calm")
     );
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
-            { render_operations(cx) }
+            { render_operation_counts(cx) }
             { render_workload(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
@@ -54,7 +54,7 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_operations(cx: ViewContext<'_>) -> Html {
+fn render_operation_counts(cx: ViewContext<'_>) -> Html {
     let operations = cx
         .state
         .frame
@@ -62,7 +62,7 @@ fn render_operations(cx: ViewContext<'_>) -> Html {
         .map(|frame| frame.operations.as_slice())
         .unwrap_or_default();
     let count = |name: &str| {
-        let is = |state: &OperationState| variants::operation_name(state) == name;
+        let is = |state: &OperationState| variants::operation_state_name(state) == name;
         operations.iter().filter(|one| is(&one.state)).count()
     };
     let cell = |id: &'static str, name: &str, key: &str, always: bool| {

@@ -61,7 +61,7 @@ pub(super) enum Msg {
     Response(Response),
     /// The worker failed for this reason.
     Failed(String),
-    /// Whether the browser allowed copying.
+    /// Copying to the clipboard finished. The value is whether it succeeded.
     Copied(bool),
 }
 
@@ -235,7 +235,7 @@ impl SubmissionsPage {
                 &browser::chosen_files(&event).unwrap_or_default(),
                 true,
             );
-            // Clear the input, or choosing the same file again would fire no event.
+            // Clear the input, so that choosing the same file again fires a `change` event.
             with_element("file", |input| input.set_value(""));
         });
         let file = self.file.as_ref().map(|file| file.name.clone());

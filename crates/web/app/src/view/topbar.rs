@@ -47,7 +47,7 @@ pub fn render_top_bar(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The button that opens the menu of events at which virtual time can pause.
+/// Renders the button that opens the menu for running the cluster until a chosen event occurs.
 fn run_until_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::UntilMenu);
     let text = cx.t("until-menu");
@@ -96,7 +96,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The preset of the cluster, unless it is the default one.
+/// Renders the name of the cluster's preset, or nothing for the default preset.
 fn render_preset(cx: ViewContext<'_>) -> Html {
     let preset = cx.state.settings().preset;
     if preset == Preset::default() {
@@ -128,7 +128,7 @@ pub fn play_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The button that delivers one event.
+/// Renders the button that advances the simulation by one event.
 pub fn step_button(cx: ViewContext<'_>) -> Html {
     let text = cx.t("transport-step");
     html! {
@@ -160,7 +160,7 @@ pub fn speed_buttons(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     render_radio_group(cx, "speed", cx.t("speed-label"), disabled, all)
 }
 
-/// The speed as one button that steps through the speeds, for small screens.
+/// Renders a single button that cycles through the speeds, for small screens.
 pub fn speed_cycle_button(cx: ViewContext<'_>) -> Html {
     let speed = format_speed(cx.state.speed());
     html! {
@@ -199,7 +199,7 @@ pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
     html! { <span class="slow" data-testid="slow" {title}>{ text }</span> }
 }
 
-/// The state of the cluster in one word.
+/// Renders a one-word cluster status, such as running, paused or loading.
 pub fn status_pill(cx: ViewContext<'_>) -> Html {
     let running = cx.state.is_running();
     let (state, class, key) = match (&cx.state.phase, running) {

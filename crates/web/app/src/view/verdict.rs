@@ -1,4 +1,4 @@
-//! The results of the checks: two chips that are always visible, and a panel with details.
+//! The results of the invariant and linearizability checks: status chips and a details panel.
 
 use types::{
     frame::Frame,
@@ -32,7 +32,7 @@ pub fn render_chips(cx: ViewContext<'_>) -> Html {
     html! {
         <span class="checks" role="group" aria-label={cx.t("checks-label")}>
             if is_live {
-                { progress_chip(cx, frame) }
+                { stalled_replica_chip(cx, frame) }
                 { history_chip(cx, &frame.checks.history) }
             }
             if is_live || cx.state.violation.is_some() {
@@ -71,8 +71,8 @@ fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
     }
 }
 
-/// Renders a warning chip if a replica has stalled although nothing blocks it.
-fn progress_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
+/// Renders a warning chip if a replica has stopped catching up even though no fault blocks it.
+fn stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let Some(stall) = cx.state.stalls.longest_stall(frame.now) else {
         return Html::default();
     };
@@ -170,7 +170,7 @@ fn history_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
         cx,
         Chip {
             id: "check-history",
-            state: verdicts::history_name(&check.verdict),
+            state: verdicts::history_verdict_name(&check.verdict),
             class,
             icon_name: "linear",
             text,
@@ -198,8 +198,8 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     }
 }
 
-/// The frame of a panel, with its heading.
-pub(super) fn panel_frame(
+/// Renders the layout shared by the check result panels: a header, a close button and `body`.
+pub(super) fn render_panel_layout(
     cx: ViewContext<'_>,
     kind: &'static str,
     caption: String,
@@ -261,5 +261,5 @@ fn history_violation_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> H
         </div>
     };
     let name = cx.t("invariant-linearizable");
-    panel_frame(cx, "history", cx.t("verdict-history"), name, body)
+    render_panel_layout(cx, "history", cx.t("verdict-history"), name, body)
 }

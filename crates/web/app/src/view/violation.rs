@@ -12,7 +12,7 @@ use super::{
     button::button,
     context::ViewContext,
     icons::icon,
-    verdict::{detail_row, panel_frame},
+    verdict::{detail_row, render_panel_layout},
 };
 use crate::{
     i18n::{Message, facts, format::seconds, injected_bugs, variants, verdicts},
@@ -31,8 +31,8 @@ pub fn render_panel(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -
     let state = cx.state;
     let happened = verdicts::describe_violation(
         violation,
-        state.replicas_at_violation(),
-        state.other_leader(),
+        state.replica_count_at_violation(),
+        state.other_leader_in_violation_term(),
     );
     let rule = cx.locale.attribute(key, "rule");
     let rule = rule.map(|rule| cx.tr("verdict-rule", [("rule", rule.into())]));
@@ -46,7 +46,7 @@ pub fn render_panel(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -
             <p class="cd-note">{ rule }</p>
             { render_injected_bug(cx, frame, violation) }
             <h3>{ cx.t("verdict-steps") }</h3>
-            { render_reasons(cx, frame, violation) }
+            { render_causes(cx, frame, violation) }
             if state.past.is_none() {
                 <p class="cd-note">{ cx.t("verdict-stopped") }</p>
                 if !state.is_running() {
@@ -57,7 +57,7 @@ pub fn render_panel(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -
             { render_details(cx, frame, violation) }
         </div>
     };
-    panel_frame(cx, "invariant", caption, cx.t(key), body)
+    render_panel_layout(cx, "invariant", caption, cx.t(key), body)
 }
 
 /// Renders a note that names the injected bug, if the violating store has one.
@@ -74,8 +74,8 @@ fn render_injected_bug(cx: ViewContext<'_>, frame: &Frame, violation: &Violation
     html! { <p class="in-note bad">{ icon("bolt") }<span>{ cx.format(&sentence) }</span></p> }
 }
 
-/// The events that led to the violation, and the violation itself at the end.
-fn render_reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
+/// Renders the events that led to the violation, ending with the violation itself.
+fn render_causes(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let reasons = cx.state.violation_causes();
     let is_last = |line: &Line| match &line.what {
         What::Fact(fact) => fact.store == violation.store && fact.at == violation.moment.at,
@@ -128,7 +128,7 @@ fn render_event(
     }
 }
 
-/// The report of the checker.
+/// Renders the checker's full report in a collapsed section: the violation's fields and its trace.
 fn render_details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let (letter, number) = (
         violation.invariant.label_prefix(),

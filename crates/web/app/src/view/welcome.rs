@@ -68,7 +68,7 @@ pub fn render_scene_list(cx: ViewContext<'_>) -> Html {
 
 /// Renders a suggested first action, based on the state of the cluster.
 fn render_suggested_action(cx: ViewContext<'_>, stores: usize) -> Html {
-    let step = cx.state.first_step();
+    let step = cx.state.suggested_first_step();
     let (name, text, more, button) = match step {
         FirstStep::Wait => (
             "wait",

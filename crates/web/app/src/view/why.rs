@@ -39,7 +39,7 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     let reasons = match &why.reasons {
         None => html! { <p class="in-note">{ cx.t("why-wait") }</p> },
         Some(reasons) => {
-            let standing = subject_status(cx, frame, why, reasons);
+            let standing = describe_topic_status(cx, frame, why, reasons);
             if reasons.is_empty() && standing.is_none() {
                 html! { <p class="in-note">{ cx.t("why-nothing") }</p> }
             } else {
@@ -74,7 +74,7 @@ pub fn conclusion_text(cx: ViewContext<'_>) -> Option<String> {
     let why = cx.state.why.as_ref();
     let why = why.filter(|_| cx.state.verdict == Some(Verdict::Why))?;
     let (frame, reasons) = (cx.state.frame.as_deref()?, why.reasons.as_ref()?);
-    subject_status(cx, frame, why, reasons).or_else(|| {
+    describe_topic_status(cx, frame, why, reasons).or_else(|| {
         let (actor, text, ..) = describe_event(cx, frame, reasons.last()?);
         Some(format!("{actor} {text}"))
     })
@@ -134,8 +134,9 @@ fn question_text(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
     )
 }
 
-/// The subject's status at the shown moment: an entry's commit status, or a store's membership.
-fn subject_status(
+/// Describes the current status of what the user asked about: whether an entry or operation is
+/// committed, or whether a store is a member of the region. Returns `None` for other topics.
+fn describe_topic_status(
     cx: ViewContext<'_>,
     frame: &Frame,
     why: &Why,
@@ -187,7 +188,7 @@ fn find_proposal(reason: &TimelineItem) -> Option<(StoreId, LogPosition)> {
 
 /// Describes the last log positions that a voter compared before granting its vote. Returns an
 /// empty string for other events.
-fn log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
+fn describe_log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
     match body {
         FactBody::Raft(RaftFact::VoteDecided {
             verdict: VoteVerdict::Granted,
@@ -205,7 +206,8 @@ fn log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
     }
 }
 
-/// An event's actor, description, time and seek target.
+/// Returns who caused the event `reason`, its description, its time, and the target for seeking to
+/// it.
 fn describe_event(
     cx: ViewContext<'_>,
     frame: &Frame,
@@ -217,7 +219,7 @@ fn describe_event(
             format!(
                 "{}{}",
                 cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
-                log_comparison(cx, &fact.fact.body)
+                describe_log_comparison(cx, &fact.fact.body)
             ),
             fact.at,
             Goal::Event(fact.fact.cause),

@@ -17,8 +17,9 @@ use crate::disk::DiskError;
 
 /// Minimum interval between saves, in real microseconds.
 const MIN_SAVE_INTERVAL_US: u64 = 200_000;
-/// Save intervals when only the clock has changed, for a visible and a hidden page.
+/// Save interval when only virtual time has changed, in real microseconds.
 const IDLE_SAVE_INTERVAL_US: u64 = 1_000_000;
+/// Replaces [`IDLE_SAVE_INTERVAL_US`] while the page is hidden.
 const HIDDEN_SAVE_INTERVAL_US: u64 = 10_000_000;
 /// Retry delay after a failed save, in real microseconds.
 const RETRY_DELAY_US: u64 = 1_000_000;
@@ -58,7 +59,7 @@ impl Autosave {
     }
 
     /// Requests a save as soon as possible.
-    pub(super) fn request(&mut self) {
+    pub(super) fn request_save(&mut self) {
         self.is_requested = true;
         if self.reported_error.is_none() {
             self.next_us = 0;
@@ -74,7 +75,7 @@ impl Autosave {
     }
 
     /// Whether saving `cluster` can wait, because only its clock changed since the last save.
-    fn can_wait(&self, cluster: &SavedCluster, real_us: u64, visible: bool) -> bool {
+    fn can_defer_save(&self, cluster: &SavedCluster, real_us: u64, visible: bool) -> bool {
         let Some((last, saved_us)) = &self.last else {
             return false;
         };
@@ -127,13 +128,13 @@ impl Live {
         }
         autosave.next_us = real_us + MIN_SAVE_INTERVAL_US;
         let saved = self.conductor.saved();
-        if autosave.can_wait(&saved, real_us, visible) {
+        if autosave.can_defer_save(&saved, real_us, visible) {
             return;
         }
         autosave.is_requested = false;
         autosave.last = Some((saved.clone(), real_us));
         self.flush_chunk();
-        let Some(db) = self.handle.save_target().cloned() else {
+        let Some(db) = self.handle.writable_db().cloned() else {
             return;
         };
         let autosave = &mut self.autosave;
@@ -176,7 +177,7 @@ impl Live {
         self.drive();
     }
 
-    /// Moves newly recorded data into a pending chunk.
+    /// Moves newly recorded data into a chunk, and queues it for saving and for the replay worker.
     pub(super) fn flush_chunk(&mut self) {
         let chunk = Bytes::from(self.conductor.take_chunk());
         if !chunk.is_empty() {
@@ -188,7 +189,7 @@ impl Live {
     /// Performs a final save before another tab takes over the cluster.
     pub(super) async fn save_before_handover(&mut self) {
         self.flush_chunk();
-        if let Some(db) = self.handle.save_target() {
+        if let Some(db) = self.handle.writable_db() {
             let result = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
             if let Err(error) = result {
                 port::log_error(&format!("the cluster was not saved: {error}"));

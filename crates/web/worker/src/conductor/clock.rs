@@ -5,19 +5,19 @@ use std::collections::VecDeque;
 use types::time::VirtualTime;
 
 /// Minimum speed, in permille of real time.
-pub(super) const MIN_SPEED: u32 = 10;
+pub(super) const MIN_SPEED_PERMILLE: u32 = 10;
 /// Maximum speed, in permille of real time.
-pub(super) const MAX_SPEED: u32 = 10_000;
+pub(super) const MAX_SPEED_PERMILLE: u32 = 10_000;
 /// Maximum speed of a simulated cluster, whose stores respond synchronously.
-pub(super) const MAX_SIMULATED_SPEED: u32 = 1_000_000;
+pub(super) const MAX_SIMULATED_SPEED_PERMILLE: u32 = 1_000_000;
 
 /// Cap on the elapsed time between two clock readings, in real microseconds. A longer gap means
 /// that the machine was suspended or the clock was blocked.
 const MAX_GAP_US: u64 = 250_000;
 /// Like `MAX_GAP_US`, for a hidden page, which reads the clock only once per second.
 const MAX_HIDDEN_GAP_US: u64 = 2_000_000;
-/// Maximum lag that a cluster catches up on, in real microseconds. Under load, it falls behind
-/// whenever the page renders or the replay worker catches up.
+/// How far a cluster may fall behind the clock and still catch up, in real microseconds. Under
+/// load, the cluster falls behind whenever the page renders or the replay worker is busy.
 const MAX_LAG_US: u64 = 1_000_000;
 
 /// Computes how far virtual time may advance.
@@ -39,9 +39,9 @@ impl Clock {
             running: true,
             permille: 1_000,
             max_permille: if is_simulated {
-                MAX_SIMULATED_SPEED
+                MAX_SIMULATED_SPEED_PERMILLE
             } else {
-                MAX_SPEED
+                MAX_SPEED_PERMILLE
             },
             last_read_us: real_us,
             max_gap_us: MAX_GAP_US,
@@ -67,7 +67,7 @@ impl Clock {
     /// Changes the speed. Values out of range are clamped.
     pub(super) fn set_speed(&mut self, permille: u32, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
-        self.permille = permille.clamp(MIN_SPEED, self.max_permille);
+        self.permille = permille.clamp(MIN_SPEED_PERMILLE, self.max_permille);
         self.clamp_target(now, self.max_gap_us);
     }
 
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn lagging_cluster_catches_up_unless_paused() {
+    fn clock_keeps_lag_while_running_and_caps_it_on_pause() {
         let mut clock = Clock::new(at(0), 0, false);
         for tenth in 1..=8 {
             clock.read(at(0), tenth * 100_000);
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn hidden_clock_allows_one_second_gaps() {
+    fn hidden_page_allows_one_second_between_reads() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_hidden(true);
         assert_eq!(clock.read(at(0), 1_100_000), at(1_100_000));
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn target_follows_single_stepping() {
+    fn paused_clock_follows_manual_steps() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_running(false, at(0), 0);
         assert_eq!(clock.read(at(70_000), 10), at(70_000));

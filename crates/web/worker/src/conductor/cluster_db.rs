@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The version of this database's schema.
-const VERSION: u32 = 1;
+const SCHEMA_VERSION: u32 = 1;
 const CLUSTER_TABLE: &str = "cluster";
 const RECORDING_TABLE: &str = "recording";
 const TABLES: [&str; 2] = [CLUSTER_TABLE, RECORDING_TABLE];
@@ -35,7 +35,8 @@ pub(crate) struct Chunk {
 }
 
 impl Chunk {
-    /// Wraps complete earlier segments in a chunk that sorts before all others.
+    /// Creates a single chunk from the encoded earlier segments of a recording. Its key sorts
+    /// before the keys of all other chunks.
     pub(crate) fn from_earlier_segments(segments: Vec<u8>) -> Self {
         Self {
             segment: 0,
@@ -54,7 +55,7 @@ pub(crate) struct ClusterDb {
 
 impl ClusterDb {
     pub(crate) async fn open(name: &str) -> Result<Self, DiskError> {
-        let database = Database::create(name, VERSION, &TABLES).await?;
+        let database = Database::create(name, SCHEMA_VERSION, &TABLES).await?;
         Ok(Self {
             name: name.to_owned(),
             database: RefCell::new(Rc::new(database)),
@@ -68,7 +69,7 @@ impl ClusterDb {
     /// Reconnects to the database. Browsers can close a connection at any time, for example when
     /// the user clears site data.
     async fn reopen(&self) -> Result<(), DiskError> {
-        let database = Database::create(&self.name, VERSION, &TABLES).await?;
+        let database = Database::create(&self.name, SCHEMA_VERSION, &TABLES).await?;
         self.database.replace(Rc::new(database));
         Ok(())
     }

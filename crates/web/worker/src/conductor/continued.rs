@@ -21,7 +21,7 @@ use crate::disk::DiskError;
 
 /// Approximate maximum number of frames sent during the replay.
 const MAX_FRAMES: u64 = 200;
-/// Minimum interval between those frames, in virtual microseconds.
+/// Minimum interval between frames sent during the replay, in virtual microseconds.
 const MIN_FRAME_INTERVAL_US: u64 = 100_000;
 /// Interval at which the replay yields to handle page messages, in real microseconds.
 const YIELD_INTERVAL_US: u64 = 30_000;
@@ -36,9 +36,9 @@ pub(super) fn open(
 ) {
     spawn_local(async move {
         handle.notify_opened(false);
-        match replay(&host, &recording).await {
+        match replay_to_end(&host, &recording).await {
             Ok(run) if !host.is_taken_over() => {
-                let mut live = Live::take_over(&host, Rc::clone(&handle), run);
+                let mut live = Live::from_replayed_run(&host, Rc::clone(&handle), run);
                 if let Err(error) = live.replace_recording().await {
                     let reason = error.to_string();
                     return host.report_open_failure(handle, OpenError::Browser { reason });
@@ -64,7 +64,10 @@ pub(super) fn open(
 }
 
 /// Replays a recording to its end, sending frames along the way. The page can cancel the replay.
-async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Server>, String> {
+async fn replay_to_end(
+    host: &ConductorWorker,
+    recording: &[u8],
+) -> Result<Continued<Server>, String> {
     let recording = Recording::decode_any(recording).map_err(|error| error.to_string())?;
     let run = Continuation::new(recording, RULE_REGISTRIES);
     let mut run = run.map_err(|error| error.to_string())?;
@@ -85,7 +88,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
         PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
         if port::real_us() >= last_yield_us + YIELD_INTERVAL_US {
             TimeoutFuture::new(0).await;
-            if host.has_received(&ToConductor::EndReplay) {
+            if host.has_queued_message(&ToConductor::EndReplay) {
                 return Err("it was canceled".to_owned());
             }
             last_yield_us = port::real_us();
@@ -95,7 +98,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
 
 impl ConductorWorker {
     /// Returns whether the page has sent `message` while the cluster was opening.
-    fn has_received(&self, message: &ToConductor) -> bool {
+    fn has_queued_message(&self, message: &ToConductor) -> bool {
         match &*self.phase.borrow() {
             Phase::Opening(backlog) => backlog.contains(message),
             Phase::Waiting | Phase::Failed(_) | Phase::Live(_) | Phase::TakenOver => false,
@@ -104,8 +107,9 @@ impl ConductorWorker {
 }
 
 impl Live {
-    /// Takes over a replayed run. Its stores continue to run in this worker.
-    fn take_over(
+    /// Creates a paused live cluster from the final state of a replayed run. Its stores continue to
+    /// run in this worker.
+    fn from_replayed_run(
         host: &Rc<ConductorWorker>,
         handle: Rc<ClusterHandle>,
         run: Continued<Server>,
@@ -119,7 +123,7 @@ impl Live {
 
     /// Rewrites a branch's saved recording, because the replay changed its chunk boundaries.
     async fn replace_recording(&mut self) -> Result<(), DiskError> {
-        let Some(db) = self.handle.save_target().cloned() else {
+        let Some(db) = self.handle.writable_db().cloned() else {
             return Ok(());
         };
         self.flush_chunk();

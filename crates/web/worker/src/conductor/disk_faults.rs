@@ -105,7 +105,7 @@ impl Live {
         spawn_local(async move {
             while let Err(error) = apply_fault(&cluster, store, replacement, fault).await {
                 let reason = error.to_string();
-                // The disk is already unreadable, so there is no need to retry.
+                // A fatal error means that the disk is already unreadable, so do not retry.
                 if error.into_stop().is_some() {
                     break;
                 }

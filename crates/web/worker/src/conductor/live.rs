@@ -36,19 +36,22 @@ use super::{
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
-/// Time after which an unresponsive store or disk is marked late, in real microseconds.
+/// How long to wait for a store or disk before reporting its response as overdue, in real
+/// microseconds.
 const STORE_TIMEOUT_US: u64 = 100_000;
-/// The longer timeout used while the cluster opens. Nothing else is running yet, and a late start
-/// would change the run for a given seed.
+/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens. Waiting longer blocks nothing yet, and a
+/// store that timed out would make the run differ for the same seed.
 const STARTUP_TIMEOUT_US: u64 = 3_000_000;
-/// Length of a batch, in real microseconds. Its events run together at its end and share one
-/// frame, because a wakeup costs more than the events themselves.
-const BATCH_US: u64 = 30_000;
-/// Extra batch length while the page is still playing the last frame, in real microseconds. The
-/// page requests the next frame after 145 ms, roughly `BATCH_US + BATCH_EXTRA_US`.
-const BATCH_EXTRA_US: u64 = 120_000;
-/// Replaces [`BATCH_US`] while the page is hidden.
-const HIDDEN_BATCH_US: u64 = 1_000_000;
+/// Interval between event batches, in real microseconds. All events that became due in the interval
+/// run together and produce one UI frame, because a timer wakeup costs more than processing the
+/// events.
+const BATCH_INTERVAL_US: u64 = 30_000;
+/// Added to the batch interval while the page is still animating the last frame, in real
+/// microseconds. The page requests the next frame after 145 ms, roughly
+/// `BATCH_INTERVAL_US + EXTRA_BATCH_DELAY_US`.
+const EXTRA_BATCH_DELAY_US: u64 = 120_000;
+/// Replaces [`BATCH_INTERVAL_US`] while the page is hidden.
+const HIDDEN_BATCH_INTERVAL_US: u64 = 1_000_000;
 /// Inactivity period after which an idle cluster on a hidden page is suspended, in virtual
 /// microseconds.
 const IDLE_TIMEOUT_US: u64 = 10_000_000;
@@ -56,10 +59,11 @@ const IDLE_TIMEOUT_US: u64 = 10_000_000;
 const FRAME_INTERVAL_US: u64 = 15_000;
 /// Minimum interval between frames while rounds run back to back. The longer interval makes it more
 /// likely that a frame shows a settled state.
-const BUSY_FRAME_INTERVAL_US: u64 = 2 * BATCH_US;
+const BUSY_FRAME_INTERVAL_US: u64 = 2 * BATCH_INTERVAL_US;
 /// Minimum interval between frames on a hidden page, in real microseconds.
 const HIDDEN_FRAME_INTERVAL_US: u64 = 5_000_000;
-/// Replaces [`HIDDEN_FRAME_INTERVAL_US`] once the next frame is half full.
+/// Replaces [`HIDDEN_FRAME_INTERVAL_US`] once the events buffered for the next frame reach half of
+/// its capacity.
 const HIDDEN_BUSY_FRAME_INTERVAL_US: u64 = 1_000_000;
 /// Delay before the page shows what is blocking the clock, in real microseconds.
 const STALL_NOTICE_US: u64 = 10_000;
@@ -101,10 +105,10 @@ pub(super) struct Live {
     /// Whether the stores run in this worker.
     pub(super) is_simulated: bool,
     pub(super) scripts: Scripts,
-    /// Facts collected during a script and not yet sent to the page.
+    /// Events recorded while a script was running and not yet sent to the page.
     pub(super) facts: Vec<FactFrame>,
     pub(super) arrived: Vec<MessageFrame>,
-    /// Whether more work is ready immediately.
+    /// Whether `drive` must run again as soon as the queued messages have been handled.
     is_busy: bool,
     /// The pending timer and its deadline, in real microseconds.
     timer: Option<(u64, Timeout)>,
@@ -191,8 +195,8 @@ impl Live {
             ToConductor::Replay { id, job } => self.replay.enqueue(id, job),
             ToConductor::EndReplay => self.replay.terminate("it was canceled"),
             ToConductor::Watch { id, run } => self.replay.open_other_run(id, run),
-            ToConductor::EndWatch => self.replay.end_watch(),
-            ToConductor::Delete(cluster) => self.report_storage(Some(cluster)),
+            ToConductor::EndWatch => self.replay.close_other_run(),
+            ToConductor::Delete(cluster) => self.report_storage_usage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
                 self.replay.send(&ToReplay::BusyLoop { ms });
             }
@@ -226,9 +230,9 @@ impl Live {
         // A user action cancels the rest of the running script.
         self.cancel_script();
         let result = self.execute_action(action);
-        self.autosave.request();
+        self.autosave.request_save();
         self.frames.stale = true;
-        // The action takes effect now, not at the end of this batch.
+        // Start the next batch now, so that the action takes effect immediately.
         self.next_batch_us = 0;
         PAGE.send(&FromConductor::Acted { id, result });
     }
@@ -256,7 +260,7 @@ impl Live {
         self.clock.set_hidden(!visible);
         if !visible {
             // Save now, because a hidden page may be closed at any time.
-            self.autosave.request();
+            self.autosave.request_save();
         }
     }
 
@@ -277,7 +281,7 @@ impl Live {
             self.steps = 0;
             // Reset the pending waits, so that a paused clock is not reported as blocked.
             self.waits.clear();
-            self.autosave.request();
+            self.autosave.request_save();
         }
         self.frames.stale = true;
     }
@@ -314,7 +318,7 @@ impl Live {
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),
             FromStore::DiskRefused { reason } => send_notice(Notice::DiskRefused { store, reason }),
-            FromStore::Ended(stop) => self.on_store_died(store, stop),
+            FromStore::Ended(stop) => self.on_store_worker_exit(store, stop),
             FromStore::View(question, view) => self.queries.on_view(question, view),
             FromStore::Hash(question, hash) => self.queries.on_hash(question, hash),
         }
@@ -336,17 +340,17 @@ impl Live {
         self.frames.stale = true;
     }
 
-    fn on_store_died(&mut self, store: StoreId, stop: Stop) {
+    fn on_store_worker_exit(&mut self, store: StoreId, stop: Stop) {
         self.conductor.on_process_exit(store, stop.clone());
         self.on_store_stopped(store, stop);
     }
 
-    /// Handles a store that stopped itself.
+    /// Cleans up after a store that stopped itself, and notifies the page.
     fn on_store_stopped(&mut self, store: StoreId, stop: Stop) {
         self.terminate_store(store);
         let effects = self.conductor.take_effects();
         self.apply_effects(effects);
-        self.autosave.request();
+        self.autosave.request_save();
         self.frames.stale = true;
         send_notice(Notice::StoreStopped { store, stop });
     }
@@ -378,7 +382,8 @@ impl Live {
         }
     }
 
-    /// Starts a store's worker on its disk.
+    /// Starts a worker for `store` and has it load the store's disk. The start is deferred while a
+    /// fault is being injected into that disk.
     pub(super) fn start_store_worker(
         &mut self,
         store: StoreId,
@@ -455,9 +460,9 @@ impl Live {
         self.clock.read(now, real_us);
         self.meter.record(now, real_us);
         let batch = if self.frames.visible {
-            BATCH_US
+            BATCH_INTERVAL_US
         } else {
-            HIDDEN_BATCH_US
+            HIDDEN_BATCH_INTERVAL_US
         };
         self.next_batch_us = real_us + batch;
         self.frames.stale = true;
@@ -473,7 +478,7 @@ impl Live {
             let pending = self.conductor.pending_outputs();
             return self.track_pending_io(pending, real_us);
         }
-        self.forward_history();
+        self.forward_history_and_check_pause();
         if self.clock.is_running() && self.frames.visible {
             self.replay.catch_up_if_due(real_us);
         }
@@ -482,7 +487,8 @@ impl Live {
         // the time `drive` returns.
         self.save_if_due(real_us);
         self.send_frame(real_us, BUSY_FRAME_INTERVAL_US);
-        // Hashes must describe a single state, so start no round until all have arrived.
+        // All store hashes must describe the same state, so do not start a round until every store
+        // has sent its hash.
         if self.poll_hashes(real_us) {
             return false;
         }
@@ -529,9 +535,9 @@ impl Live {
         self.drive();
     }
 
-    /// Forwards the client history to the replay worker. On an invariant violation, pauses virtual
-    /// time and notifies the page.
-    fn forward_history(&mut self) {
+    /// Forwards the client history to the replay worker. Pauses virtual time if the [`Run::Until`]
+    /// condition is met or an invariant is violated, and reports a violation to the page.
+    fn forward_history_and_check_pause(&mut self) {
         self.replay.append_history(self.conductor.take_history());
         if self.conductor.take_stop_event_reached() {
             self.apply_run_command(Run::Pause);
@@ -572,15 +578,15 @@ impl Live {
         }
     }
 
-    /// Records which responses block the clock and marks overdue ones as late. Returns whether any
-    /// were marked.
+    /// Tracks how long each response in `pending` has blocked the clock, and reports timeouts to
+    /// the conductor. Returns whether any response timed out.
     fn track_pending_io(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
         let pending: SortedSet<PendingIo> = pending.into_iter().collect();
         self.waits.retain(|wait, _| pending.contains(wait));
         for wait in pending {
             self.waits.entry(wait).or_insert(real_us);
         }
-        let timeout_us = self.timeout_us();
+        let timeout_us = self.io_timeout_us();
         let due = |since: &u64| real_us.saturating_sub(*since) >= timeout_us;
         let late = self.waits.iter().filter(|(_, since)| due(since));
         let late: Vec<PendingIo> = late.map(|(pending, _)| *pending).collect();
@@ -595,7 +601,7 @@ impl Live {
     }
 
     /// Returns the timeout for a store or a disk, in real microseconds.
-    const fn timeout_us(&self) -> u64 {
+    const fn io_timeout_us(&self) -> u64 {
         if self.is_simulated {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
@@ -622,7 +628,7 @@ impl Live {
         frame.arrived.splice(..0, self.arrived.drain(..));
         let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);
         frame.arrived.drain(..too_many);
-        frame.pace = self.pace(real_us);
+        frame.pace = self.playback_pace(real_us);
         frame.checks.history = self.replay.history_check();
         PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }
@@ -657,7 +663,7 @@ impl Live {
         Some(since.map_or(next, |since| next.max(since + STALL_NOTICE_US)))
     }
 
-    fn pace(&self, real_us: u64) -> Pace {
+    fn playback_pace(&self, real_us: u64) -> Pace {
         let running = self.clock.is_running();
         let held = self.waits.iter().min_by_key(|(_, since)| **since);
         // While a cluster opens, loading disks is normal and not shown as a delay.
@@ -708,7 +714,7 @@ impl Live {
         if self.is_busy {
             return Some(0);
         }
-        let timeout_us = self.timeout_us();
+        let timeout_us = self.io_timeout_us();
         let late = self.waits.values().min().map(|since| since + timeout_us);
         let between = !self.conductor.is_round_open();
         let saving = self
@@ -719,7 +725,7 @@ impl Live {
         let batch = if wants_frame {
             Some(self.next_batch_us)
         } else {
-            next.map(|at| at.max(self.next_batch_us + BATCH_EXTRA_US))
+            next.map(|at| at.max(self.next_batch_us + EXTRA_BATCH_DELAY_US))
         };
         let is_ticking = self.is_advancing() && self.waits.is_empty();
         let wakes = [

@@ -41,7 +41,7 @@ use worker_pool::{WorkerId, WorkerPool};
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
 /// Number of nodes in the default cluster: five stores and a scheduler.
-const DEFAULT_NODES: usize = 6;
+const DEFAULT_NODE_COUNT: usize = 6;
 
 /// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory
 /// disks.
@@ -50,12 +50,12 @@ pub fn run(is_simulated: bool) {
 }
 
 /// Like [`run`] with simulated stores, and with support for resuming from a recording.
-pub fn run_continued() {
+pub fn run_with_resume_support() {
     start(true, Some(continued::open));
 }
 
 fn start(is_simulated: bool, resume: Option<ResumeFn>) {
-    port::on_panic(|message| {
+    port::set_panic_hook(|message| {
         let message = message.to_owned();
         PAGE.send(&FromConductor::Fatal { message });
     });
@@ -68,7 +68,7 @@ fn start(is_simulated: bool, resume: Option<ResumeFn>) {
     });
     // Worker startup dominates load time, so start the store workers before the page opens a
     // cluster.
-    host.pool.borrow_mut().warm_up(DEFAULT_NODES);
+    host.pool.borrow_mut().spawn_spares(DEFAULT_NODE_COUNT);
     port::listen(move |data| {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
@@ -88,8 +88,8 @@ fn send_notice(notice: Notice) {
     PAGE.send(&FromConductor::Notice(notice));
 }
 
-/// Resumes a cluster from a recording. A function pointer keeps this code out of the live cluster's
-/// WebAssembly module.
+/// Resumes a cluster from a recording. It is passed as a function pointer so that the replay code
+/// is not linked into `cluster-worker`.
 type ResumeFn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
 
 /// The state that all callbacks of this worker share.

@@ -31,10 +31,10 @@ const LOCK_WAIT_MS: u32 = 250;
 /// does not reply, and a busy browser can take up to two seconds to release its lock.
 const LOCK_ATTEMPTS: u32 = 12;
 /// The message that a tab broadcasts to request a takeover of the cluster.
-const TAKE_OVER: &str = "take over";
+const TAKEOVER_REQUEST: &str = "take over";
 /// The message that a tab broadcasts before opening the cluster, to detect a current owner.
-const PROBE: &str = "who is there";
-/// The current owner's reply to `PROBE`.
+const PROBE_REQUEST: &str = "who is there";
+/// The current owner's reply to `PROBE_REQUEST`.
 const PROBE_REPLY: &str = "here";
 
 /// A cluster locked by this conductor, whether or not it is running.
@@ -50,13 +50,13 @@ pub(super) struct ClusterHandle {
 
 impl ClusterHandle {
     /// Returns the database to save to, or `None` if the cluster is not persisted.
-    pub(super) fn save_target(&self) -> Option<&Rc<ClusterDb>> {
+    pub(super) fn writable_db(&self) -> Option<&Rc<ClusterDb>> {
         let db = self.db.as_ref();
         db.filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
     }
 
     /// Returns a handle with a different disk backend and moves the lock to it.
-    fn with_disks(&self, disks: DiskKind) -> Rc<Self> {
+    fn with_disk_kind(&self, disks: DiskKind) -> Rc<Self> {
         Rc::new(Self {
             cluster: self.cluster.clone(),
             disks,
@@ -88,7 +88,7 @@ impl Drop for Channel {
     }
 }
 
-/// Probes whether another tab has the cluster open. Dropping it stops listening for replies.
+/// Probes whether another tab has the cluster open. Dropping the probe stops listening for replies.
 struct TabProbe {
     answered: Rc<Cell<bool>>,
     _channel: Option<Channel>,
@@ -106,7 +106,7 @@ impl TabProbe {
             });
             inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
             // Ignore errors: without the probe, the caller just waits longer for the lock.
-            let _ = inner.post_message(&JsValue::from_str(PROBE));
+            let _ = inner.post_message(&JsValue::from_str(PROBE_REQUEST));
             Channel {
                 inner,
                 _on_message: on_message,
@@ -178,7 +178,7 @@ impl ConductorWorker {
             unreachable!("a branch requires a database and resume support");
         };
         match db.load_recording(&[]).await {
-            // The branch was closed before anything was recorded.
+            // The branch's tab was closed before anything was recorded, so start a new cluster.
             Ok(run) if run.is_empty() => self.create(handle, settings).await,
             Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
             Err(error) => self.report_open_failure(handle, to_open_error(&error)),
@@ -202,7 +202,7 @@ impl ConductorWorker {
         match wiped {
             // Wiping may have freed enough space to use the default backend again.
             Ok(()) => {
-                let handle = handle.with_disks(self.default_disks());
+                let handle = handle.with_disk_kind(self.default_disk_kind());
                 self.create(handle, settings).await;
             }
             Err(error) => self.report_open_failure(handle, to_open_error(&error)),
@@ -230,7 +230,7 @@ impl ConductorWorker {
         resumed: bool,
     ) {
         conductor.enable_invariant_checks();
-        conductor.record_ui_client();
+        conductor.enable_ui_client_history();
         let mut copies = SortedMap::new();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.
@@ -245,12 +245,12 @@ impl ConductorWorker {
                     for store in conductor.stores().filter(|_| resumed) {
                         copies.insert(store, load_into_memory(&handle.cluster, store).await);
                     }
-                    handle = handle.with_disks(memory_fallback(&error));
+                    handle = handle.with_disk_kind(memory_fallback(&error));
                 }
                 Err(error) => return self.report_open_failure(handle, to_open_error(&error)),
             }
         }
-        // Another tab may have taken over in the meantime.
+        // Another tab may have taken over the cluster while it was being saved.
         if self.is_taken_over() {
             return;
         }
@@ -264,7 +264,7 @@ impl ConductorWorker {
     }
 
     /// Returns the disk backend to use if the browser allows it.
-    fn default_disks(&self) -> DiskKind {
+    fn default_disk_kind(&self) -> DiskKind {
         match self.pool.borrow().is_simulated() {
             true => DiskKind::Simulated,
             false => DiskKind::IndexedDb,
@@ -284,7 +284,7 @@ impl ConductorWorker {
             lock: RefCell::default(),
             channel: RefCell::default(),
         };
-        let disks = self.default_disks();
+        let disks = self.default_disk_kind();
         let is_branch = cluster.is_branch() && self.resume.is_some();
         if disks == DiskKind::Simulated && !is_branch {
             return Ok(Ok(without_db(disks)));
@@ -323,10 +323,11 @@ impl ConductorWorker {
         take_over: bool,
     ) -> Result<Option<(ClusterName, Lock)>, DiskError> {
         let name = locks::cluster_name(cluster);
-        let Some(lock) = self.take_lock(&name, take_over).await? else {
+        let Some(lock) = self.acquire_lock_with_handover(&name, take_over).await? else {
             return Ok(None);
         };
-        // Earlier versions of the page allowed a real cluster to have this name.
+        // Earlier versions allowed a cluster to be saved under the name `NEW_CLUSTER`. If one
+        // exists, open it instead of picking a new name.
         if cluster.as_str() != NEW_CLUSTER || is_name_taken(cluster).await? {
             return Ok(Some((cluster.clone(), lock)));
         }
@@ -337,7 +338,7 @@ impl ConductorWorker {
         claim_unused_name("cluster", on_stolen).await.map(Some)
     }
 
-    async fn take_lock(
+    async fn acquire_lock_with_handover(
         self: &Rc<Self>,
         name: &str,
         take_over: bool,
@@ -359,7 +360,7 @@ impl ConductorWorker {
         }
         if let Ok(channel) = BroadcastChannel::new(name) {
             // If the other tab misses this message, we steal the lock below.
-            let _ = channel.post_message(&JsValue::from_str(TAKE_OVER));
+            let _ = channel.post_message(&JsValue::from_str(TAKEOVER_REQUEST));
             channel.close();
         }
         let acquired =
@@ -381,11 +382,12 @@ impl ConductorWorker {
         let sender = inner.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             match (event.data().as_string().as_deref(), host.upgrade()) {
-                (Some(PROBE), Some(_)) => {
-                    // If the other tab misses this reply, it times out with the same result.
+                (Some(PROBE_REQUEST), Some(_)) => {
+                    // Ignore errors: without a reply, the other tab times out waiting for the lock,
+                    // and also concludes that the cluster is in use.
                     let _ = sender.post_message(&JsValue::from_str(PROBE_REPLY));
                 }
-                (Some(TAKE_OVER), Some(host)) => host.hand_over(true),
+                (Some(TAKEOVER_REQUEST), Some(host)) => host.hand_over(true),
                 _ => {}
             }
         });
@@ -397,8 +399,9 @@ impl ConductorWorker {
         handle.channel.replace(Some(channel));
     }
 
-    /// Hands the cluster over to another tab: terminates the stores, saves the cluster if the
-    /// handover was requested (`requested`), and releases the lock.
+    /// Hands the cluster over to another tab: terminates the stores, saves the cluster, and
+    /// releases the lock. `requested` is `false` if the lock was stolen, in which case nothing is
+    /// saved.
     fn hand_over(self: &Rc<Self>, requested: bool) {
         self.pool.borrow_mut().terminate_all();
         let before = self.phase.replace(Phase::TakenOver);

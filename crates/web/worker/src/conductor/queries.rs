@@ -87,7 +87,7 @@ impl PendingQueries {
         }
     }
 
-    /// Expires the queries that have timed out.
+    /// Fails the state queries that have timed out, and stops waiting for overdue hashes.
     pub(super) fn expire(&mut self, real_us: u64) {
         let late = self.views.extract_if(|_, view| view.deadline_us <= real_us);
         for (_, PendingView { id, store, .. }) in late {
@@ -188,12 +188,13 @@ impl Live {
             false => drop(self.full_writers.remove(&writer)),
         }
         if was_full == self.full_writers.is_empty() {
-            self.report_storage(None);
+            self.report_storage_usage(None);
         }
     }
 
-    /// Deletes the cluster `delete`, if given, and reports storage usage to the page.
-    pub(super) fn report_storage(&self, delete: Option<ClusterName>) {
+    /// Reports to the page whether browser storage is full, and if so, its usage. If `delete` names
+    /// a cluster, deletes that cluster first.
+    pub(super) fn report_storage_usage(&self, delete: Option<ClusterName>) {
         let host = self.host.clone();
         spawn_local(async move {
             if let Some(cluster) = delete
@@ -201,7 +202,7 @@ impl Live {
             {
                 port::log_error(&format!("{cluster:?} was not deleted: {error}"));
             }
-            let used = stored_clusters::storage_use().await;
+            let used = stored_clusters::query_storage_usage().await;
             let Some(host) = host.upgrade() else { return };
             host.with_live(|live| {
                 let used = (!live.full_writers.is_empty()).then_some(used);

@@ -20,7 +20,8 @@ const MAX_HISTORY_EVENTS: usize = 1 << 16;
 /// Number of worker failures after which history checking stops.
 const MAX_FAILURES: u32 = 3;
 
-/// Request ID of [`ReplayJob::Follow`]. The page's IDs are greater.
+/// Request ID of [`ReplayJob::Follow`]. It cannot collide with the page's request IDs, which start
+/// above 0.
 const FOLLOW_REQUEST_ID: RequestId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
 const FOLLOW_INTERVAL_US: u64 = 5_000_000;
@@ -39,14 +40,14 @@ pub(super) struct ReplayWorker {
     recording: Loaded,
     /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
     file: Option<OtherRun>,
-    /// Time of the next catch-up, in real microseconds.
+    /// When the worker should next replay newly recorded events, in real microseconds.
     follow_us: u64,
     /// Jobs waiting for the recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
     jobs: SortedSet<RequestId>,
     /// The last checker state saved by a worker. A restarted worker resumes from it.
     checker: Option<Bytes>,
-    /// The client history since that state was saved, or since the start of this segment.
+    /// The client history since `checker` was saved, or since the start of this segment.
     history: Vec<HistoryEvent>,
     is_fresh: bool,
     /// Whether the history has a gap and therefore cannot be checked.
@@ -65,9 +66,9 @@ enum Loaded {
     None,
     /// This cluster's recording is being read. Jobs wait until that completes.
     Reading(NewChunks),
-    /// This cluster's recording, except for the newest chunks.
+    /// This cluster's recording, except for the chunks that have not been sent to the worker yet.
     Own(NewChunks),
-    /// A file, a link or a prepared run.
+    /// A run other than this cluster's, such as a file, a share link, a scene or a bug demo.
     File,
 }
 
@@ -135,9 +136,9 @@ impl ReplayWorker {
         self.queued.push_back((id, job));
     }
 
-    /// Periodically has the worker catch up with the run, so that seeks start from a nearby
-    /// keyframe. Before the first seek, this happens only if the worker is already running and
-    /// the cluster is not simulated, since a page can embed many simulated clusters.
+    /// Periodically queues a job that replays newly recorded events, so that seeks can start from a
+    /// nearby keyframe. Before the first seek, the job is queued only if the worker is already
+    /// running and the cluster is not simulated, since a page can embed many simulated clusters.
     pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
@@ -167,7 +168,7 @@ impl ReplayWorker {
             }
             // Traces and runs of the user's own servers are played by a different worker.
             OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
-                self.end_watch();
+                self.close_other_run();
                 return self.fail_job(id, "the run does not use the built-in stores".to_owned());
             }
             OtherRun::Scene(name) => (ReplayJob::Scene(name), JobRecording::Known),
@@ -177,7 +178,7 @@ impl ReplayWorker {
     }
 
     /// Switches the worker back to this cluster's recording.
-    pub(super) fn end_watch(&mut self) {
+    pub(super) fn close_other_run(&mut self) {
         self.file = None;
         self.recording = Loaded::None;
     }
@@ -263,8 +264,8 @@ impl ReplayWorker {
 
     /// Appends events to the client history and sends the unchecked ones to the worker.
     ///
-    /// Only one batch is in flight at a time. Each response wakes the conductor, so a busy
-    /// conductor would otherwise produce messages faster than it handles them and delay the page's.
+    /// Only one batch is in flight at a time. Each response wakes the conductor, so without this
+    /// limit the responses could pile up and delay messages from the page.
     pub(super) fn append_history(&mut self, history: History) {
         self.has_gap |= history.skipped > 0 || self.history.len() > MAX_HISTORY_EVENTS;
         if self.has_gap {
@@ -333,7 +334,7 @@ impl ReplayWorker {
         }
     }
 
-    /// Handles a failure of the worker.
+    /// Counts a failure of the worker, then terminates the worker and fails its jobs.
     pub(super) fn on_worker_failure(&mut self, reason: &str) {
         self.failures += 1;
         self.terminate(reason);

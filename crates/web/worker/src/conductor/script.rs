@@ -23,15 +23,15 @@ pub(super) struct Scripts {
 pub(super) enum ScriptProgress {
     /// No script is running.
     None,
-    /// The script made progress, and responses may be ready.
+    /// The script made progress, so the caller should poll again.
     Acted,
     /// Virtual time should advance to this point.
     Until(VirtualTime),
 }
 
 impl Live {
-    /// Starts a script. Virtual time is paused before and after it. When the cluster resumes, it
-    /// runs the remaining lines unless the user intervenes.
+    /// Starts a scenario script. The cluster fast-forwards to `at`, or to the end of `lines`, and
+    /// pauses there. Once resumed, it runs the remaining lines unless a user action cancels them.
     pub(super) fn begin_script(
         &mut self,
         lines: Vec<String>,
@@ -80,7 +80,7 @@ impl Live {
             return ScriptProgress::None;
         };
         let mut frame = self.conductor.frame();
-        // Keep the facts and message arrivals for the next frame that is sent to the page.
+        // Keep the events and message arrivals for the next frame that is sent to the page.
         self.facts.append(&mut frame.facts);
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_at();
@@ -97,14 +97,16 @@ impl Live {
             Ok(ScriptStep::Act(actions)) => {
                 for action in actions {
                     if self.execute_action(action).is_err() {
-                        // Use a generic message to keep the error strings out of the download.
+                        // Use a generic message to keep the detailed error strings out of the
+                        // WebAssembly binary.
                         self.end_script(Err(format!(
                             "{prefix}this action is not possible at that point"
                         )));
                         break;
                     }
                 }
-                // The page detects store starts and crashes only by comparing frames.
+                // Send a frame after each step, because the page detects store starts and crashes
+                // only by comparing frames.
                 self.send_frame_now();
             }
             Ok(ScriptStep::End) if is_after => match at {

@@ -44,10 +44,10 @@ impl WorkerPool {
     }
 
     /// Starts workers until there are `count` spares.
-    pub(super) fn warm_up(&mut self, count: usize) {
+    pub(super) fn spawn_spares(&mut self, count: usize) {
         while !self.is_simulated && self.spare.len() < count {
             if let Err(error) = self.spawn_worker() {
-                // `assign` reports the error later.
+                // Only log the error: `assign` retries and reports it when a worker is needed.
                 port::log_error(&format!("a worker did not start: {error}"));
                 return;
             }
@@ -88,9 +88,9 @@ impl WorkerPool {
     /// Terminates a store's worker. Unhandled messages are lost.
     pub(super) fn terminate(&mut self, store: StoreId) {
         if self.assigned.remove(&store).is_some() {
-            // The store will probably restart and need a worker. Starting one any earlier would
-            // waste memory.
-            self.warm_up(1);
+            // The store will probably restart and need a worker, so start a spare now. Keeping a
+            // spare at all times would waste memory.
+            self.spawn_spares(1);
         }
     }
 

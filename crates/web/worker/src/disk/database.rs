@@ -14,7 +14,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
-use super::{DiskError, Durability, HOOK_KEY, key_to_js, row_from_js, value_to_js};
+use super::{DiskError, Durability, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 use crate::js::{self, DurableDatabase, ListingFactory};
 
 /// An open connection; dropping it closes it.
@@ -60,7 +60,8 @@ impl Database {
         Self::open_at_version(name, version, tables, None).await
     }
 
-    /// Opens a database. A missing one is created with the rows in `first`, unless that is `None`.
+    /// Opens a database at schema `version`. If the database is missing, creates it with the
+    /// initial rows in `first`, or fails if `first` is `None`.
     async fn open_at_version(
         name: &str,
         version: u32,
@@ -253,7 +254,8 @@ impl Transaction {
         })
     }
 
-    /// Commits explicitly, so that the browser does not first deliver each request's result.
+    /// Commits immediately. This is faster than auto-commit, which waits until the result of each
+    /// request has been delivered.
     fn commit(&self) {
         // On failure, the transaction has either ended already or will auto-commit.
         drop(idb::Transaction::from(self.inner.clone()).commit());
@@ -271,8 +273,8 @@ impl Transaction {
     /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if the transaction was aborted, in
     /// which case nothing was changed.
     pub async fn end(self) -> Result<(), DiskError> {
-        // Use the promise's own functions as handlers, so that the browser can never call a dropped
-        // Rust closure.
+        // Use the promise's `resolve` and `reject` functions as event handlers, so that the browser
+        // can never call a dropped Rust closure.
         let result = Promise::new(&mut |resolve, reject| {
             self.inner.set_oncomplete(Some(&resolve));
             self.inner.set_onabort(Some(&reject));
@@ -311,8 +313,8 @@ const TABLES: [&str; Table::ALL.len()] = {
     names
 };
 
-/// The initial row of a new disk. A disk without any rows was cleared externally, and its store
-/// must not start from scratch because it could vote twice.
+/// The row that every new disk starts with. It distinguishes a new disk from one that was cleared
+/// externally. A store must not start from a cleared disk, because it could vote twice in a term.
 fn initial_row() -> Row {
     rows::encode(RowKey::LastCycle, &Content::LastCycle(Cycle::ZERO))
 }
@@ -390,8 +392,8 @@ impl Disk {
         transaction.end().await?;
         let mut image = DiskImage::default();
         for (table, keys, values) in &requests {
-            let keys = request_results(keys)?;
-            let values = request_results(values)?;
+            let keys = read_result_array(keys)?;
+            let values = read_result_array(values)?;
             for (key, value) in keys.iter().zip(values.iter()) {
                 let row = row_from_js(*table, &key, &value).map_err(|reason| {
                     let table = *table;
@@ -462,7 +464,7 @@ impl Disk {
             .database
             .write(&[Table::Meta.name()], self.durability)?;
         let value = js::object(&[("count", JsValue::from(count))]);
-        let key = JsValue::from_str(HOOK_KEY);
+        let key = JsValue::from_str(MARKER_ROW_KEY);
         transaction.issue_requests(|| {
             let put = transaction
                 .table(Table::Meta.name())?
@@ -521,7 +523,7 @@ fn abort_upgrade(event: &idb::event::VersionChangeEvent) {
 }
 
 /// Returns the result of a read request. Its transaction must have ended.
-fn request_results(request: &impl Request) -> Result<Array, DiskError> {
+fn read_result_array(request: &impl Request) -> Result<Array, DiskError> {
     let result = request
         .result()
         .map_err(|error| to_disk_error("read", &error))?;

@@ -1,15 +1,15 @@
 //! A store's disk in IndexedDB.
 //!
 //! Each store has one database, with one object store for each [`Table`]. A write is one
-//! transaction, and at most one transaction is open. This module maps rows and does not interpret
-//! them.
+//! transaction, and at most one transaction is open. This module converts rows to and from
+//! JavaScript values without interpreting them.
 
 mod database;
 mod rows;
 
 pub(crate) use database::to_disk_error;
 pub use database::{Database, Disk, Existing};
-pub use rows::{HOOK_KEY, key_from_js, key_to_js, row_from_js, value_to_js};
+pub use rows::{MARKER_ROW_KEY, key_from_js, key_to_js, row_from_js, value_to_js};
 
 use serde::{Deserialize, Serialize};
 use types::{

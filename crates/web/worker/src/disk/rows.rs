@@ -17,7 +17,7 @@ use types::{
 use wasm_bindgen::{JsCast, JsValue};
 
 /// Key of the test hook's marker row in the meta table. The row is not part of the disk image.
-pub const HOOK_KEY: &str = "hook";
+pub const MARKER_ROW_KEY: &str = "hook";
 
 const IDENT_KEY: &str = "ident";
 const LAST_CYCLE_KEY: &str = "last_cycle";
@@ -68,7 +68,7 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
         Table::Meta => match key.as_string().as_deref() {
             Some(IDENT_KEY) => RowKey::StoreIdent,
             Some(LAST_CYCLE_KEY) => RowKey::LastCycle,
-            Some(HOOK_KEY) => return Ok(None),
+            Some(MARKER_ROW_KEY) => return Ok(None),
             _ => return Err(format!("{key:?} is not a key of this table")),
         },
         Table::RaftLog => {

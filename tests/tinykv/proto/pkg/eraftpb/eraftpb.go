@@ -1,4 +1,4 @@
-// Package eraftpb defines Raft's messages, with the course's type numbers.
+// Package eraftpb defines the Raft messages, with the same message type numbers as TinyKV.
 package eraftpb
 
 import "tinykv/proto/wire"

@@ -10,7 +10,7 @@ fn joint_config(incoming: &[u64], outgoing: &[u64]) -> ConfState {
     }
 }
 
-/// Returns [`TestCluster::settled`] plus the empty peers 4 and 5.
+/// Returns a group of three voters led by peer 1, plus the uninitialized peers 4 and 5.
 fn cluster_with_new_peers() -> TestCluster {
     let mut cluster = TestCluster::settled();
     for new_peer in [4, 5] {
@@ -78,13 +78,13 @@ fn restarted_peer_reports_membership_at_applied_index() {
 }
 
 #[test]
-fn canceled_change_is_skipped() {
+fn canceled_conf_change_is_treated_as_no_op() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2], EntryKind::ConfChange);
     cluster.change_membership(1, &[2], &voters(&[1, 2]));
     // Peer 3 applies both entries at once, and reports one change.
     cluster.replicate(1, 3);
-    cluster.advance_commit(3, 5);
+    cluster.advance_follower_commit(3, 5);
     cluster.apply(3);
     cluster
         .report_conf_change(3, &voters(&[1, 2]))
@@ -106,7 +106,7 @@ fn first_membership_report_may_skip_canceled_change() {
     cluster.apply(1);
     commit(&mut cluster);
     // Peer 2 applies both entries at once and reports first. Peer 1 applies them one at a time.
-    cluster.advance_commit(2, 5);
+    cluster.advance_follower_commit(2, 5);
     cluster.apply(2);
     cluster
         .report_conf_change(2, &voters(&[1, 2]))
@@ -301,7 +301,7 @@ fn detects_candidate_with_unapplied_change() {
     cluster.replicate(1, 2);
     cluster.commit_all(1);
     let mut early = cluster.clone();
-    early.advance_commit(2, 4);
+    early.advance_follower_commit(2, 4);
     assert_eq!(
         expect_violation(early.report_role(2, Role::PreCandidate, 1)),
         Invariant::Membership

@@ -41,7 +41,7 @@ pub struct Trial {
     pub preset: Preset,
     /// The Raft rules of all peers: the correct ones, or a set with an injected bug.
     pub rules: &'static Rules,
-    /// The faults end after this many delivered messages.
+    /// Number of messages to deliver before the fault phase ends.
     pub messages: u64,
     /// Whether to fail if a peer receives a message that no correct peer would send. Disable this
     /// with an injected bug, so that the message is dropped and the trial continues until an
@@ -185,9 +185,11 @@ struct TrialRun {
     checker: Checker,
     metrics: SoakMetrics,
     effects: StepEffects,
-    /// Stores that must stay down.
+    /// Crashed stores that must not be restarted while convergence with a minimal quorum is
+    /// checked.
     kept_down: Vec<StoreId>,
-    /// The steps chosen before healing. `None` is a pause in which no action was taken.
+    /// The steps taken during the fault phase, with their times. `None` marks a time at which the
+    /// simulation paused.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// When the group was healed.
     healed_at: Option<VirtualTime>,
@@ -199,7 +201,7 @@ struct TrialRun {
 
 impl TrialRun {
     fn new(trial: &Trial) -> Self {
-        Self::with_plan(trial, TrialPlan::draw(trial))
+        Self::with_plan(trial, TrialPlan::generate(trial))
     }
 
     fn with_plan(trial: &Trial, plan: TrialPlan) -> Self {
@@ -233,13 +235,14 @@ impl TrialRun {
 
     fn execute(&mut self) -> Result<Outcome, Reason> {
         self.run_faults()?;
-        self.end_faults();
+        self.record_fault_phase_end();
         self.heal_and_converge()?;
         Ok(self.outcome())
     }
 
-    /// Freezes the fault counts. Later faults only test recovery and are not counted.
-    fn end_faults(&mut self) {
+    /// Records the end time and the fault counts of the fault phase. Later faults only test
+    /// recovery and are not counted.
+    fn record_fault_phase_end(&mut self) {
         self.healed_at = Some(self.now());
         self.effective_faults = crate::effective_faults(&self.sim);
     }
@@ -280,7 +283,7 @@ impl TrialRun {
             let next = step_at.min(submit_at).min(end);
             self.advance_and_record_pause(next)?;
             if self.now() >= step_at {
-                self.take_step();
+                self.take_random_step();
                 step_at = self.random_deadline(self.plan.step_pause_ms);
             }
             if self.now() >= submit_at {
@@ -288,12 +291,12 @@ impl TrialRun {
                 submit_at = self.random_deadline(self.plan.submit_pause_ms);
             }
         }
-        self.add_last_fault()
+        self.maybe_inject_final_fault()
     }
 
     /// Optionally injects one last fault, so that healing starts during a transfer to an
     /// unreachable peer or just after heavy message loss.
-    fn add_last_fault(&mut self) -> Result<(), Reason> {
+    fn maybe_inject_final_fault(&mut self) -> Result<(), Reason> {
         match self.rng.below(6) {
             0 => {
                 self.transfer_leader(Transferee::CannotReceive);
@@ -318,7 +321,7 @@ impl TrialRun {
     }
 
     /// Advances time to `until`. During the fault phase, also records a pause at that time, so that
-    /// a rerun stops at the same instants.
+    /// a rerun pauses at the same times.
     fn advance_and_record_pause(&mut self, until: VirtualTime) -> Result<(), Reason> {
         self.advance_to(until)?;
         if self.healed_at.is_none() {

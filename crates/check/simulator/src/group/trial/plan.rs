@@ -12,8 +12,9 @@ use types::{
 
 use super::Trial;
 use crate::{
-    FaultKind, FaultTiming, draw_plan,
+    FaultKind, FaultTiming,
     group::{GroupSetup, HostOptions},
+    random_script,
 };
 use cluster::{
     ClusterConfig,
@@ -24,10 +25,10 @@ use cluster::{
 /// How long the script injects faults, in virtual time.
 const FAULT_PHASE_MS: u64 = 60_000;
 /// Upper bound on the virtual time before healing. It exceeds `FAULT_PHASE_MS` because a group that
-/// lacks a quorum for long needs more time to exchange enough messages.
+/// spends a long time without a quorum needs more time to exchange enough messages.
 const MAX_DURATION_MS: u64 = 10 * FAULT_PHASE_MS;
 
-/// The random choices of a trial, drawn from its seed.
+/// The random choices of a trial, generated from its seed.
 pub(super) struct TrialPlan {
     pub(super) config: SimulationConfig,
     pub(super) setup: GroupSetup,
@@ -72,14 +73,15 @@ const STEP_WEIGHTS: [(StepKind, u64, u64); 8] = [
 ];
 
 impl TrialPlan {
-    pub(super) fn draw(trial: &Trial) -> Self {
+    pub(super) fn generate(trial: &Trial) -> Self {
         let mut rng = Rng::new(&("trial", trial.seed, trial.preset));
-        let settings = draw_settings(trial, &mut rng);
+        let settings = random_settings(trial, &mut rng);
         let mut kinds: Vec<FaultKind> = FaultKind::BASIC
             .into_iter()
             .filter(|_| rng.chance(600))
             .collect();
-        // Use a separate RNG so that seeds without these faults produce unchanged trials.
+        // Use a separate RNG for `GROUP_FAULTS`, so that choosing them does not affect the trial's
+        // other random choices.
         let mut machine_rng = Rng::new(&("machines", trial.seed, trial.preset));
         let has_more = machine_rng.chance(400);
         let more = FaultKind::GROUP_FAULTS.into_iter();
@@ -110,15 +112,15 @@ impl TrialPlan {
                 settings,
                 workload: None,
             },
-            script: draw_plan(trial.seed, &settings, until, &kinds, timing),
+            script: random_script(trial.seed, &settings, until, &kinds, timing),
             host,
         };
         if trial.has_wide_drift {
-            config.script.extend(draw_wide_drift(trial, &settings));
+            config.script.extend(random_drift_script(trial, &settings));
             config.script.sort_by_key(|(at, _)| *at);
         }
-        let setup = draw_setup(trial, &settings, &mut rng);
-        let step_kinds = draw_steps(trial.preset, &mut rng);
+        let setup = random_setup(trial, &settings, &mut rng);
+        let step_kinds = random_step_kinds(trial.preset, &mut rng);
         let step_pause = rng.between(60, 300);
         let submit_pause = rng.between(8, 30);
         let reads_mostly = if setup.lease.is_some() { 700 } else { 150 };
@@ -135,7 +137,7 @@ impl TrialPlan {
     }
 }
 
-fn draw_settings(trial: &Trial, rng: &mut Rng) -> Settings {
+fn random_settings(trial: &Trial, rng: &mut Rng) -> Settings {
     let latency_ms_min = rng.between(1, 3);
     Settings {
         seed: trial.seed & types::id::MAX_SAFE,
@@ -156,7 +158,7 @@ fn draw_settings(trial: &Trial, rng: &mut Rng) -> Settings {
 }
 
 /// Generates periodic random clock rate changes for all stores until the faults end.
-fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, ScriptStep)> {
+fn random_drift_script(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, ScriptStep)> {
     let mut rng = Rng::new(&("clocks", trial.seed));
     let mut script = Vec::new();
     for ms in (0..FAULT_PHASE_MS).step_by(300).chain([FAULT_PHASE_MS]) {
@@ -173,7 +175,7 @@ fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, Scri
     script
 }
 
-fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
+fn random_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     let changes = trial.preset != Preset::Mit6824;
     let first = rng.between(3, settings.stores.min(5));
     let apply_at_once = rng.between(1, 8);
@@ -219,7 +221,7 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     }
 }
 
-fn draw_steps(preset: Preset, rng: &mut Rng) -> Vec<StepKind> {
+fn random_step_kinds(preset: Preset, rng: &mut Rng) -> Vec<StepKind> {
     let mut step_kinds = Vec::new();
     for (kind, permille, times) in STEP_WEIGHTS {
         let is_enabled = rng.chance(permille);

@@ -19,7 +19,7 @@ pub struct FixedTrial {
 
 impl TrialRun {
     /// Returns all faults so far, including the scripted ones, as one list.
-    fn reproduction(&self) -> Reproduction {
+    fn to_reproduction(&self) -> Reproduction {
         let end = self.healed_at.unwrap_or_else(|| self.now());
         let config = &self.plan.config;
         let (steps, last) = list_steps(&config.script, &self.chosen_steps, end);
@@ -53,13 +53,13 @@ impl TrialRun {
     }
 }
 
-/// Returns the steps of a failing trial, or `None` if it passes.
+/// Runs `trial` and returns its recorded steps and its failure, or `None` if it passes.
 #[must_use]
 pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
     let mut trial_run = TrialRun::new(trial);
     let reason = trial_run.execute().err()?;
     let fixed = FixedTrial {
-        run: trial_run.reproduction(),
+        run: trial_run.to_reproduction(),
         settles: trial_run.healed_at.is_some(),
     };
     let failure = trial_run.failure(reason);
@@ -72,7 +72,7 @@ pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
 ///
 /// Returns the first [`Failure`].
 pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> {
-    let mut plan = TrialPlan::draw(trial);
+    let mut plan = TrialPlan::generate(trial);
     plan.config.script.clear();
     let settings = plan.config.cluster.settings;
     plan.config.cluster.settings = Settings {
@@ -84,7 +84,7 @@ pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> 
     plan.setup.first_voters = voters.map(|voters| voters.min(fixed.run.stores));
     let mut trial_run = TrialRun::with_plan(trial, plan);
     let result = trial_run.run_steps(&fixed.run).and_then(|()| {
-        trial_run.end_faults();
+        trial_run.record_fault_phase_end();
         if fixed.settles {
             trial_run.heal_and_converge()?;
         }
@@ -115,7 +115,8 @@ pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, F
         let failure = run_again(trial, &fixed).err()?;
         match failure.reason {
             Reason::Violation(found) if found.invariant == invariant => {
-                // A run that also fails with the correct rules does not show the bug.
+                // A run that also fails with the correct rules does not demonstrate the injected
+                // bug.
                 let passes = is_correct || run_again(&correct, &fixed).is_ok();
                 passes.then_some(failure.event.seq)
             }

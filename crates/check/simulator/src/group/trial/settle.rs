@@ -15,9 +15,10 @@ use super::{Reason, TrialRun};
 
 /// How long a healed group may take to converge, in minimum election timeouts.
 const CONVERGE_TIMEOUTS: u64 = 120;
-/// Like `CONVERGE_TIMEOUTS`, for a bare quorum: just enough voters run to form a majority.
+/// How long a group may take to converge with a bare quorum (just enough running voters to form a
+/// majority), in minimum election timeouts.
 const BARE_QUORUM_TIMEOUTS: u64 = 40;
-/// Number of bare-quorum rounds per trial.
+/// Number of times that a trial checks convergence with only a minimal majority of voters running.
 const BARE_QUORUM_ROUNDS: u32 = 3;
 /// Interval at which the simulated operator polls the group.
 const POLL_INTERVAL_MS: u64 = 20;
@@ -31,8 +32,8 @@ impl TrialRun {
     /// and then repeatedly with a bare quorum in which only one store is up to date.
     pub(super) fn heal_and_converge(&mut self) -> Result<(), Reason> {
         self.heal();
-        // MIT 6.824 leaders append no no-op after an election, so only a write commits entries from
-        // earlier terms.
+        // MIT 6.824 leaders do not append a no-op entry after an election, so only a write commits
+        // entries from earlier terms.
         if self.trial.preset != Preset::Mit6824 {
             self.wait_for_convergence(None, CONVERGE_TIMEOUTS)?;
         }
@@ -147,8 +148,8 @@ impl TrialRun {
     /// Drives the group toward convergence: leaves an explicit joint configuration, stops removed
     /// peers (which TinyKV would destroy), starts all members, and writes `value`.
     fn drive_convergence(&mut self, value: Option<&Bytes>) {
-        // Repeat the write, because a new leader that appends no no-op needs one to commit entries
-        // from earlier terms.
+        // Repeat the write, because a new leader that does not append a no-op entry needs a write
+        // to commit entries from earlier terms.
         if let Some(value) = value.cloned() {
             let command = Command::put(FINAL_KEY, value);
             self.act(Action::Submit { command, via: None });
@@ -185,7 +186,7 @@ impl TrialRun {
     }
 
     /// Returns the leader's applied index if it has applied `value`.
-    fn applied_index_with(&self, value: &Bytes) -> Option<LogIndex> {
+    fn leader_applied_index_after_write(&self, value: &Bytes) -> Option<LogIndex> {
         let (store, raft) = self.leader()?;
         let data = self.sim.node(store)?.data();
         let found = data.get(&(ColumnFamily::Default, FINAL_KEY)) == Some(value);
@@ -195,7 +196,7 @@ impl TrialRun {
     /// Checks convergence. Returns `None` if there is no leader or it has not applied `value` yet.
     fn try_check_converged(&mut self, value: Option<&Bytes>) -> Option<Result<(), Reason>> {
         let written = match value {
-            Some(value) => self.applied_index_with(value)?,
+            Some(value) => self.leader_applied_index_after_write(value)?,
             None => self.leader()?.1.commit(),
         };
         Some(self.check_converged(written, &self.members()))

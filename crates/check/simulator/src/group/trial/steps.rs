@@ -50,7 +50,7 @@ impl StepEffects {
 }
 
 impl TrialRun {
-    /// The leader with the highest term, and its store.
+    /// Returns the store ID and the Raft node of the leader with the highest term.
     pub(super) fn leader(&self) -> Option<(StoreId, &RawNode<Instrumented>)> {
         let stores = self.stores().into_iter();
         let nodes = stores.filter_map(|store| Some((store, self.sim.node(store)?.raft())));
@@ -69,8 +69,8 @@ impl TrialRun {
         self.act(Action::Admin { store, request });
     }
 
-    /// Reverts expired steps and takes a new random one.
-    pub(super) fn take_step(&mut self) {
+    /// Reverts the faults that have expired, then performs a randomly chosen operator step.
+    pub(super) fn take_random_step(&mut self) {
         self.revert_expired_faults();
         let kind = self.rng.pick(&self.plan.step_kinds);
         let stores = self.stores();
@@ -93,7 +93,7 @@ impl TrialRun {
             StepKind::Campaign => self.send_admin_command(store, AdminCommand::Campaign),
             StepKind::Forget => self.send_admin_command(store, AdminCommand::ForgetLeader),
             StepKind::CrashLeader => self.crash_leader(),
-            StepKind::CutFromLeader => self.cut_from_leader(store),
+            StepKind::CutFromLeader => self.disconnect_from_leader(store),
         }
     }
 
@@ -155,7 +155,7 @@ impl TrialRun {
     }
 
     /// Blocks the links between the leader and another store. All other stores still reach both.
-    fn cut_from_leader(&mut self, other: StoreId) {
+    fn disconnect_from_leader(&mut self, other: StoreId) {
         if let Some(leader) = self.leader().map(|(store, _)| store) {
             self.block_links(vec![(leader, other), (other, leader)], 4);
             // Sometimes make the disconnected store campaign before its election timeout expires.
@@ -182,13 +182,13 @@ impl TrialRun {
         let change = if conf_state.is_joint() {
             ConfChange::leave_joint()
         } else {
-            self.draw_change(&conf_state)
+            self.random_conf_change(&conf_state)
         };
         self.send_admin_command(store, AdminCommand::ChangePeers { change });
     }
 
     /// Generates a membership change of up to three peers that leaves at least two voters.
-    fn draw_change(&mut self, conf_state: &ConfState) -> ConfChange {
+    fn random_conf_change(&mut self, conf_state: &ConfState) -> ConfChange {
         let transition = match self.rng.below(10) {
             0..=4 => Transition::Auto,
             5..=7 => Transition::JointExplicit,
@@ -245,7 +245,7 @@ impl TrialRun {
             0 => Command::delete(key),
             _ => Command::put(key, self.next_value()),
         };
-        // Send gets to a random store, since followers may serve them.
+        // Send reads to a random store, since followers may serve them.
         let stores = self.stores();
         let random_store = self.rng.pick(&stores);
         let via = random_store.filter(|_| matches!(command, Command::Get { .. }));

@@ -12,9 +12,9 @@ pub(super) type LeaderState = (Term, LogIndex);
 
 /// Tracks the final write, which must succeed before a group counts as converged.
 ///
-/// A new leader commits entries from earlier terms only together with one of its own (paper,
-/// section 5.4.2). MIT 6.824 leaders append no no-op, so a leader change after the write requires
-/// another write.
+/// A new leader can commit entries from earlier terms only by committing an entry from its own term
+/// (Raft paper, section 5.4.2). MIT 6.824 leaders do not append a no-op entry, so a leader change
+/// after the write requires another write.
 #[derive(Debug, Default)]
 pub(super) struct FinalWrite {
     /// Write attempts under the current leader.
@@ -25,7 +25,8 @@ pub(super) struct FinalWrite {
 }
 
 impl FinalWrite {
-    /// Updates the state from the current leader and whether any attempt was acknowledged.
+    /// Marks the write as done if an attempt was acknowledged (`is_acked`). If the leader has
+    /// changed, discards the acknowledgment instead, so that the write is repeated.
     pub(super) fn update(&mut self, leader: Option<LeaderState>, is_acked: bool) {
         let Some((term, commit)) = leader else {
             return;

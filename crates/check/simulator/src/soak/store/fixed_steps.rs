@@ -43,7 +43,7 @@ impl Plan {
         plan
     }
 
-    /// Describes the cluster with these faults in one line.
+    /// Returns a one-line description of the cluster, clients and healed stores used for `run`.
     pub(in super::super) fn describe(&self, run: &Reproduction) -> String {
         let plan = self.with_faults(run);
         let (settings, clients) = (plan.config.cluster.settings, plan.clients);
@@ -63,7 +63,7 @@ impl Plan {
 impl SoakRun {
     /// Returns the faults injected so far as a list of steps. The last step is a pause that lasts
     /// until the healing phase, or until one millisecond from now if that phase has not begun.
-    pub(super) fn reproduction(&self) -> Reproduction {
+    pub(super) fn to_reproduction(&self) -> Reproduction {
         let (end, until) = match self.effective_faults {
             Some(_) => (self.plan.until, self.plan.until),
             None => (self.now(), self.now().plus(US_PER_MS)),
@@ -95,7 +95,7 @@ impl SoakRun {
             match script_step {
                 None => {}
                 Some(ScriptStep::Act(action)) => {
-                    self.operator.record_request(&action);
+                    self.operator.track_offline_stores(&action);
                     self.act(action);
                     self.check_invariants()?;
                 }

@@ -48,26 +48,26 @@ impl SoakRun {
     pub(super) fn latest_regions(&self) -> BTreeMap<RegionId, LatestRegion> {
         let mut in_core = Memberships::new();
         for store in &self.plan.core {
-            for (region, raft) in self.groups_on(*store) {
-                keep_newer(&mut in_core, region, raft.conf_state());
+            for (region, raft) in self.peers_on_store(*store) {
+                insert_if_newer(&mut in_core, region, raft.conf_state());
             }
         }
         let mut all = in_core.clone();
         for store in self.store_ids() {
             for state in self.region_states(store) {
-                keep_newer(&mut all, &state.region, &state.conf_state);
+                insert_if_newer(&mut all, &state.region, &state.conf_state);
             }
         }
-        // The scheduler still has a record of a region that lost all its disks.
+        // The scheduler still has a record of a region whose replicas have all lost their disks.
         for known in self.scheduler_memberships() {
             all.entry(known.region.id).or_insert(known);
         }
-        let unavailable = self.find_unavailable(&in_core, &all);
+        let unavailable = self.find_unavailable_regions(&in_core, &all);
         let latest = |(id, Membership { region, .. }): (RegionId, Membership)| {
             let mut stores_with_peer: Vec<StoreId> =
                 region.peers.iter().map(|peer| peer.store).collect();
             stores_with_peer.retain(|store| {
-                self.condition_for(*store, &region, &unavailable) == Condition::Available
+                self.condition_in_region(*store, &region, &unavailable) == Condition::Available
             });
             let latest = LatestRegion {
                 region,
@@ -79,16 +79,17 @@ impl SoakRun {
         all.into_iter().map(latest).collect()
     }
 
-    /// Finds the unavailable regions. A region needs a quorum in two configurations: the one on the
-    /// healed stores, to elect a leader, and the latest one, to commit. One unavailable region can
-    /// make others unavailable, so this iterates to a fixed point.
-    fn find_unavailable(&self, in_core: &Memberships, latest: &Memberships) -> Unavailable {
+    /// Finds the unavailable regions. To elect a leader, a region needs a quorum in the
+    /// configuration known to the healed stores (`in_core`). To commit, it needs a quorum in its
+    /// `latest` configuration. One unavailable region can make others unavailable, so this iterates
+    /// to a fixed point.
+    fn find_unavailable_regions(&self, in_core: &Memberships, latest: &Memberships) -> Unavailable {
         let mut unavailable = Unavailable::new();
         loop {
             let memberships = in_core.iter().chain(latest);
             let others = memberships.filter(|(id, _)| !unavailable.contains_key(id));
             let more: Vec<_> = others
-                .filter_map(|(id, it)| Some((*id, self.expected_unavailable_of(it, &unavailable)?)))
+                .filter_map(|(id, it)| Some((*id, self.unavailability_reason(it, &unavailable)?)))
                 .collect();
             if more.is_empty() {
                 return unavailable;
@@ -97,10 +98,10 @@ impl SoakRun {
         }
     }
 
-    /// Returns a store's condition with respect to `region`. If an unavailable region was split,
-    /// its peer on this store may never apply the split. That peer keeps its old range, so the
-    /// store rejects every overlapping region.
-    pub(super) fn condition_for(
+    /// Returns the condition of `store` as a host for `region`. The store counts as unreachable if
+    /// it holds a peer of an unavailable region that overlaps `region`. Such a peer may never apply
+    /// a split, and its stale key range makes the store reject `region`.
+    pub(super) fn condition_in_region(
         &self,
         store: StoreId,
         region: &Region,
@@ -113,7 +114,7 @@ impl SoakRun {
             other.id != region.id && is_lost && overlaps
         };
         if condition == Condition::Available
-            && self.groups_on(store).any(|(it, _)| blocks_range(it))
+            && self.peers_on_store(store).any(|(it, _)| blocks_range(it))
         {
             return Condition::Unreachable;
         }
@@ -158,7 +159,7 @@ impl SoakRun {
 
     /// Returns why this membership cannot elect a leader or commit, or `None` if it can. In a joint
     /// configuration, each half needs a quorum of available stores.
-    pub(super) fn expected_unavailable_of(
+    pub(super) fn unavailability_reason(
         &self,
         Membership { region, members }: &Membership,
         unavailable: &Unavailable,
@@ -166,7 +167,7 @@ impl SoakRun {
         let condition = |peer: &PeerId| {
             let store = region.peer(*peer).map(|peer| peer.store);
             store.map_or(Condition::Available, |store| {
-                self.condition_for(store, region, unavailable)
+                self.condition_in_region(store, region, unavailable)
             })
         };
         let halves = [&members.voters, &members.outgoing].into_iter();
@@ -178,9 +179,9 @@ impl SoakRun {
     }
 }
 
-/// Records a region's state if its epoch is newer. Uninitialized regions, which have no peers, are
-/// ignored.
-fn keep_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
+/// Stores the membership of `region` in `all` unless `all` already has the same or a newer epoch.
+/// Uninitialized regions, which have no peers, are ignored.
+fn insert_if_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);
     let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));

@@ -51,7 +51,7 @@ const MAX_TRACE_OPERATIONS: usize = 30;
 
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
 pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report: &mut SeedReport) {
-    let mut soak_run = SoakRun::with_rules(Plan::for_seed(seed, profile, bug), bug);
+    let mut soak_run = SoakRun::with_bug(Plan::for_seed(seed, profile, bug), bug);
     let end = soak_run.execute();
     soak_run.fill_report(report);
     let failed = match end {
@@ -69,7 +69,7 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
 
 /// Runs the fault phase of a multi-raft seed and returns the run hash and the state hash.
 pub(crate) fn end_hashes(seed: u64) -> (u64, u64) {
-    let mut plan = Plan::draw(seed, Profile::MultiRaft);
+    let mut plan = Plan::generate(seed, Profile::MultiRaft);
     // WebAssembly cannot catch panics.
     plan.config.host.catch_panics = false;
     let mut soak_run = SoakRun::new(plan);
@@ -98,16 +98,17 @@ struct SoakRun {
     client_history: ClientHistory,
     message_faults: MessageFaults,
     operator: Operator,
-    /// Number of times each kind of fault took effect, captured at healing and `None` before.
-    /// Faults in the healing phase are not counted.
+    /// Number of times each kind of fault took effect during the fault phase, or `None` until that
+    /// phase has ended.
     effective_faults: Option<BTreeMap<FaultKind, u64>>,
-    /// Number of starts at which a store detected an injected corrupt row.
+    /// Number of times a store detected an injected corrupt row at startup.
     corrupt_starts: u64,
     /// Number of wiped stores that rejoined with a new ID before healing.
     returned_stores: u64,
     /// A counter that makes each value written by the verification clients unique.
     written_values: u64,
-    /// The steps chosen before healing. `None` is a pause in which no action was taken.
+    /// The steps taken during the fault phase, with their times. `None` marks a time at which the
+    /// simulation paused.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// The sequence number of the event at which the run is aborted. The shrinker sets this limit.
     stops_at: u64,
@@ -146,7 +147,7 @@ impl SoakRun {
     }
 
     /// Creates a run with `bug` active, or with the correct rules if it is `None`.
-    fn with_rules(plan: Plan, bug: Option<InjectedBug>) -> Self {
+    fn with_bug(plan: Plan, bug: Option<InjectedBug>) -> Self {
         let mut soak_run =
             Self::with_rule_registries(plan, bug.map(|it| it.rule_registries).unwrap_or_default());
         if let Some(bug) = bug {
@@ -155,8 +156,8 @@ impl SoakRun {
         soak_run
     }
 
-    /// Activates the bug on the stores and the scheduler whose registries contain it. A wiped store
-    /// that rejoins with a new ID uses the correct rules.
+    /// Activates `bug` on all stores or on the scheduler, depending on which rule registry contains
+    /// it. A wiped store that rejoins with a new ID uses the correct rules.
     fn inject_bug(&mut self, bug: &InjectedBug) {
         let mut machines = Vec::new();
         if bug.rule_registries.stores.contains(bug.name) {
@@ -185,9 +186,9 @@ impl SoakRun {
         self.returned_stores = self.count_replaced_stores();
         self.heal();
         if self.is_multi_region() {
-            self.settle_regions()
+            self.wait_for_all_regions()
         } else {
-            self.settle()
+            self.wait_for_convergence()
         }
     }
 
@@ -284,13 +285,14 @@ impl SoakRun {
             .clone()
             .unwrap_or_else(|| crate::effective_faults(&self.sim));
         if let Some(crashes) = effective_faults.remove(&FaultKind::SnapshotCrash) {
-            // The host counts all snapshot crashes together, but here they are region snapshots.
+            // The host has a single counter for snapshot crashes. In a store run, they all involve
+            // region snapshots.
             effective_faults.insert(FaultKind::StoreSnapshotCrash, crashes);
         }
-        report.count_faults(&effective_faults);
-        report.count_faults(&self.message_faults.counts);
+        report.add_fault_counts(&effective_faults);
+        report.add_fault_counts(&self.message_faults.counts);
         let entries_lost = self.sim.counts().entries_lost;
-        report.add_counts(
+        report.add_common_counts(
             &self.checker.counts(),
             self.metrics.split_votes(),
             entries_lost,
@@ -305,18 +307,18 @@ impl SoakRun {
             (RareEvent::WipedReturn, self.returned_stores),
             (RareEvent::LeanCore, u64::from(core < stores)),
         ] {
-            report.count_event(event, times);
+            report.add_event_count(event, times);
         }
         if self.is_multi_region() {
-            self.report_regions(report);
+            self.add_region_counts(report);
         } else {
             let is_bare = core == stores / 2 + 1;
-            report.count_event(RareEvent::BareQuorum, u64::from(is_bare));
+            report.add_event_count(RareEvent::BareQuorum, u64::from(is_bare));
         }
         report.run_hash = self.sim.conductor().run_hash();
     }
 
-    fn report_regions(&self, report: &mut SeedReport) {
+    fn add_region_counts(&self, report: &mut SeedReport) {
         let (counts, regions) = (self.checker.counts(), self.metrics.region_counts());
         report.add_membership_counts(&counts);
         let fault_counts = self.sim.conductor().fault_counts();
@@ -328,14 +330,14 @@ impl SoakRun {
             (RareEvent::PeerRemoved, regions.removals),
             (RareEvent::Membership, counts.conf_changes),
             (RareEvent::Compaction, counts.compactions),
-            (RareEvent::OperatorFinished, self.operators_finished()),
+            (RareEvent::OperatorFinished, self.count_finished_operators()),
         ] {
-            report.count_event(event, times);
+            report.add_event_count(event, times);
         }
     }
 
     /// Counts the finished operators that are still in the scheduler's history.
-    fn operators_finished(&self) -> u64 {
+    fn count_finished_operators(&self) -> u64 {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
         let ended = scheduler.map(|scheduler| scheduler.view().ended);

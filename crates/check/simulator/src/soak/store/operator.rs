@@ -27,7 +27,7 @@ pub(super) enum RegionCommand {
     Compact,
     /// Sends a snapshot to a follower that does not need one.
     Snapshot,
-    /// Replaces a peer in one joint change.
+    /// Replaces a peer in a single membership change, using joint consensus.
     ChangeJointly,
     /// Makes a follower start an election.
     Campaign,
@@ -62,7 +62,7 @@ impl Operator {
 
     /// Tracks which stores `action` takes offline or brings online, so that the healing phase can
     /// bring all of them back online.
-    pub(super) fn record_request(&mut self, action: &Action) {
+    pub(super) fn track_offline_stores(&mut self, action: &Action) {
         match action {
             Action::Operator {
                 request: OperatorRequest::TakeOffline { store },
@@ -75,7 +75,7 @@ impl Operator {
     }
 }
 
-/// A leader's store, and its view of its region.
+/// The store of a region's leader, and the region as that leader sees it.
 #[derive(Debug, Clone)]
 pub(super) struct RegionLeader {
     pub(super) store: StoreId,
@@ -219,7 +219,7 @@ impl SoakRun {
         }
     }
 
-    /// Replaces a peer with one on another store in a single joint change.
+    /// Replaces a peer with a new peer on another store, using joint consensus.
     fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
         let (Some(old), Some(store)) = (
             self.random_follower(leader),

@@ -14,7 +14,7 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use crate::{FaultKind, FaultTiming, draw_plan, shrink::Step};
+use crate::{FaultKind, FaultTiming, random_script, shrink::Step};
 use cluster::{
     ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
     rng::Rng,
@@ -23,15 +23,15 @@ use cluster::{
 
 /// Probability that a seed enables a given kind of fault, in thousandths (swarm testing).
 const ENABLE_FAULT_PERMILLE: u64 = 600;
-/// Like `ENABLE_FAULT_PERMILLE`, for the faults that the host injects on its own.
+/// Probability that a seed enables a given fault of the simulated host, in thousandths.
 const ENABLE_HOST_FAULT_PERMILLE: u64 = 250;
-/// The chance, in thousandths, of healing every store that keeps its disk.
+/// Probability that the healing phase heals every store whose disk is intact, in thousandths.
 const HEAL_ALL_PERMILLE: u64 = 400;
 
 /// The key for large values. It sorts before all client keys.
 const LARGE_VALUE_KEY: &str = "a long value";
 
-/// The random choices of a store run, drawn from its seed.
+/// The random choices of a store run, generated from its seed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in super::super) struct Plan {
     /// [`Profile::Store`] for one region, [`Profile::MultiRaft`] for many.
@@ -68,7 +68,7 @@ pub(super) enum LastingFault {
 }
 
 impl Plan {
-    pub(super) fn draw(seed: u64, profile: Profile) -> Self {
+    pub(super) fn generate(seed: u64, profile: Profile) -> Self {
         let has_many_regions = profile == Profile::MultiRaft;
         let purpose = if has_many_regions {
             "multiraft"
@@ -76,9 +76,9 @@ impl Plan {
             "soak"
         };
         let mut rng = Rng::new(&(purpose, seed));
-        let mut settings = draw_settings(seed, &mut rng);
+        let mut settings = random_settings(seed, &mut rng);
         if has_many_regions {
-            settings = with_regions(settings, &mut rng);
+            settings = multi_region_settings(settings, &mut rng);
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let swarm = |kind: &FaultKind, rng: &mut Rng| {
@@ -103,18 +103,18 @@ impl Plan {
             extra_latency_ms: rng.between(20, 150),
             drift_permille: 300,
         };
-        let host = draw_host(seed, &mut rng);
-        let mut clients = draw_clients(until, &mut rng);
+        let host = random_host_config(seed, &mut rng);
+        let mut clients = random_workload(until, &mut rng);
         let mut region_commands = Vec::new();
         if has_many_regions {
             clients.keys = to_u32(rng.between(20, 60));
             region_commands = RegionCommand::VARIANTS.to_vec();
             region_commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
         }
-        let mut script = draw_plan(seed, &settings, until, &kinds, timing);
+        let mut script = random_script(seed, &settings, until, &kinds, timing);
         add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
-        let (core, lasting_fault) = draw_stores_to_heal(&settings, &lost_disks, &mut rng);
+        let (core, lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
         let lasting_fault = match !has_many_regions && rng.chance(500) {
             true if rng.chance(500) => LastingFault::DiskFull,
             true => LastingFault::CannotSend,
@@ -148,7 +148,7 @@ impl Plan {
         profile: Profile,
         bug: Option<InjectedBug>,
     ) -> Self {
-        let mut plan = Self::draw(seed, profile);
+        let mut plan = Self::generate(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {
             plan.set_dialect(raft.preset);
         }
@@ -160,7 +160,7 @@ impl Plan {
     }
 }
 
-fn draw_settings(seed: u64, rng: &mut Rng) -> Settings {
+fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     let latency_ms_min = rng.between(1, 8);
     let disk_ms_min = rng.between(0, 3);
     Settings {
@@ -184,7 +184,7 @@ fn pick<T: Copy>(all: &[T], rng: &mut Rng) -> T {
 }
 
 /// Adds a scheduler and lowers the region size limit so that regions split continuously.
-fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
+fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
     let max = (settings.stores - 1) / 2 * 2 + 1;
     let is_wide = rng.chance(200);
     let region_max_bytes = rng.between(150, 600);
@@ -215,7 +215,7 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
     }
 }
 
-fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
+fn random_workload(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
     let mut share = |max| {
         let share = rng.between(0, max);
         let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
@@ -253,7 +253,7 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
     }
 }
 
-fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
+fn random_host_config(seed: u64, rng: &mut Rng) -> HostConfig {
     let unreliable = HostConfig::unreliable(seed);
     let mut draw = |permille| {
         let is_enabled = rng.chance(ENABLE_HOST_FAULT_PERMILLE);
@@ -270,8 +270,8 @@ fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
     }
 }
 
-/// Adds a large write to each bandwidth fault, which can occupy a link for longer than an election
-/// timeout. No client uses its key.
+/// Adds a large write to each bandwidth fault. Replicating that write can occupy a link for longer
+/// than an election timeout. No client uses its key.
 fn add_large_writes(
     settings: &Settings,
     script: &mut Vec<(VirtualTime, ScriptStep)>,
@@ -312,8 +312,9 @@ pub(super) fn lost_disks<'a>(steps: impl Iterator<Item = &'a ScriptStep>) -> Vec
     lost_disks
 }
 
-/// Chooses the stores to heal: all that keep their disks, or fewer, down to a bare quorum.
-fn draw_stores_to_heal(
+/// Chooses the stores to heal, and the permanent fault for the other stores. The healed stores all
+/// have intact disks and form at least a quorum.
+fn choose_stores_to_heal(
     settings: &Settings,
     lost_disks: &[StoreId],
     rng: &mut Rng,

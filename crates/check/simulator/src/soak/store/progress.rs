@@ -1,4 +1,4 @@
-//! Checks leaders' follower progress after every event (R15).
+//! Checks the replication progress that leaders track for their followers (invariant R15).
 
 use invariants::Observation;
 use types::id::StoreId;

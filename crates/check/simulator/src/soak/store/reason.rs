@@ -38,7 +38,7 @@ pub(super) enum Reason {
     Stopped(StoreId, Stop),
     /// The client history is not linearizable (R16) or is malformed.
     History {
-        /// The region that holds the key at the end.
+        /// The region that contains the affected key at the end of the run.
         region: Option<RegionId>,
         what: String,
         /// The operations leading up to the failure.

@@ -32,7 +32,8 @@ const FINAL_KEY_SUFFIX: &[u8] = b"\0fresh";
 /// How long healed regions may take to converge, in minimum election timeouts. This is longer than
 /// for one group, because the replicas on dead stores are replaced one by one.
 const CONVERGE_TIMEOUTS: u64 = 400;
-/// Settings that keep changing regions. They are switched off so that regions can converge.
+/// Settings that cause continuous splits and rebalancing. They are disabled during healing so that
+/// regions can converge.
 const REGION_CHANGE_SETTINGS: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
 
 impl SoakRun {
@@ -48,20 +49,20 @@ impl SoakRun {
     /// Waits until all regions have converged. A region may stay unavailable only if the faults
     /// destroyed a quorum of its own voters. Any other region that does not converge is a
     /// violation.
-    pub(super) fn settle_regions(&mut self) -> Result<End, Reason> {
-        let end = self.regions_deadline();
+    pub(super) fn wait_for_all_regions(&mut self) -> Result<End, Reason> {
+        let end = self.convergence_deadline();
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
         for poll in 0.. {
-            self.advance_and_check()?;
+            self.advance_one_poll()?;
             let latest = self.latest_regions();
             self.write_to_regions(&latest, &mut writes, poll);
-            match self.check_regions(&latest, &writes) {
+            match self.check_cluster_converged(&latest, &writes) {
                 Ok(()) => break,
                 Err(_) if self.now() < end => {}
                 Err(reason) => return Err(reason),
             }
         }
-        self.read_all_regions()?;
+        self.read_available_keys()?;
         self.audit_disks()?;
         let latest = self.latest_regions();
         let expected_unavailable = latest
@@ -71,12 +72,12 @@ impl SoakRun {
     }
 
     /// Returns the convergence deadline for a phase that starts now.
-    fn regions_deadline(&self) -> VirtualTime {
+    fn convergence_deadline(&self) -> VirtualTime {
         self.now()
             .plus(CONVERGE_TIMEOUTS * self.election_timeout_us())
     }
 
-    pub(super) fn groups_on(
+    pub(super) fn peers_on_store(
         &self,
         store: StoreId,
     ) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
@@ -109,7 +110,7 @@ impl SoakRun {
     /// The region's leader with the highest term among the healed stores.
     pub(super) fn leader_of(&self, region: RegionId) -> Option<(StoreId, LeaderState)> {
         let leaders = self.plan.core.iter().filter_map(|store| {
-            let mut groups = self.groups_on(*store);
+            let mut groups = self.peers_on_store(*store);
             let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
             let (_, raft) = groups.find(|(meta, raft)| meta.id == region && leads(raft))?;
             Some((*store, (raft.term(), raft.hard_state().commit)))
@@ -117,7 +118,7 @@ impl SoakRun {
         leaders.max_by_key(|(_, (term, _))| *term)
     }
 
-    /// The region that holds a key now.
+    /// Returns the region that currently contains `key`.
     pub(super) fn region_of(&self, key: &[u8]) -> Option<RegionId> {
         let mut latest = self.latest_regions().into_values();
         let holder = latest.find(|latest| latest.region.contains(key));
@@ -132,16 +133,20 @@ impl SoakRun {
             let views = node.into_iter().flat_map(|node| node.view().peers);
             // Both iterators yield the peers of this store in the same order, so they can be
             // zipped.
-            peers.extend(views.zip(self.groups_on(*store)).map(|(view, (_, raft))| {
-                let text = format_peer(*store, &view, raft.conf_state());
-                (view.region.id, text)
-            }));
+            peers.extend(
+                views
+                    .zip(self.peers_on_store(*store))
+                    .map(|(view, (_, raft))| {
+                        let text = format_peer(*store, &view, raft.conf_state());
+                        (view.region.id, text)
+                    }),
+            );
         }
         peers.sort();
         peers.into_iter().map(|(_, text)| text).collect()
     }
 
-    fn check_regions(
+    fn check_cluster_converged(
         &self,
         latest: &BTreeMap<RegionId, LatestRegion>,
         writes: &BTreeMap<RegionId, FinalWrite>,
@@ -172,12 +177,15 @@ impl SoakRun {
     fn check_region_layout(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
-            peers.extend(self.groups_on(*store).map(|(shape, raft)| ReportedPeer {
-                store: *store,
-                peer: raft.id(),
-                region: shape.id,
-                shape: shape.clone(),
-            }));
+            peers.extend(
+                self.peers_on_store(*store)
+                    .map(|(shape, raft)| ReportedPeer {
+                        store: *store,
+                        peer: raft.id(),
+                        region: shape.id,
+                        shape: shape.clone(),
+                    }),
+            );
         }
         peers.retain(|seen| {
             let excused = latest
@@ -185,7 +193,7 @@ impl SoakRun {
                 .filter(|it| it.expected_unavailable.is_some());
             excused.is_none_or(|latest| latest.region.peer(seen.peer).is_some())
         });
-        // An unavailable region still owns its keys.
+        // Include unavailable regions, because their key ranges must not count as gaps.
         let lost = latest
             .values()
             .filter(|latest| latest.expected_unavailable.is_some());
@@ -240,8 +248,9 @@ impl SoakRun {
         Ok(())
     }
 
-    /// Like [`SoakRun::read_all_keys`], but skips the keys of unavailable regions.
-    fn read_all_regions(&mut self) -> Result<(), Reason> {
+    /// Reads every client key once more so that the linearizability check detects lost writes. Keys
+    /// in unavailable regions are skipped.
+    fn read_available_keys(&mut self) -> Result<(), Reason> {
         for key in self.client_keys() {
             let latest = self.latest_regions();
             let mut available = available_regions(&latest);
@@ -249,7 +258,7 @@ impl SoakRun {
             else {
                 continue;
             };
-            let end = self.regions_deadline();
+            let end = self.convergence_deadline();
             let mut tried = BTreeSet::new();
             while !self.has_done_operation(*region, &tried) {
                 if self.now() >= end {
@@ -263,7 +272,7 @@ impl SoakRun {
                     let key = key.clone();
                     tried.insert(self.submit(*region, Command::get(key)));
                 }
-                self.advance_and_check()?;
+                self.advance_one_poll()?;
             }
         }
         Ok(())

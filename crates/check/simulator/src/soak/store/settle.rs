@@ -36,8 +36,8 @@ const POLLS_PER_WRITE: u64 = 25;
 const FINAL_KEY: &[u8] = b"fresh";
 
 impl SoakRun {
-    /// Reverts all faults in the core. The other stores get a permanent fault, so the core must
-    /// converge without them, even if one of them was the leader.
+    /// Reverts all faults on the stores chosen for healing (the core). The other stores get a
+    /// permanent fault, so the core must converge without them, even if one of them was the leader.
     pub(super) fn heal(&mut self) {
         let initial = self.plan.config.cluster.settings;
         self.sim.heal(&initial);
@@ -92,8 +92,8 @@ impl SoakRun {
     }
 
     /// Waits until the core has converged and accepted a final write, then reads every key. Failing
-    /// to converge is a violation unless the stores' conditions explain it.
-    pub(super) fn settle(&mut self) -> Result<End, Reason> {
+    /// to converge is a violation unless faults destroyed the quorum.
+    pub(super) fn wait_for_convergence(&mut self) -> Result<End, Reason> {
         let end = self.deadline_from(self.now());
         let region = self.sim.conductor().region().id;
         let mut final_write = FinalWrite::default();
@@ -104,7 +104,7 @@ impl SoakRun {
                     .tried
                     .insert(self.submit_unique_put(region, key));
             }
-            self.advance_and_check()?;
+            self.advance_one_poll()?;
             let is_acked = final_write.acked_commit_index().is_none()
                 && self.has_done_operation(region, &final_write.tried);
             let leader = self.leader_of(region).map(|(_, leader)| leader);
@@ -144,7 +144,7 @@ impl SoakRun {
                     let key = key.clone();
                     tried.insert(self.submit(region, Command::get(key)));
                 }
-                self.advance_and_check()?;
+                self.advance_one_poll()?;
             }
         }
         Ok(End::Converged)
@@ -156,7 +156,7 @@ impl SoakRun {
         keys.map(|key| Bytes::from(format!("k{key:03}"))).collect()
     }
 
-    pub(super) fn advance_and_check(&mut self) -> Result<(), Reason> {
+    pub(super) fn advance_one_poll(&mut self) -> Result<(), Reason> {
         self.advance_to(self.now().plus(POLL_INTERVAL_MS * US_PER_MS))
     }
 
@@ -231,15 +231,15 @@ impl SoakRun {
         result.map_err(Reason::Violation)
     }
 
-    /// Ends the run as [`End::Unavailable`] if the stores' conditions explain why it did not
-    /// converge, and fails with `reason` otherwise.
+    /// Ends the run as [`End::Unavailable`] if faults destroyed the quorum, and fails with `reason`
+    /// otherwise.
     fn fail_unless_expected(&self, reason: Reason) -> Result<End, Reason> {
         expected_unavailable(&self.voter_conditions()).map_or(Err(reason), |expected_unavailable| {
             Ok(End::Unavailable(expected_unavailable))
         })
     }
 
-    /// The condition of each voter of the only region.
+    /// Returns the condition of each voter in a single-region cluster.
     pub(super) fn voter_conditions(&self) -> Vec<Condition> {
         let stores = (1..=self.sim.conductor().settings().stores).map(StoreId::new);
         stores.map(|store| self.store_condition(store)).collect()

@@ -22,7 +22,7 @@ use cluster::{ClientLoop, KeyChoice, sim::HostConfig};
 /// and the last part is reserved for removing steps that have no effect.
 const BUDGET_PARTS: u32 = 4;
 
-/// See [`crate::soak::shrink`].
+/// Shrinks the failing store run of `seed`. See [`crate::soak::shrink`] for details.
 pub(in super::super) fn shrink(
     seed: u64,
     profile: Profile,
@@ -30,7 +30,7 @@ pub(in super::super) fn shrink(
     budget: u32,
 ) -> Option<ShrunkFailure> {
     let plan = Plan::for_seed(seed, profile, bug);
-    let mut soak_run = SoakRun::with_rules(plan.clone(), bug);
+    let mut soak_run = SoakRun::with_bug(plan.clone(), bug);
     let reason = soak_run.run_and_check(&mut SeedReport::new(seed)).err()?;
     let before = soak_run.failure(seed, &reason);
     let events = soak_run.moment().event.seq;
@@ -43,7 +43,7 @@ pub(in super::super) fn shrink(
         tries: 0,
         budget,
     };
-    let run = search.shrink(soak_run.reproduction())?;
+    let run = search.shrink(soak_run.to_reproduction())?;
     let run = search.remove_useless_steps(run);
     let (tries, events) = (search.tries, (events, search.events));
     let rerun = Rerun::Stores(Box::new(search.plan), run);
@@ -57,7 +57,7 @@ pub(in super::super) fn run_again(
     run: &Reproduction,
     bug: Option<InjectedBug>,
 ) -> Result<(), Failure> {
-    let mut soak_run = SoakRun::with_rules(plan.with_faults(run), bug);
+    let mut soak_run = SoakRun::with_bug(plan.with_faults(run), bug);
     let result = soak_run.run_and_check(&mut SeedReport::new(seed));
     result.map_err(|reason| soak_run.failure(seed, &reason))
 }
@@ -106,16 +106,16 @@ impl ClusterSearch {
         self.tries += 1;
         let plan = self.plan.with_faults(run);
         let mut report = SeedReport::new(run.seed);
-        let mut soak_run = SoakRun::with_rules(plan.clone(), self.bug);
+        let mut soak_run = SoakRun::with_bug(plan.clone(), self.bug);
         soak_run.stops_at = self.events + 1;
         let reason = soak_run.run_and_check(&mut report).err()?;
         let events = soak_run.moment().event.seq;
         if !reason.is_same_kind(&self.reason) || events > self.events {
             return None;
         }
-        // A run that also fails with the correct rules does not show the bug.
+        // A run that also fails with the correct rules does not demonstrate the injected bug.
         let passes_without_bug = |_| {
-            SoakRun::with_rules(plan, None)
+            SoakRun::with_bug(plan, None)
                 .run_and_check(&mut report)
                 .is_ok()
         };
@@ -254,8 +254,8 @@ fn reliable_host(seed: u64) -> HostConfig {
     }
 }
 
-/// Applies `change` only to a multi-region plan, for settings that have no effect without a
-/// scheduler.
+/// Applies `change` to the settings of a multi-region plan, and leaves other plans unchanged. Use
+/// this for settings that have no effect without a scheduler.
 fn change_multiraft_settings(plan: &mut Plan, change: impl Fn(&mut Settings)) {
     if plan.profile == Profile::MultiRaft {
         change(&mut plan.config.cluster.settings);

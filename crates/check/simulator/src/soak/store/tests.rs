@@ -11,7 +11,7 @@ use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
         history::{tests::verification_read, verification_client},
-        tests::{REGISTRIES, registry_bug},
+        tests::{REGISTRIES, bug_from_test_registry},
     },
     membership::{LatestRegion, Membership, Unavailable},
     *,
@@ -21,7 +21,7 @@ use cluster::sim::ScriptStep;
 /// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
 /// wiped.
 fn healed_run(seed: u64) -> SoakRun {
-    let mut plan = Plan::draw(seed, Profile::Store);
+    let mut plan = Plan::generate(seed, Profile::Store);
     let stores = plan.config.cluster.settings.stores;
     let keeps_disk = |script_step: &ScriptStep| {
         !matches!(
@@ -38,7 +38,7 @@ fn healed_run(seed: u64) -> SoakRun {
     let until = soak_run.plan.until;
     soak_run.advance_to(until).expect("invariant violated");
     soak_run.heal();
-    soak_run.advance_and_check().expect("invariant violated");
+    soak_run.advance_one_poll().expect("invariant violated");
     soak_run
 }
 
@@ -79,7 +79,7 @@ impl SoakRun {
                 self.act(Action::Wipe { store, identity });
             }
         }
-        self.advance_and_check().expect("invariant violated");
+        self.advance_one_poll().expect("invariant violated");
     }
 
     /// How many stores can be lost without losing the quorum.
@@ -97,7 +97,7 @@ fn unavailability_is_expected_after_quorum_loss() {
             soak_run.inject_loss(store, loss);
         }
         assert_eq!(
-            soak_run.settle(),
+            soak_run.wait_for_convergence(),
             Ok(End::Unavailable(expected_unavailable)),
             "{loss:?} {seed}"
         );
@@ -123,12 +123,16 @@ fn cluster_converges_after_losing_minority() {
         for store in lost {
             soak_run.act(Action::Crash { store });
         }
-        assert_eq!(soak_run.settle(), Ok(End::Converged), "{loss:?} {seed}");
+        assert_eq!(
+            soak_run.wait_for_convergence(),
+            Ok(End::Converged),
+            "{loss:?} {seed}"
+        );
     }
 }
 
 #[test]
-fn stuck_cluster_with_quorum_is_violation() {
+fn stuck_cluster_with_quorum_violates_liveness() {
     for seed in 0..5 {
         let mut soak_run = healed_run(seed);
         let set = Action::Set {
@@ -136,20 +140,23 @@ fn stuck_cluster_with_quorum_is_violation() {
             value: 1_000,
         };
         soak_run.act(set);
-        let end = soak_run.settle();
+        let end = soak_run.wait_for_convergence();
         assert!(matches!(end, Err(Reason::Violation(_))), "{seed}: {end:?}");
     }
 }
 
 #[test]
-fn step_list_reproduces_run() {
+fn replaying_recorded_steps_gives_same_run_hash() {
     for profile in [Profile::Store, Profile::MultiRaft] {
         for seed in 0..2 {
-            let plan = Plan::draw(seed, profile);
+            let plan = Plan::generate(seed, profile);
             let run_hash = |mut soak_run: SoakRun| {
                 let end = soak_run.run_and_check(&mut SeedReport::new(seed));
                 assert_eq!(end, Ok(()), "{profile} {seed}");
-                (soak_run.sim.conductor().run_hash(), soak_run.reproduction())
+                (
+                    soak_run.sim.conductor().run_hash(),
+                    soak_run.to_reproduction(),
+                )
             };
             let (hash, run) = run_hash(SoakRun::new(plan.clone()));
             let again = SoakRun::new(plan.with_faults(&run));
@@ -161,7 +168,7 @@ fn step_list_reproduces_run() {
 #[test]
 fn history_check_detects_wrong_response() {
     let mut soak_run = healed_run(1);
-    assert_eq!(soak_run.settle(), Ok(End::Converged));
+    assert_eq!(soak_run.wait_for_convergence(), Ok(End::Converged));
     let mut report = SeedReport::new(1);
     soak_run.fill_report(&mut report);
     let key = bytes::Bytes::from_static(b"k000");
@@ -186,11 +193,11 @@ fn history_check_detects_wrong_response() {
 #[test]
 fn injected_bug_stays_active_after_restart() {
     for (name, is_store_bug) in [("drops_votes", true), ("accepts_stale", false)] {
-        let plan = Plan::draw(1, Profile::MultiRaft);
+        let plan = Plan::generate(1, Profile::MultiRaft);
         let mut soak_run = SoakRun::with_rule_registries(plan, REGISTRIES);
-        soak_run.inject_bug(&registry_bug(name));
+        soak_run.inject_bug(&bug_from_test_registry(name));
         for store in [StoreId::new(1), StoreId::SCHEDULER] {
-            soak_run.advance_and_check().expect("invariant violated");
+            soak_run.advance_one_poll().expect("invariant violated");
             soak_run.act(Action::Crash { store });
             soak_run.act(Action::Start { store });
         }
@@ -209,14 +216,14 @@ fn injected_bug_stays_active_after_restart() {
 
 #[test]
 fn stuck_region_trace_lists_each_peer() {
-    let mut plan = Plan::draw(3, Profile::MultiRaft);
+    let mut plan = Plan::generate(3, Profile::MultiRaft);
     plan.config.cluster.settings.sessions = types::settings::Override::On;
     let mut soak_run = SoakRun::new(plan);
     soak_run.heal();
-    soak_run.advance_and_check().expect("invariant violated");
+    soak_run.advance_one_poll().expect("invariant violated");
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
-    let Err(reason @ Reason::Stuck { .. }) = soak_run.settle_regions() else {
+    let Err(reason @ Reason::Stuck { .. }) = soak_run.wait_for_all_regions() else {
         panic!("expected a stuck region under total message loss");
     };
     let failure = soak_run.failure(3, &reason);
@@ -235,8 +242,9 @@ fn stuck_region_trace_lists_each_peer() {
     assert!(operations.count() <= 1, "too many pending writes");
 }
 
-/// Returns each region's voter stores and its expected unavailability, if any.
-fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedUnavailable>)> {
+/// Returns, for each region, the stores of its peers and the reason why it is expected to stay
+/// unavailable, if any.
+fn region_availability(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedUnavailable>)> {
     let latest = soak_run.latest_regions().into_values();
     let summarize = |latest: LatestRegion| {
         let peers = latest.region.peers.iter();
@@ -248,10 +256,10 @@ fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedU
     latest.map(summarize).collect()
 }
 
-/// Runs seven stores without faults. Also returns a pair of stores on which some regions, but not
-/// all, have two voters.
+/// Runs a seven-store cluster without faults until it converges. Returns the run and two stores
+/// whose loss would destroy the quorum of some regions but not all.
 fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
-    let mut plan = Plan::draw(5, Profile::MultiRaft);
+    let mut plan = Plan::generate(5, Profile::MultiRaft);
     plan.set_dialect(Preset::TinyKv);
     plan.config.script.clear();
     plan.message_faults.clear();
@@ -265,8 +273,8 @@ fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
     let mut soak_run = SoakRun::new(plan);
     soak_run.run_faults().expect("invariant violated");
     soak_run.heal();
-    assert_eq!(soak_run.settle_regions(), Ok(End::Converged));
-    let voters = voters_and_reasons(&soak_run);
+    assert_eq!(soak_run.wait_for_all_regions(), Ok(End::Converged));
+    let voters = region_availability(&soak_run);
     let both = |pair: &[StoreId; 2]| {
         let has_both = |(voters, _): &&(Vec<StoreId>, _)| pair.iter().all(|it| voters.contains(it));
         (1..voters.len()).contains(&voters.iter().filter(has_both).count())
@@ -284,7 +292,7 @@ fn only_regions_without_quorum_may_stay_unavailable() {
         for store in pair {
             soak_run.inject_loss(store, loss);
         }
-        for (voters, found) in voters_and_reasons(&soak_run) {
+        for (voters, found) in region_availability(&soak_run) {
             let has_lost = pair.iter().all(|store| voters.contains(store));
             assert_eq!(
                 found,
@@ -296,7 +304,7 @@ fn only_regions_without_quorum_may_stay_unavailable() {
         if !matches!(loss, Loss::Full) {
             soak_run.plan.core.retain(|store| !pair.contains(store));
             assert_eq!(
-                soak_run.settle_regions(),
+                soak_run.wait_for_all_regions(),
                 Ok(End::Unavailable(expected_unavailable)),
                 "{loss:?}"
             );
@@ -312,7 +320,7 @@ fn region_without_quorum_does_not_mask_stuck_region() {
     }
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
-    let end = soak_run.settle_regions();
+    let end = soak_run.wait_for_all_regions();
     assert!(matches!(end, Err(Reason::Stuck { .. })), "{end:?}");
 }
 
@@ -330,7 +338,7 @@ fn missing_peer_does_not_count_as_quorum_loss() {
         region: latest.region,
     };
     membership.region.id = RegionId::new(1_000);
-    let reason = soak_run.expected_unavailable_of(&membership, &Unavailable::new());
+    let reason = soak_run.unavailability_reason(&membership, &Unavailable::new());
     assert_eq!(reason, None);
 }
 
@@ -352,7 +360,7 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     soak_run.act(Action::Operator { request });
     let soon = soak_run.now().plus(US_PER_MS * 2_000);
     soak_run.advance_to(soon).expect("invariant violated");
-    let mut groups = soak_run.groups_on(leader.store);
+    let mut groups = soak_run.peers_on_store(leader.store);
     let (_, raft) = groups
         .find(|(meta, _)| meta.id == region)
         .expect("leader has no peer");
@@ -396,12 +404,12 @@ fn unavailable_region_blocks_overlapping_regions() {
     let mut other = leader.region.clone();
     other.id = RegionId::new(1_000);
     let mut unavailable = Unavailable::new();
-    let condition = soak_run.condition_for(leader.store, &other, &unavailable);
+    let condition = soak_run.condition_in_region(leader.store, &other, &unavailable);
     assert_eq!(condition, Condition::Available);
     unavailable.insert(leader.region.id, ExpectedUnavailable::QuorumLost);
-    let condition = soak_run.condition_for(leader.store, &other, &unavailable);
+    let condition = soak_run.condition_in_region(leader.store, &other, &unavailable);
     assert_eq!(condition, Condition::Unreachable);
-    let condition = soak_run.condition_for(leader.store, &leader.region, &unavailable);
+    let condition = soak_run.condition_in_region(leader.store, &leader.region, &unavailable);
     assert_eq!(condition, Condition::Available);
 }
 
@@ -424,7 +432,7 @@ fn each_fault_appears_in_some_but_not_all_plans() {
         |action| matches!(action, Action::Wipe { .. }),
     ];
     for profile in [Profile::Store, Profile::MultiRaft] {
-        let plans: Vec<Plan> = (0..200).map(|seed| Plan::draw(seed, profile)).collect();
+        let plans: Vec<Plan> = (0..200).map(|seed| Plan::generate(seed, profile)).collect();
         for (nth, kind) in kinds.iter().enumerate() {
             let count = plans.iter().filter(|plan| contains(plan, *kind)).count();
             assert!((20..190).contains(&count), "{profile:?}, {nth}: {count}");

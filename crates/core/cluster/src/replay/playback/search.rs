@@ -56,8 +56,8 @@ impl<N: Node> Playback<N> {
         Ok(None)
     }
 
-    /// Returns the first event in `events` that matches `until` if `is_first` is set, and the last
-    /// one otherwise.
+    /// Searches the range `events` for events that match `until`. Returns the first match if
+    /// `is_first` is set, and the last match otherwise.
     fn scan_events(
         &self,
         (mut cursor, keyframe): (Cursor, Keyframe<N>),

@@ -38,7 +38,7 @@ impl Script {
         });
     }
 
-    fn done(&mut self, at: u64, id: (ClientId, OperationId), result: CommandResult) {
+    fn succeed(&mut self, at: u64, id: (ClientId, OperationId), result: CommandResult) {
         let state = OperationState::Done {
             at: VirtualTime::new(at),
             result,
@@ -51,12 +51,12 @@ impl Script {
         self.finish(at, id, OperationState::Unknown { since });
     }
 
-    fn converted(&self) -> Converted {
+    fn convert(&self) -> Converted {
         self.history.convert().expect("history should be valid")
     }
 
     fn is_linearizable(&self) -> bool {
-        let operations = self.converted().operations;
+        let operations = self.convert().operations;
         let history =
             linearizability::History::new(operations).expect("each client should be sequential");
         match linearizability::check(&history, Budget::default()).verdict {
@@ -131,7 +131,7 @@ fn wrong_result_is_detected_for_each_command() {
             let at = nth as u64 * 10;
             let id = script.invoke(at, 1, command.clone());
             let wrong = wrong.as_ref().filter(|_| corrupted == Some(nth));
-            script.done(at + 5, id, wrong.unwrap_or(right).clone());
+            script.succeed(at + 5, id, wrong.unwrap_or(right).clone());
         }
         script
     };
@@ -160,12 +160,12 @@ fn batch_is_checked_per_key_and_column_family() {
         let mut script = Script::default();
         let changes = changes.clone();
         let batch = script.invoke(0, 1, Command::Batch { changes });
-        script.done(5, batch, CommandResult::Batch);
+        script.succeed(5, batch, CommandResult::Batch);
         for (at, cf, value) in [(10, raw, raw_value), (20, lock, lock_value)] {
             let read = script.invoke(at, 1, Command::Get { cf, key: b("k") });
-            script.done(at + 5, read, get_result(value));
+            script.succeed(at + 5, read, get_result(value));
         }
-        assert_eq!(script.converted().operations.len(), 4);
+        assert_eq!(script.convert().operations.len(), 4);
         script.is_linearizable()
     };
     assert!(reads(Some("2"), None));
@@ -184,8 +184,8 @@ fn scans_and_failed_operations_are_omitted() {
     script.finish(3, never, OperationState::NeverSent { at });
     let scan = Command::scan(Bytes::new(), Bytes::new(), 1);
     let scan = script.invoke(4, 1, scan);
-    script.done(5, scan, CommandResult::Scan { pairs: Vec::new() });
-    let converted = script.converted();
+    script.succeed(5, scan, CommandResult::Scan { pairs: Vec::new() });
+    let converted = script.convert();
     assert_eq!(converted.operations, []);
     assert_eq!((converted.without_effect, converted.scans), (2, 1));
 }
@@ -197,14 +197,14 @@ fn unanswered_operation_stays_open() {
     script.time_out(10, lost);
     for (at, value) in [(20, None), (30, Some("1"))] {
         let read = script.invoke(at, 1, get());
-        script.done(at + 5, read, get_result(value));
+        script.succeed(at + 5, read, get_result(value));
     }
-    let converted = script.converted();
+    let converted = script.convert();
     assert_eq!(converted.operations[0].returned, None);
     assert_eq!(converted.unknown, 1);
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
-    script.done(45, read, get_result(None));
+    script.succeed(45, read, get_result(None));
     assert!(!script.is_linearizable(), "a write cannot be undone");
 }
 
@@ -214,12 +214,12 @@ fn timed_out_operation_returns_when_late_reply_arrives() {
     let late = script.invoke(0, 1, put("1"));
     script.time_out(10, late);
     let read = script.invoke(20, 1, get());
-    script.done(25, read, get_result(None));
-    script.done(30, late, CommandResult::Put);
-    assert_eq!(script.converted().operations[0].returned, Some(30));
+    script.succeed(25, read, get_result(None));
+    script.succeed(30, late, CommandResult::Put);
+    assert_eq!(script.convert().operations[0].returned, Some(30));
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
-    script.done(45, read, get_result(None));
+    script.succeed(45, read, get_result(None));
     assert!(!script.is_linearizable(), "the put returned at 30");
 }
 
@@ -228,16 +228,16 @@ fn concurrent_operations_use_separate_clients() {
     let mut script = Script::default();
     let first = script.invoke(0, 1, put("1"));
     let second = script.invoke(5, 1, get());
-    script.done(10, second, get_result(None));
+    script.succeed(10, second, get_result(None));
     // The second operation returns and the third one starts at the same time. Their order is
     // unknown, so they count as concurrent.
     let third = script.invoke(10, 1, get());
-    script.done(15, third, get_result(Some("1")));
-    script.done(20, first, CommandResult::Put);
+    script.succeed(15, third, get_result(Some("1")));
+    script.succeed(20, first, CommandResult::Put);
     let fourth = script.invoke(30, 1, get());
-    script.done(40, fourth, get_result(Some("1")));
+    script.succeed(40, fourth, get_result(Some("1")));
     let clients = |script: &Script| {
-        let operations = script.converted().operations;
+        let operations = script.convert().operations;
         operations
             .iter()
             .map(|operation| operation.client)
@@ -251,7 +251,7 @@ fn concurrent_operations_use_separate_clients() {
 fn incomplete_or_inconsistent_history_is_rejected() {
     let mut script = Script::default();
     let id = script.invoke(0, 1, put("1"));
-    script.done(1, id, CommandResult::Put);
+    script.succeed(1, id, CommandResult::Put);
     let whole = script.history.clone();
     let mut gap = whole.clone();
     gap.skipped = 1;

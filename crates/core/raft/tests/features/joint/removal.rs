@@ -58,7 +58,7 @@ fn removed_leader_leaves_joint_before_stepping_down() {
 }
 
 #[test]
-fn group_elects_new_leader_after_self_removal() {
+fn group_elects_new_leader_after_leader_removes_itself() {
     let starts = (1..=2).map(|id| (preset_config(Preset::Etcd, id, 2), Restored::default()));
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
@@ -216,7 +216,7 @@ fn removed_peer_does_not_disrupt_with_etcd_preset() {
     network.propose_conf_change(1, &remove_member(3));
     network.heal();
     for _ in 0..5 {
-        network.time_out(3);
+        network.tick_until_election(3);
         network.settle();
         network.send_heartbeats(1);
     }

@@ -36,7 +36,7 @@ pub(crate) struct Installing {
     sessions: Sessions,
     /// The column family and key of the last key-value pair written.
     last_written: Option<(ColumnFamily, Bytes)>,
-    /// The number of pairs that were written.
+    /// The number of key-value pairs written so far.
     written: u64,
     /// Whether the final batch of key-value pairs has been staged for writing.
     is_written: bool,
@@ -108,12 +108,12 @@ impl Peer {
             region: self.region.id,
             reason: "a validated snapshot cannot be read".to_owned(),
         })?;
-        if !(self.rules.installs_pairs)(installing.data.len()) {
+        if !(self.rules.should_install_snapshot_data)(installing.data.len()) {
             installing.data = Data::default();
         }
         self.waiting.clear();
         self.fail_pending(snapshot.last.index, ctx);
-        self.reject_overwritten(snapshot.last, ctx);
+        self.reject_overwritten_requests(snapshot.last, ctx);
         let mut ops = self.delete_data_ops();
         self.storage.reset(snapshot.last, snapshot.prefix_hash);
         ops.extend(self.storage.reset_ops());
@@ -180,8 +180,8 @@ impl Peer {
         self.report_region_change(RegionChange::Snapshot, ctx);
     }
 
-    /// The region whose range this peer owns. During an installation, this is the snapshot's
-    /// region.
+    /// Returns the region metadata that defines this peer's key range, or `None` if the peer has no
+    /// range. While a snapshot is being installed, the metadata comes from the snapshot.
     pub(crate) fn owned_region(&self) -> Option<&Region> {
         let installing = self.installing.as_ref();
         let region = installing.map_or(&self.region, |installing| &installing.region);

@@ -52,13 +52,14 @@ pub(crate) struct Receiving {
     #[serde(skip)]
     payload: Unpacker,
     request: ChunkRequest,
-    /// Whether the store has been notified of completion, so that it verifies the payload only
-    /// once.
+    /// Whether the store has been notified that all chunks arrived. Prevents the store from
+    /// verifying the payload twice.
     is_notified: bool,
 }
 
 impl Receiving {
-    /// Starts receiving from a snapshot header. Also returns the inline payload, if there is one.
+    /// Creates the receiver state for the snapshot that `header` describes. Also returns the
+    /// payload if it was small enough to be sent inline.
     fn new(
         from: PeerMeta,
         mut message: Message,
@@ -141,7 +142,7 @@ impl Receiving {
 
     /// Whether the snapshot in `message` replaces this one. It does if the message has a later
     /// term, or the same term and a later last index.
-    fn is_superseded(&self, last: LogPosition, message: &Message) -> bool {
+    fn is_superseded_by(&self, last: LogPosition, message: &Message) -> bool {
         let own = (self.origin.message.term, self.last.index);
         (message.term, last.index) > own
     }
@@ -155,7 +156,7 @@ impl Receiving {
         }
     }
 
-    /// The number of ticks until the next request.
+    /// The number of ticks until the next chunk request is due.
     fn ticks_to_deadline(&self, ticks: u64, election_ticks: u64) -> u64 {
         self.request
             .retry_at(election_ticks)
@@ -166,7 +167,12 @@ impl Receiving {
 
 impl Peer {
     /// Starts fetching an offered snapshot.
-    pub(crate) fn begin_transfer(&mut self, from: PeerMeta, message: Message, header: Header) {
+    pub(crate) fn start_receiving_snapshot(
+        &mut self,
+        from: PeerMeta,
+        message: Message,
+        header: Header,
+    ) {
         let Some((mut new, inline)) = Receiving::new(from, message, header) else {
             return;
         };
@@ -178,23 +184,23 @@ impl Peer {
                     old.origin = new.origin;
                 }
                 let row = self.snapshot_origin_ops();
-                self.storage.add_rows(row);
+                self.storage.queue_rows(row);
                 return;
             }
-            if !old.is_superseded(new.last, &new.origin.message) {
+            if !old.is_superseded_by(new.last, &new.origin.message) {
                 return;
             }
         }
-        self.drop_transfer();
+        self.discard_received_snapshot();
         if let Some(inline) = &inline {
             new.push_chunk(inline);
         }
         self.receiving = Some(Box::new(new));
         let rows = self.snapshot_origin_ops();
-        self.storage.add_rows(rows);
+        self.storage.queue_rows(rows);
         if let Some(inline) = inline {
             let row = chunk_row(self.region.id, 0, inline);
-            self.storage.add_rows(vec![row]);
+            self.storage.queue_rows(vec![row]);
         }
     }
 
@@ -208,9 +214,9 @@ impl Peer {
     }
 
     /// Discards the received chunks, both in memory and on disk.
-    pub(crate) fn drop_transfer(&mut self) {
+    pub(crate) fn discard_received_snapshot(&mut self) {
         if self.receiving.take().is_some() {
-            self.storage.add_rows(vec![delete_op(self.region.id)]);
+            self.storage.queue_rows(vec![delete_op(self.region.id)]);
         }
     }
 
@@ -236,7 +242,7 @@ impl Peer {
                     };
                 }
             }
-            TransferMessage::Gone => self.drop_transfer(),
+            TransferMessage::Gone => self.discard_received_snapshot(),
             TransferMessage::Chunk { nth, bytes, crc } => {
                 if *nth != receiving.received || receiving.is_complete() {
                     return Ok(());
@@ -247,7 +253,7 @@ impl Peer {
                 receiving.push_chunk(bytes);
                 receiving.request = ChunkRequest::default();
                 let row = chunk_row(self.region.id, *nth, bytes.clone());
-                self.storage.add_rows(vec![row]);
+                self.storage.queue_rows(vec![row]);
             }
         }
         Ok(())
@@ -260,7 +266,7 @@ impl Peer {
             return;
         };
         if self.raft.hard_state().commit >= receiving.last.index {
-            self.drop_transfer();
+            self.discard_received_snapshot();
             return;
         }
         if receiving.is_complete() {
@@ -269,7 +275,7 @@ impl Peer {
             }
             return;
         }
-        if self.storage.has_rows() {
+        if self.storage.has_queued_rows() {
             return;
         }
         let (nth, request) = (receiving.received, &mut receiving.request);

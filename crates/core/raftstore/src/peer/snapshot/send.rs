@@ -18,7 +18,8 @@ use crate::{
     snapshot::{Chunk, Chunks, Header, Packer},
 };
 
-/// The approximate maximum number of bytes encoded per step. Encoding blocks the whole store.
+/// The approximate maximum number of bytes encoded in one snapshot generation step. Encoding blocks
+/// the whole store.
 const MAX_STEP_BYTES: u64 = 128 << 10;
 /// The maximum number of chunks encoded in one snapshot generation step.
 const MAX_STEP_CHUNKS: u64 = 4;
@@ -28,8 +29,9 @@ const STEP_PAUSE_US: u64 = 1_000;
 /// How long to wait before resending an unanswered snapshot message, in minimum election timeouts.
 /// The receiver responds immediately, so its clock rate does not matter.
 const OFFER_TIMEOUT: u64 = 2;
-/// How long a running transfer may go without a request before it fails, in minimum election
-/// timeouts. The receiver sends one request per timeout on its own clock, which may be the slowest.
+/// How long the sender waits for the next chunk request before it fails the transfer, in minimum
+/// election timeouts. The receiver retries once per election timeout, but its clock may be slower
+/// than the sender's.
 const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::MAX_DRIFT_FACTOR;
 /// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
 /// minimum election timeouts. A follower that returns in time resumes where it left off. A running
@@ -64,8 +66,9 @@ struct SentCopy {
 }
 
 impl CachedSnapshot {
-    /// Whether the snapshot was generated or fetched from recently. An offer alone does not count,
-    /// because compaction must not wait for followers that reject the snapshot.
+    /// Whether the snapshot was recently generated or a follower recently requested one of its
+    /// chunks. Offering it to a follower does not count as use, because compaction must not wait
+    /// for followers that reject the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
         !has_timed_out(self.last_used, RETENTION_TIMEOUT, ctx)
     }
@@ -142,11 +145,12 @@ pub(in crate::peer) struct Sending {
 
 impl Sending {
     /// When the next snapshot generation step is due.
-    pub(in crate::peer) fn next_generation_step(&self) -> Option<StoreTime> {
+    pub(in crate::peer) fn generation_step_deadline(&self) -> Option<StoreTime> {
         self.generation.as_ref().map(|generation| generation.due)
     }
 
-    /// Whether no follower needs a snapshot and none is cached.
+    /// Whether no snapshot is requested, cached or being transferred, and no follower is catching
+    /// up after one.
     pub(in crate::peer) fn is_idle(&self) -> bool {
         self.wanted.is_empty()
             && self.cached.is_empty()
@@ -154,7 +158,8 @@ impl Sending {
             && self.catching_up.is_empty()
     }
 
-    /// Records a message from a follower.
+    /// Records that a message from `from` arrived at tick `ticks`, if that follower is catching up
+    /// after a snapshot.
     pub(in crate::peer) fn record_contact(&mut self, from: PeerId, ticks: u64) {
         if let Some(last_contact) = self.catching_up.get_mut(&from) {
             *last_contact = ticks;
@@ -206,7 +211,7 @@ impl Peer {
         }
         let needed = self.min_snapshot_index();
         let last = self
-            .find_snapshot(needed, ctx)
+            .find_cached_snapshot(needed, ctx)
             .or_else(|| self.generate_snapshot(needed, ctx));
         if last.is_none() && self.sending.generation.is_some() {
             return;
@@ -239,7 +244,7 @@ impl Peer {
 
     /// Returns the last index of the newest cached snapshot if it is still valid. Any region change
     /// invalidates it: after a split, its range may overlap another region on the receiver's store.
-    fn find_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
+    fn find_cached_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let (last, cached) = self.sending.cached.last_key_value()?;
         let is_current = cached.is_in_use(ctx)
             && cached.epoch == self.region.epoch
@@ -256,7 +261,7 @@ impl Peer {
             generation.region.epoch == epoch && generation.last.index >= needed
         };
         let ongoing = ongoing.filter(|generation| is_usable(generation));
-        let mut generation = ongoing.or_else(|| self.begin_snapshot(ctx))?;
+        let mut generation = ongoing.or_else(|| self.start_snapshot_generation(ctx))?;
         let Some(payload) = generation.step(ctx) else {
             self.sending.generation = Some(generation);
             return None;
@@ -281,13 +286,13 @@ impl Peer {
         Some(last.index)
     }
 
-    fn begin_snapshot(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
+    fn start_snapshot_generation(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
         let log = self.raft.log();
         let index = self.applied;
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
         let none = Sessions::default();
-        let sessions = if (self.rules.copies_sessions)(CopyReason::Snapshot) {
+        let sessions = if (self.rules.should_copy_sessions)(CopyReason::Snapshot) {
             &self.sessions
         } else {
             &none
@@ -337,9 +342,9 @@ impl Peer {
         }
     }
 
-    /// Drops an outdated snapshot if its only receiver lost the first chunk. No progress is wasted,
-    /// and the receiver gets a newer snapshot, so it needs fewer entries afterwards. This helps
-    /// when many regions queue for a slow link.
+    /// Drops a cached snapshot that is behind the applied index if its first chunk was lost on the
+    /// way to its only receiver. The receiver has made no progress yet, and needs fewer entries
+    /// after a newer snapshot. This helps when many regions queue for a slow link.
     fn drop_outdated_snapshot(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
         let Sending {
             cached, transfers, ..
@@ -359,7 +364,7 @@ impl Peer {
     /// Closes completed and timed-out transfers, and drops snapshots that are no longer needed.
     pub(in crate::peer) fn check_snapshot_transfers(&mut self, ctx: &PeerContext<'_>) {
         if self.raft.role() == Role::Leader {
-            self.close_transfers(ctx);
+            self.close_finished_transfers(ctx);
             self.prune_catching_up_followers(ctx);
         } else {
             self.sending.transfers.clear();
@@ -376,7 +381,7 @@ impl Peer {
         });
     }
 
-    fn close_transfers(&mut self, ctx: &PeerContext<'_>) {
+    fn close_finished_transfers(&mut self, ctx: &PeerContext<'_>) {
         let (mut lost, mut arrived) = (Vec::new(), Vec::new());
         let Sending {
             cached,
@@ -427,8 +432,8 @@ impl Peer {
         });
     }
 
-    /// Returns the index after which the log must be retained, if any. A follower needs those
-    /// entries after the snapshot that it is fetching or has just installed.
+    /// Returns the index after which log entries must be retained for followers that are fetching a
+    /// snapshot or have just installed one. Returns `None` if no entries are needed.
     pub(in crate::peer) fn log_retention_index(&self) -> Option<LogIndex> {
         let Sending {
             cached,

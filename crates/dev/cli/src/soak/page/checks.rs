@@ -17,8 +17,8 @@ const POLL_INTERVAL_MS: u64 = 100;
 /// Timeout for each check of a region, in virtual milliseconds.
 const RECOVERY_TIMEOUT_MS: u64 = 60_000;
 
-/// The visible effect of a request. It is checked against frames, independently of the result that
-/// the cluster reports.
+/// The expected effect of an admin request. It is checked against the cluster state that the page
+/// displays, regardless of the result reported for the request.
 #[derive(Debug)]
 pub(super) enum Goal {
     Voters(RegionId, Vec<StoreId>),
@@ -80,8 +80,9 @@ pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal
     Ok(())
 }
 
-/// Whether a disk was destroyed, so that regions may have permanently lost their quorum.
-pub(super) fn has_lost_store(session: &Session) -> bool {
+/// Whether the user has wiped, corrupted or removed a store. If so, regions may have permanently
+/// lost their quorum.
+pub(super) fn has_lost_data(session: &Session) -> bool {
     use Action::{CorruptRow, RemoveStore, Wipe};
     let mut actions = session.actions.iter();
     actions.any(|(_, action)| {
@@ -94,7 +95,7 @@ pub(super) fn has_lost_store(session: &Session) -> bool {
 
 /// Checks that each region with a quorum accepts a write, and that its voters catch up.
 pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
-    // Restarted stores report their regions only once they have booted.
+    // Give restarted stores time to boot, because they report their regions only after that.
     session.run_ms(POLL_INTERVAL_MS)?;
     for region_frame in session.frame().regions.clone() {
         let id = region_frame.region.id;
@@ -102,8 +103,8 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
             bail!("{id} has a quorum but does not accept a write");
         }
     }
-    // Require catch-up only while all regions have a quorum, because a peer of a region without one
-    // can block another region's snapshot on the same store.
+    // Require voters to catch up only if every region has a quorum. A region without a quorum can
+    // leave a peer behind that blocks another region's snapshot on the same store.
     let regions = session.frame().regions.clone();
     let all_have_quorum =
         |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
@@ -117,8 +118,8 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     Ok(())
 }
 
-/// Writes to the first key of a region until that succeeds. Returns false after the timeout, or if
-/// the region has no quorum.
+/// Writes to the first key of `region`, retrying until the write succeeds. Returns `false` on
+/// timeout, or if the region has no quorum.
 pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<bool> {
     let key = [
         &region.start[..],
@@ -153,10 +154,10 @@ pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<
     Ok(false)
 }
 
-/// Whether the region is guaranteed to have a quorum. After data loss, this requires that a
-/// majority of the voters in every surviving peer's configuration still have their data.
+/// Whether the region is guaranteed to have a quorum. After data loss, each surviving peer's
+/// configuration is checked: a majority of its voters must still have their data.
 fn has_quorum(session: &Session, id: RegionId) -> bool {
-    if !has_lost_store(session) {
+    if !has_lost_data(session) {
         return true;
     }
     let mut peers = Vec::new();
@@ -175,7 +176,7 @@ fn has_quorum(session: &Session, id: RegionId) -> bool {
             .all(|(_, members)| has_majority(&members.voters) && has_majority(&members.outgoing))
 }
 
-/// Whether the region has left any joint phase, and its running voters have applied all entries
+/// Whether the region is not in joint consensus, and its running voters have applied all entries
 /// that its leader has committed.
 fn is_caught_up(session: &Session, id: RegionId) -> bool {
     let groups = || {

@@ -29,7 +29,8 @@ pub(super) struct Session {
     pub(super) page: State,
     /// The notices that the page has shown since they were last cleared.
     pub(super) notices: Vec<PageNotice>,
-    /// The accepted actions, with `None` for a reload.
+    /// The user actions that the cluster accepted, each with its time. `None` stands for a page
+    /// reload.
     pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
     /// Virtual time during which the shown region had a leader, sampled at each frame.
     pub(super) leader_ms: u64,
@@ -69,7 +70,7 @@ impl Session {
     fn connect(&mut self, resumed: bool) {
         self.sim.conductor_mut().stop_recording();
         self.sim.conductor_mut().enable_invariant_checks();
-        self.receive(FromConductor::Opened {
+        self.deliver_to_page(FromConductor::Opened {
             cluster: self.page.setup.cluster.clone(),
             disks: DiskKind::IndexedDb,
             resumed,
@@ -88,8 +89,9 @@ impl Session {
             .expect("a frame is sent on connect")
     }
 
-    /// Advances virtual time and shows the next frame. Fails if an invariant is violated or a store
-    /// stops for any reason but a row that the user corrupted.
+    /// Advances virtual time by `ms` and sends the new cluster state to the page. Fails if an
+    /// invariant is violated or a store stops. A stop caused by a row that the user corrupted is
+    /// allowed.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
         self.sim.run_ms(ms);
         self.send_frame();
@@ -114,8 +116,9 @@ impl Session {
             .is_ok_and(|msg| self.send_inputs([msg]))
     }
 
-    /// Sends a sequence of user inputs to the page. Returns whether they produced an action. If
-    /// not, the page's state is restored, so that it is never left in a dialog or rewound.
+    /// Sends a sequence of user inputs to the page, and returns whether they produced a cluster
+    /// action. If they did not, the page's state changes are discarded, so that no dialog stays
+    /// open and the timeline is not left rewound.
     pub(super) fn send_inputs(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
         let mut page = self.page.clone();
         let msgs = msgs.into_iter();
@@ -138,12 +141,12 @@ impl Session {
                 self.actions
                     .push((self.sim.conductor().now(), Some(action)));
             }
-            self.receive(FromConductor::Acted { id, result });
+            self.deliver_to_page(FromConductor::Acted { id, result });
         }
         true
     }
 
-    /// Selects the region at this position in key order.
+    /// Selects the region at `index`, with regions sorted by start key.
     pub(super) fn show_region(&mut self, index: usize) {
         let region = self.frame().regions[index].region.id;
         self.page
@@ -202,10 +205,10 @@ impl Session {
 
     fn send_frame(&mut self) {
         let frame = self.sim.conductor_mut().frame();
-        self.receive(FromConductor::Frame(Box::new(frame)));
+        self.deliver_to_page(FromConductor::Frame(Box::new(frame)));
     }
 
-    fn receive(&mut self, message: FromConductor) {
+    fn deliver_to_page(&mut self, message: FromConductor) {
         self.page.update(Event::Conductor(Box::new(message)), 0.0);
         let shown = self.page.notices.drain(..);
         self.notices.extend(shown.map(|notice| notice.what));

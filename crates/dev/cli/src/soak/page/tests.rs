@@ -155,7 +155,8 @@ fn same_seed_gives_same_run() {
     assert_eq!(run(7), run(7));
 }
 
-/// If this fails for a new action, add the action to the command registry or to [`User`].
+/// If this test fails after you add an action, add that action to the command registry or to
+/// [`User`].
 #[test]
 fn soak_passes_and_covers_every_action() {
     let mut drawn = BTreeSet::new();

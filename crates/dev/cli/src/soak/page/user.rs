@@ -15,7 +15,8 @@ use types::{action::Action, id::StoreId, raft::Preset, settings::Settings, store
 
 use super::{checks::Goal, session::Session};
 
-/// Live settings that the user may change, with maximums that keep the cluster usable.
+/// The settings that the user may change at run time, each with a maximum that keeps the cluster
+/// usable.
 const CHANGEABLE_SETTINGS: [(&str, u64); 6] = [
     ("loss_permille", 200),
     ("duplicate_permille", 200),
@@ -70,7 +71,7 @@ impl User {
     pub(super) fn take_random_step(&mut self, session: &mut Session) {
         match self.rng.below(20) {
             0 => session.reload(),
-            1 | 2 => undo_faults(session),
+            1 | 2 => heal_and_restart_stores(session),
             3 => self.partition_network(session),
             4 => self.change_setting(session),
             5..=7 => self.submit_client_command(session),
@@ -80,8 +81,9 @@ impl User {
         }
     }
 
-    /// Sends one request, or an overlapping split and voter change. Returns the expected effects.
-    pub(super) fn request_while_healthy(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
+    /// Sends either one random admin request, or a split and a voter change that overlap in time.
+    /// Returns their expected effects. The cluster must be healthy.
+    pub(super) fn send_admin_requests(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
         session.notices.clear();
         if self.rng.chance(600) {
             return Ok(Vec::from_iter(self.send_random_request(session)));
@@ -107,7 +109,7 @@ impl User {
             0..=2 => return self.change_voters(session),
             3 => return self.split_at_random_key(session),
             4 => {
-                let action = session.page.move_peer(store, other).ok()?;
+                let action = session.page.move_peer_action(store, other).ok()?;
                 session.send_inputs([Msg::Act(action)]);
                 return Some(Goal::NoPeer(region, store));
             }
@@ -148,7 +150,7 @@ impl User {
         let mut all = session.page.commands(&[store]);
         all.push(commands::ADD_STORE.command());
         if let Some(message) = session.frame().messages.first() {
-            let on_message = commands::ON_MESSAGE.iter();
+            let on_message = commands::MESSAGE_COMMANDS.iter();
             all.extend(on_message.map(|command| command.on(motion::key(message))));
         }
         for _ in 0..MAX_ATTEMPTS {
@@ -184,7 +186,7 @@ impl User {
         let far_side = self.random_stores(session);
         let one_way = self.rng.chance(300);
         let apply = NetworkMsg::Partition { one_way };
-        use_tool(session, Tool::Partition, far_side, apply.into());
+        apply_tool_to_stores(session, Tool::Partition, far_side, apply.into());
     }
 
     fn change_setting(&mut self, session: &mut Session) {
@@ -224,7 +226,7 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
     let current = session.page.voting_stores();
     let mut toggled = session.page.stores();
     toggled.retain(|store| voters.contains(store) != current.contains(store));
-    use_tool(
+    apply_tool_to_stores(
         session,
         Tool::Voters,
         toggled,
@@ -238,7 +240,12 @@ pub(super) fn split_region(session: &mut Session, key: &str) -> bool {
     session.send_inputs([RegionMsg::TypeKey(key.to_owned()), RegionMsg::Split].map(Msg::from))
 }
 
-fn use_tool(session: &mut Session, tool: Tool, clicked: Vec<StoreId>, apply: Msg) -> bool {
+fn apply_tool_to_stores(
+    session: &mut Session,
+    tool: Tool,
+    clicked: Vec<StoreId>,
+    apply: Msg,
+) -> bool {
     let mut inputs = vec![NetworkMsg::SelectTool(tool).into()];
     inputs.extend(
         clicked
@@ -250,7 +257,7 @@ fn use_tool(session: &mut Session, tool: Tool, clicked: Vec<StoreId>, apply: Msg
 }
 
 /// Heals the network and restarts all stores, so that faults do not pile up for the whole run.
-fn undo_faults(session: &mut Session) {
+fn heal_and_restart_stores(session: &mut Session) {
     session.click(commands::HEAL.command());
     for store in session.page.stores() {
         session.click(commands::START.on(store));

@@ -56,6 +56,7 @@ impl<'a> Lines<'a> {
         Self(trace::lines(trace).filter_map(index).collect())
     }
 
+    /// Returns the index one past the last line.
     pub(super) const fn end(&self) -> LineIndex {
         self.0.len()
     }
@@ -96,8 +97,9 @@ impl<'a> Lines<'a> {
         names.unwrap_or_default()
     }
 
-    /// Returns the server that acts in a line. For a message, this is its sender or receiver.
-    pub(super) fn actor(&self, place: LineIndex) -> Option<u32> {
+    /// Returns the server that performs the action at line `place`: the sender of an outgoing
+    /// message, or the receiver of an incoming one.
+    pub(super) fn acting_server(&self, place: LineIndex) -> Option<u32> {
         match self.line(place)? {
             Line::State(StateLine { server, .. })
             | Line::Request(Request { from: server, .. })
@@ -129,7 +131,7 @@ impl<'a> Lines<'a> {
 
     /// Returns a server's last persisted state before `place`. Returns `None` for TinyKV, which
     /// only reports persisted state when a store stops.
-    pub(super) fn disk_before(&self, place: LineIndex, server: u32) -> Option<Disk> {
+    pub(super) fn persisted_state_before(&self, place: LineIndex, server: u32) -> Option<Disk> {
         match self
             .lines_with_key((0..place).rev(), place, Key::Saved(server))
             .next()?
@@ -167,7 +169,7 @@ impl<'a> Lines<'a> {
         })
     }
 
-    /// Returns the progress events of a request within `places`.
+    /// Returns the delivery and response events of request `rpc` among the lines `places`.
     fn rpc_steps(
         &self,
         places: impl Iterator<Item = LineIndex>,
@@ -205,7 +207,7 @@ impl<'a> Lines<'a> {
 
     /// Whether a line at or after `place` shows that the receiver responded to `rpc` before
     /// persisting its state.
-    pub(super) fn is_unsaved(&self, place: LineIndex, rpc: u64) -> bool {
+    pub(super) fn has_unpersisted_response(&self, place: LineIndex, rpc: u64) -> bool {
         let steps = self.rpc_steps(place..self.end(), place, rpc);
         let mut open =
             steps.take_while(|(_, step)| !matches!(step, Step::Returned(_) | Step::Lost));
@@ -213,7 +215,7 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the first line in `places` in which the server acts, ignoring timer resets.
-    fn next_action(
+    fn find_first_action(
         &self,
         places: impl Iterator<Item = LineIndex>,
         near: LineIndex,
@@ -223,14 +225,14 @@ impl<'a> Lines<'a> {
         let places = places
             .take(MAX_SEARCH_LINES)
             .filter(|place| self.0[*place].group == group);
-        let own = places.filter(|place| self.actor(*place) == Some(server));
+        let own = places.filter(|place| self.acting_server(*place) == Some(server));
         let mut own = own.filter_map(|place| Some((place, self.line(place)?)));
         own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
     }
 
-    /// Returns the request that a server answers immediately after `place`.
-    pub(super) fn response_after(&self, place: LineIndex, server: u32) -> Option<u64> {
-        match self.next_action(place + 1..self.end(), place, server)? {
+    /// Returns the ID of the RPC that `server` responds to immediately after line `place`, if any.
+    pub(super) fn rpc_answered_after(&self, place: LineIndex, server: u32) -> Option<u64> {
+        match self.find_first_action(place + 1..self.end(), place, server)? {
             (
                 _,
                 Line::Progress {
@@ -244,7 +246,7 @@ impl<'a> Lines<'a> {
 
     /// Finds the line at which a message reached the server immediately before `place`.
     pub(super) fn arrival_before(&self, place: LineIndex, server: u32) -> Option<LineIndex> {
-        let (before, line) = self.next_action((0..place).rev(), place, server)?;
+        let (before, line) = self.find_first_action((0..place).rev(), place, server)?;
         let is_arrival = matches!(
             line,
             Line::Progress {

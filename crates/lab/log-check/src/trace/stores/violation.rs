@@ -10,7 +10,8 @@ use crate::describe::message;
 /// A violation of a store invariant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StoreViolation {
-    /// Two regions on one store own the same key. `other` is the region of the first line.
+    /// Two regions on one store have overlapping key ranges. `other` is the one that was persisted
+    /// first.
     RegionsOverlap { region: u32, other: u32 },
     /// Two stores disagree about the keys or the members of a region in the same epoch.
     RegionsDiffer { version: u64, conf: u64 },
@@ -152,8 +153,8 @@ impl StoreViolation {
         }
     }
 
-    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
-    /// it.
+    /// Returns the message keys for a generic summary of this kind of violation and for advice on
+    /// fixing it.
     pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),

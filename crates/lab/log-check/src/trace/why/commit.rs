@@ -20,7 +20,7 @@ pub(super) fn explain_commit(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanat
         None => message!("explain-all-committed", server, index),
         Some(_) if !now.state.is_leader() => message!("explain-waits-for-leader", server, index),
         Some(term) => {
-            let holders = find_replicas(past, past.end(), (next, term));
+            let holders = find_servers_with_entry(past, past.end(), (next, term));
             let states = past.latest_states(past.end()).into_iter();
             let lacking =
                 states.filter(|observed| !holders.iter().any(|holder| holder.at == observed.at));
@@ -59,7 +59,7 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
         );
     }
     if let Some(term) = set.term_at(index).filter(|_| set.state.is_leader()) {
-        let holders = find_replicas(past, set.at + 1, (index, term));
+        let holders = find_servers_with_entry(past, set.at + 1, (index, term));
         let summary = message!(
             "explain-commits",
             server,
@@ -86,7 +86,7 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
 }
 
 /// Returns the servers that have the entry `(index, term)`, in their log or in a snapshot.
-fn find_replicas<'p, 'a>(
+fn find_servers_with_entry<'p, 'a>(
     past: &'p Past<'a>,
     end: Position,
     entry: (u64, u64),
@@ -107,7 +107,8 @@ fn server_names(servers: &[StateRef<'_, '_>]) -> Names {
     )
 }
 
-/// Explains what happened to the leader's latest message to a follower that lacks an entry.
+/// Explains why `follower` lacks an entry, based on the outcome of the leader's latest request to
+/// it.
 fn explain_missing_entry(
     past: &Past<'_>,
     leader: StateRef<'_, '_>,
@@ -122,12 +123,12 @@ fn explain_missing_entry(
     let Some((at, _)) = rpc.reply else {
         return Some(past.explain_missing_response(rpc));
     };
-    let text = match rpc.is_granted() {
+    let text = match rpc.is_accepted() {
         Some(false) => "explain-rejects-entries",
         _ => "explain-not-sent",
     };
     let code = rpc.request.causes.location();
-    let mut evidence = rpc.evidence();
+    let mut evidence = rpc.line_positions();
     evidence.push(follower.at);
     let sentence = message!(text, from = Name(from), to = Name(to));
     Some(past.build_reason((at, from), sentence, code, evidence))

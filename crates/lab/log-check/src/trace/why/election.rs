@@ -28,7 +28,7 @@ pub(super) fn explain_role(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
     let vote_rpcs: Vec<&Rpc<'_>> = vote_requests(past, server)
         .filter(|rpc| rpc.term == Some(now.state.term) && rpc.sent > entered.at)
         .collect();
-    let last_contact = latest_append(past, server, past.end());
+    let last_contact = latest_leader_request(past, server, past.end());
     let last_contact = last_contact.filter(|rpc| rpc.term == Some(now.state.term));
     match () {
         () if now.state.is_leader() => explain_leader(past, now, &vote_rpcs),
@@ -45,7 +45,11 @@ fn vote_requests<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<Item = 
 }
 
 /// Returns the latest request from a leader that server `to` answered before `end`.
-fn latest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&'p Rpc<'a>> {
+fn latest_leader_request<'p, 'a>(
+    past: &'p Past<'a>,
+    to: u32,
+    end: Position,
+) -> Option<&'p Rpc<'a>> {
     let is_from_leader = |rpc: &&Rpc<'_>| matches!(rpc.kind, Kind::Append | Kind::Snapshot);
     let rpcs = past.rpcs.iter().filter(is_from_leader);
     let responded =
@@ -53,7 +57,8 @@ fn latest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&
     responded.max_by_key(|rpc| rpc.responded)
 }
 
-/// Picks one request per voter: one that was granted before `end`, or else the latest.
+/// Returns one vote request per voter, preferring one that was granted before line `end` and
+/// otherwise using the latest.
 fn one_request_per_voter<'p, 'a>(vote_rpcs: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
     let mut chosen: BTreeMap<u32, &Rpc<'_>> = BTreeMap::new();
     for rpc in vote_rpcs.iter().filter(|rpc| rpc.sent < end) {
@@ -66,7 +71,7 @@ fn one_request_per_voter<'p, 'a>(vote_rpcs: &[&'p Rpc<'a>], end: Position) -> Ve
 }
 
 fn is_granted_before(rpc: &Rpc<'_>, end: Position) -> bool {
-    rpc.is_granted() == Some(true) && rpc.reply.as_ref().is_some_and(|(at, _)| *at < end)
+    rpc.is_accepted() == Some(true) && rpc.reply.as_ref().is_some_and(|(at, _)| *at < end)
 }
 
 fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]) -> Explanation {
@@ -91,7 +96,7 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
     let voters = Names(voted.clone().map(|rpc| rpc.request.to).collect());
     let mut reasons = explain_campaign(past, now, &vote_rpcs);
     reasons.extend(voted.map(|rpc| explain_vote_response(past, rpc)));
-    let is_unclear = |rpc: &&&Rpc<'_>| rpc.reply.is_some() && rpc.is_granted().is_none();
+    let is_unclear = |rpc: &&&Rpc<'_>| rpc.reply.is_some() && rpc.is_accepted().is_none();
     let unclear: Vec<_> = vote_rpcs.iter().filter(is_unclear).collect();
     reasons.extend(unclear.iter().map(|rpc| explain_vote_response(past, rpc)));
     reasons.extend(explain_late_votes(past, won));
@@ -127,7 +132,7 @@ fn explain_campaign(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_
     let (entered, _) = past.last_change(now, |state| state.term);
     let server = now.state.server;
     let last_contact =
-        latest_append(past, server, entered.at).map(|rpc| explain_last_contact(past, rpc));
+        latest_leader_request(past, server, entered.at).map(|rpc| explain_last_contact(past, rpc));
     let sentence = message!(
         "explain-campaigns",
         server = now.name(),
@@ -157,7 +162,8 @@ fn explain_late_votes(past: &Past<'_>, won: StateRef<'_, '_>) -> Vec<Reason> {
         let term = rpc.term.filter(|term| *term < won.state.term)?;
         let &(at, _) = rpc.reply.as_ref().filter(|(at, _)| *at > entered.at)?;
         let sentence = message!("explain-late-vote", server = Name(rpc.request.to), term);
-        let reason = past.build_reason((at, rpc.request.from), sentence, None, rpc.evidence());
+        let reason =
+            past.build_reason((at, rpc.request.from), sentence, None, rpc.line_positions());
         is_granted_before(rpc, won.at).then_some(reason)
     };
     let rpcs = vote_requests(past, won.state.server);
@@ -189,7 +195,7 @@ fn explain_newer_term(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> 
             term = newer,
             other = Name(by)
         );
-        return Some(past.build_reason((at, server), sentence, None, rpc.evidence()));
+        return Some(past.build_reason((at, server), sentence, None, rpc.line_positions()));
     }
     let (entered, _) = past.last_change(newest, |state| state.term);
     let sentence = message!(
@@ -283,7 +289,7 @@ fn explain_term_change(
     };
     let sentence = message!(text, server = entered.name(), term, other = Name(other));
     let code = entered.state.causes.assignment(Field::Term);
-    let evidence = rpc.map(Rpc::evidence).unwrap_or_default();
+    let evidence = rpc.map(Rpc::line_positions).unwrap_or_default();
     past.build_reason((entered.at, server), sentence, code, evidence)
 }
 
@@ -294,7 +300,7 @@ pub(super) fn explain_vote(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
     let own: Vec<_> = rpcs().filter(|rpc| rpc.request.from == server).collect();
     let mut responses: BTreeMap<(u32, Option<bool>), &Rpc<'_>> = BTreeMap::new();
     for rpc in rpcs().filter(|rpc| rpc.request.to == server && rpc.responded.is_some()) {
-        let response = (rpc.request.from, rpc.is_granted());
+        let response = (rpc.request.from, rpc.is_accepted());
         responses.entry(response).or_insert(rpc);
     }
     let granted = responses
@@ -318,7 +324,8 @@ pub(super) fn explain_vote(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
     Explanation { summary, reasons }
 }
 
-/// Describes a voter's response and any reason to reject the candidate.
+/// Describes the response to a vote request, including any reason that the voter had to reject the
+/// candidate.
 fn explain_vote_response(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (voter, candidate) = (rpc.request.to, rpc.request.from);
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
@@ -327,11 +334,11 @@ fn explain_vote_response(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let mut meanwhile = meanwhile.take_while(|observed| observed.at > arrived);
     let voted = meanwhile
         .find_map(|observed| Some((observed, observed.state.causes.assignment(Field::Vote)?)));
-    let voted = voted.filter(|_| rpc.is_granted() == Some(true));
-    let mut evidence = rpc.evidence();
+    let voted = voted.filter(|_| rpc.is_accepted() == Some(true));
+    let mut evidence = rpc.line_positions();
     evidence.extend(voted.as_ref().map(|(observed, _)| observed.at));
     let sentence = match (
-        rpc.is_granted(),
+        rpc.is_accepted(),
         find_rejection_reason(past, rpc, &mut evidence),
     ) {
         (None, _) => message!("explain-response-unknown"),
@@ -364,12 +371,12 @@ fn find_rejection_reason(
         let is_own = other.request.from == voter && other.sent < arrived;
         let is_granted = other.request.to == voter
             && other.request.from != candidate
-            && other.is_granted() == Some(true)
+            && other.is_accepted() == Some(true)
             && other.responded.is_some_and(|responded| responded < arrived);
         other.kind == Kind::Vote && other.term == rpc.term && (is_own || is_granted)
     });
     if let Some(other) = earlier_vote {
-        evidence.extend(other.evidence());
+        evidence.extend(other.line_positions());
         return Some(message!(
             "explain-has-voted",
             candidate = Name(other.request.from)

@@ -9,7 +9,8 @@ use crate::describe::message;
 
 use super::{Name, Reason};
 
-/// Maximum number of preceding lines read. This covers several minutes for five servers.
+/// Maximum number of trace lines used to answer a question, counting back from its time. This
+/// covers several minutes for five servers.
 const MAX_LINES: usize = 100_000;
 /// Maximum length in bytes of a quoted line.
 const MAX_EVIDENCE_BYTES: usize = 400;
@@ -35,14 +36,15 @@ pub(super) struct Rpc<'a> {
     pub(super) responded: Option<Position>,
     pub(super) reply: Option<(Position, Fields<'a>)>,
     pub(super) lost: Option<Position>,
-    /// The state in which the receiver voted for the sender while handling this request.
+    /// The position of the state line that shows the receiver's vote for the sender of this
+    /// request.
     vote: Option<Position>,
 }
 
 impl Rpc<'_> {
     /// Whether the receiver accepted the request, or `None` if unknown. A response is only traced
     /// on arrival, so until then a vote is inferred from the voter's state.
-    pub(super) fn is_granted(&self) -> Option<bool> {
+    pub(super) fn is_accepted(&self) -> Option<bool> {
         match &self.reply {
             Some((_, reply)) => reply.is_success(self.kind),
             None => self.vote.map(|_| true),
@@ -50,7 +52,7 @@ impl Rpc<'_> {
     }
 
     /// Returns the positions of this RPC's lines.
-    pub(super) fn evidence(&self) -> Vec<Position> {
+    pub(super) fn line_positions(&self) -> Vec<Position> {
         let reply = self.reply.as_ref().map(|(at, _)| *at);
         let all = [Some(self.sent), self.arrived, self.vote, reply, self.lost];
         all.into_iter().flatten().collect()
@@ -64,7 +66,7 @@ pub(super) struct Past<'a> {
 }
 
 impl<'a> Past<'a> {
-    pub(super) fn read(text: &'a [u8], region: u32, until_us: u64) -> Self {
+    pub(super) fn from_trace(text: &'a [u8], region: u32, until_us: u64) -> Self {
         let read = |line: &'a [u8]| Some((Timed::parse(line)?, line));
         // Links connect stores, so they apply to all regions.
         let belongs = |timed: &Timed<'_>| {
@@ -88,6 +90,7 @@ impl<'a> Past<'a> {
         lines.map(|(at, (timed, _))| (at, &timed.line))
     }
 
+    /// Returns the position one past the last line.
     pub(super) const fn end(&self) -> Position {
         self.lines.len()
     }
@@ -123,8 +126,8 @@ impl<'a> Past<'a> {
         newest.into_values().collect()
     }
 
-    /// Returns the state in which `value` last changed, and the preceding state. The latter is
-    /// `None` if the value has not changed since the server started.
+    /// Returns the state in which the field selected by `value` last changed, and the state before
+    /// that. The second element is `None` if the field has not changed since the server started.
     pub(super) fn last_change<'p, T: PartialEq>(
         &'p self,
         now: StateRef<'p, 'a>,
@@ -143,7 +146,8 @@ impl<'a> Past<'a> {
         (first, None)
     }
 
-    /// Returns the request that a server was handling in a state, if there is exactly one.
+    /// Returns the request that the server was handling when it reported the state `observed`, or
+    /// `None` unless there is exactly one.
     pub(super) fn handled_rpc(&self, observed: StateRef<'_, '_>) -> Option<&Rpc<'a>> {
         let mut open = self.rpcs.iter().filter(|rpc| {
             let end = rpc.responded.or(rpc.lost);
@@ -194,7 +198,8 @@ impl<'a> Past<'a> {
         self.lines.get(at)?.0.line.test_location()
     }
 
-    /// Builds a reason for the event at line `at`, with that line and `more` as evidence.
+    /// Builds a [`Reason`] for the event at line `at`. Its evidence consists of that line and the
+    /// lines at the positions in `more`.
     pub(super) fn build_reason(
         &self,
         (at, server): (Position, u32),
@@ -250,7 +255,7 @@ impl<'a> Past<'a> {
         };
         let fault = crash.or(cut);
         let code = fault.and_then(|fault| self.test_location(fault));
-        let mut evidence = rpc.evidence();
+        let mut evidence = rpc.line_positions();
         evidence.extend(fault);
         let sentence = message!(text, from = Name(from), to = Name(to));
         self.build_reason((rpc.sent, from), sentence, code, evidence)

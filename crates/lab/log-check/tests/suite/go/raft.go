@@ -49,7 +49,7 @@ type Entry struct{ Term, Command int }
 
 type Message struct {
 	kind, from, to, term int
-	// A vote request's last entry, an append's previous entry, or a reply's last stored entry.
+	// The last entry (vote request), previous entry (append) or last stored entry (append reply).
 	index, indexTerm int
 	entries          []Entry
 	commit           int

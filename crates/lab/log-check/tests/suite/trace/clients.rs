@@ -14,7 +14,8 @@ struct Clients {
 }
 
 impl Clients {
-    /// Records a request. `rest` holds the value and an optional version.
+    /// Records a request and returns its ID. `rest` contains any further JSON fields, such as the
+    /// value and the version.
     fn invoke(&mut self, client: u32, call: &str, rest: &str) -> u64 {
         self.last_id += 1;
         let id = self.last_id;
@@ -197,7 +198,7 @@ fn checks_versioned_puts() {
 }
 
 #[test]
-fn missing_key_is_not_an_unwritten_value() {
+fn read_of_missing_key_is_not_reported_as_unwritten_value() {
     let mut clients = Clients::default();
     clients.put_versioned(1, "a", 0, "ErrMaybe");
     clients.get_versioned(3, "", 0);
@@ -336,7 +337,7 @@ fn pending_request_survives_restart_of_empty_cluster() {
 }
 
 #[test]
-fn scan_missing_a_value_reports_key() {
+fn scan_violation_names_the_missed_key() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "a");
     let scan = clients.invoke(2, "Scan", "");

@@ -1,12 +1,14 @@
 //! Tests the evidence for a violation: what a server receives, changes, persists and sends.
 
-use log_check::trace::{Applied, Effect, Evidence, FieldHistory, Subject, TracedMessage, evidence};
+use log_check::trace::{
+    Applied, Effect, Evidence, FieldHistory, Subject, TracedMessage, extract_evidence,
+};
 
 use super::support::{Trace, new_cluster};
 
 fn collect_evidence(trace: &Trace) -> Vec<Evidence> {
     let violation = trace.violation().expect("expected a violation");
-    let all = evidence(&trace.to_bytes(), &violation.moments).into_iter();
+    let all = extract_evidence(&trace.to_bytes(), &violation.moments).into_iter();
     all.map(|one| one.expect("each moment should have evidence"))
         .collect()
 }
@@ -85,7 +87,7 @@ fn lost_entry_is_highlighted_in_old_log() {
 }
 
 #[test]
-fn shows_persisted_vote_only_while_it_differs() {
+fn shows_persisted_vote_only_while_it_differs_from_memory() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let incarnation = trace.servers[1].incarnation;
@@ -97,13 +99,13 @@ fn shows_persisted_vote_only_while_it_differs() {
     trace.request_vote(0, 1, true);
     let unsaved_us = trace.us;
     trace.wait(1).emit_event(&saved(0));
-    let history = FieldHistory::read(&trace.to_bytes());
+    let history = FieldHistory::from_trace(&trace.to_bytes());
     let on_disk = history.saved_differences_at(1, unsaved_us);
     assert_eq!((&*on_disk[0].name, &*on_disk[0].value), ("vote", "-1"));
     assert_eq!(history.saved_differences_at(1, trace.us), []);
     let all = collect_evidence(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
-    // Both moments share a step, and each message is shown only once.
+    // Both moments refer to the same RPC, so the request and the response are each shown only once.
     let messages = all
         .iter()
         .map(|it| (it.received.is_some(), it.sent.is_some()));

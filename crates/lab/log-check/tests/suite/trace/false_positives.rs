@@ -31,7 +31,7 @@ fn allows_correct_run_with_crashes() {
 }
 
 #[test]
-fn allows_stopped_server_to_keep_running() {
+fn ignores_events_from_stopped_incarnation() {
     let mut trace = healthy_trace();
     let old = trace.servers[1].clone();
     trace.restart(1, |_| {});
@@ -115,7 +115,7 @@ fn allows_heartbeat_to_store_leader_as_vote() {
 
 #[test]
 fn ignores_partial_state_updates() {
-    // Without a lock, raftkit observes the new term with the old role.
+    // If the server does not hold a lock, raftkit can observe the new term with the old role.
     let mut trace = healthy_trace();
     trace.campaign(1);
     trace.request_vote(1, 2, true);
@@ -195,7 +195,7 @@ fn delayed_request_does_not_imply_self_vote() {
 }
 
 #[test]
-fn allows_lost_vote_if_voting_only_in_new_terms() {
+fn allows_lost_vote_if_votes_are_only_cast_on_term_change() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.request_vote(0, 1, true);
@@ -208,7 +208,7 @@ fn allows_lost_vote_if_voting_only_in_new_terms() {
 }
 
 #[test]
-fn allows_counting_stale_snapshot_response() {
+fn allows_match_index_update_from_stale_snapshot_response() {
     // A snapshot only contains committed entries, which are never lost.
     let mut trace = healthy_trace();
     let args = "\"Term\":1,\"LastIncludedIndex\":1";
@@ -278,7 +278,8 @@ fn allows_rejected_candidate_in_vote_field() {
 #[test]
 fn ignores_unconfirmed_log_indexes() {
     let mut trace = healthy_trace();
-    // After a snapshot, raftkit's indexes can be wrong until a leader reports one.
+    // After a snapshot, the indexes that raftkit infers can be wrong until a leader's `Start` call
+    // confirms them.
     trace.update_server(1, ("raft.go:500", "Snapshot"), |server| server.snapshot = 1);
     trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 1, 2];
@@ -448,7 +449,7 @@ fn allows_inferred_commit_index_at_old_term_entry() {
 }
 
 #[test]
-fn unreadable_log_invalidates_previous_log() {
+fn earlier_log_is_ignored_after_unreadable_log() {
     let mut trace = healthy_trace();
     trace.propose(0);
     // S1 has received an entry from term 2, and raftkit miscounts its log.
@@ -539,7 +540,7 @@ fn vote_request_without_term_uses_voter_term() {
 }
 
 #[test]
-fn ignores_tester_index_from_previous_incarnation() {
+fn ignores_apply_order_error_with_index_from_before_restart() {
     let mut trace = healthy_trace();
     trace.apply(1, 1, 101);
     trace.apply(1, 2, 102);
@@ -566,7 +567,7 @@ fn allows_overwrite_of_entry_committed_in_later_term() {
 }
 
 #[test]
-fn restarted_leader_in_vote_field_is_not_a_vote() {
+fn storing_restarted_leader_in_vote_field_is_not_a_violation() {
     let mut trace = new_cluster(3);
     trace.campaign(2);
     trace.send_vote_request(2, 0);
@@ -599,7 +600,7 @@ fn delayed_vote_request_is_not_checked_against_newer_log() {
 }
 
 #[test]
-fn truncation_is_not_an_unpersisted_entry() {
+fn truncation_is_not_reported_as_unpersisted_entry() {
     let mut trace = healthy_trace();
     trace.propose(0);
     trace.append(0, 1);

@@ -3,7 +3,7 @@
 use super::support::{Trace, new_cluster};
 use crate::support::en;
 
-/// Returns a trace in which S0 is leader of term 1, every server has three entries, and S0 has
+/// Returns a trace in which S0 is the leader of term 1, every server has three entries, and S0 has
 /// applied `count` of them.
 fn trace_with_applied(count: usize) -> Trace {
     let mut trace = new_cluster(3);
@@ -35,7 +35,7 @@ fn snapshot_installed_after_newer_entries_is_stale() {
 }
 
 #[test]
-fn repeated_snapshot_is_stale() {
+fn snapshot_reapplied_after_newer_entry_is_stale() {
     let mut trace = trace_with_applied(0);
     trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.apply_snapshot(0, 2);
@@ -46,7 +46,7 @@ fn repeated_snapshot_is_stale() {
 }
 
 #[test]
-fn entry_after_snapshot_blames_snapshot_handler() {
+fn old_entry_applied_after_snapshot_blames_snapshot_handler() {
     let mut trace = trace_with_applied(1);
     let sets_applied = |trace: &mut Trace, line: &str| {
         let incarnation = trace.servers[0].incarnation;
@@ -104,7 +104,7 @@ fn delayed_snapshot_delivery_is_not_stale() {
 }
 
 #[test]
-fn storing_rejected_candidate_is_not_a_vote() {
+fn rejected_candidate_in_vote_field_is_not_a_vote() {
     let mut trace = new_cluster(5);
     trace.campaign(0);
     trace.request_vote(0, 2, true);
@@ -115,7 +115,7 @@ fn storing_rejected_candidate_is_not_a_vote() {
 }
 
 #[test]
-fn reordered_vote_responses_keep_vote_order() {
+fn double_vote_is_reported_in_order_despite_delayed_response() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(2);
@@ -135,7 +135,7 @@ fn reordered_vote_responses_keep_vote_order() {
 }
 
 #[test]
-fn unrestored_term_takes_precedence_over_vote() {
+fn restart_reports_lost_term_instead_of_lost_vote() {
     let mut trace = trace_with_applied(0);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
@@ -301,7 +301,7 @@ fn blames_vote_when_leader_votes_for_another_server() {
 }
 
 #[test]
-fn blames_commit_decrease_if_applied_field_is_shared() {
+fn blames_commit_decrease_if_commit_and_applied_share_field() {
     let mut trace = trace_with_applied(0);
     let incarnation = trace.servers[0].incarnation;
     for index in [1, 0, 1] {

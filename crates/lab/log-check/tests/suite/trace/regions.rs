@@ -28,7 +28,8 @@ fn election_quorum_uses_known_members() {
         title,
         "S1 becomes leader in term 1 with at most 2 of 5 votes"
     );
-    // The trace omits the votes of a store's fifth peer.
+    // Replica 69 is the fifth peer created on store 5. The trace omits the votes of such peers, so
+    // the quorum cannot be checked.
     with_members(&[1, 2, 3, 4, 69]).assert_no_violation();
 }
 
@@ -64,7 +65,8 @@ fn compaction_does_not_disable_quorum_check() {
     assert!(trace.violation().is_some());
 }
 
-/// Checks the given store writes. Returns the violation's title and number of moments.
+/// Runs the checker on a trace of the given store writes. Returns the title of the violation and
+/// the number of events that it lists, or `None` if there is no violation.
 fn check_writes(lines: &[&str]) -> Option<(String, usize)> {
     let mut trace = new_region(3);
     for line in lines {
@@ -325,7 +327,7 @@ fn recreated_peer_starts_with_fresh_state() {
 }
 
 #[test]
-fn blocked_worker_reports_source_line() {
+fn blocked_worker_is_reported_with_source_line() {
     let blocked = "\"still\":2,\"since\":3000,\"state\":\"chan send\",\"calls\":\"Done\",\
         \"at\":\"peer_msg_handler.go:143\",\"in\":\"process\"";
     let mut trace = new_region(3);
@@ -419,7 +421,7 @@ fn untraced_heartbeats_are_not_missing_responses() {
 }
 
 #[test]
-fn lone_or_untracked_leader_is_not_a_stall() {
+fn no_stall_if_leader_is_sole_member_or_untracked() {
     let after = |leads: fn(&mut Trace)| {
         let mut trace = new_region(3);
         trace.elect(1, &[2, 3]);
@@ -438,8 +440,8 @@ fn lone_or_untracked_leader_is_not_a_stall() {
     assert_eq!((alone, fifth), (None, None));
 }
 
-/// Returns a line in which store 1 persists the only region with peers on `stores`.
-fn peers_line(conf: u32, stores: &str) -> String {
+/// Returns a trace line in which store 1 persists region 0 with peers on `stores`.
+fn region_peers_line(conf: u32, stores: &str) -> String {
     let region = region_line(0, 1, (1, conf), "", "").replace("[1,2,3]", stores);
     format!("{region},\"stores\":{stores}")
 }
@@ -450,19 +452,22 @@ fn violation_title(lines: &[&str]) -> String {
 
 #[test]
 fn detects_conf_change_applied_twice() {
-    let first = peers_line(3, "[1,2,3]");
-    assert_eq!(violation_title(&[&first, &peers_line(4, "[1,2]")]), "");
+    let first = region_peers_line(3, "[1,2,3]");
     assert_eq!(
-        violation_title(&[&first, &peers_line(5, "[1,2,3]")]),
+        violation_title(&[&first, &region_peers_line(4, "[1,2]")]),
+        ""
+    );
+    assert_eq!(
+        violation_title(&[&first, &region_peers_line(5, "[1,2,3]")]),
         "",
         "a snapshot may skip changes"
     );
     assert_eq!(
-        violation_title(&[&first, &peers_line(4, "[1,2,3]")]),
+        violation_title(&[&first, &region_peers_line(4, "[1,2,3]")]),
         "S1 increases ConfVer to 4 without changing the peers"
     );
     assert_eq!(
-        violation_title(&[&first, &peers_line(4, "[1,2,3,3]")]),
+        violation_title(&[&first, &region_peers_line(4, "[1,2,3,3]")]),
         "S1 saves region 0 with two peers on one store"
     );
 }
@@ -499,7 +504,9 @@ fn detects_membership_mismatch_with_region() {
         |log: &str, peers: &str| format!("\"id\":1,\"life\":1,\"term\":1,{log}\"peers\":{peers}");
     let blamed = |before: &[String], lag_ms| {
         let mut trace = new_region(3);
-        trace.emit_event(&(peers_line(3, "[1,2,3]") + ",\"at\":\"peer.go:7\",\"in\":\"change\""));
+        trace.emit_event(
+            &(region_peers_line(3, "[1,2,3]") + ",\"at\":\"peer.go:7\",\"in\":\"change\""),
+        );
         for line in before {
             trace.emit_event(line);
         }
@@ -522,7 +529,7 @@ fn detects_membership_mismatch_with_region() {
 fn allows_membership_tracked_outside_progress_map() {
     let is_reported = |first: &[usize], later: &[usize]| {
         let mut trace = new_region(3);
-        trace.emit_event(&peers_line(1, "[1,2,3]"));
+        trace.emit_event(&region_peers_line(1, "[1,2,3]"));
         for members in [first, later, later] {
             trace.members = Some(members.to_vec());
             trace.wait(3_000).campaign(1);
@@ -553,7 +560,7 @@ fn outage_event_advances_clock_of_idle_region() {
 }
 
 #[test]
-fn stall_with_retries_lists_lagging_followers() {
+fn stall_with_repeated_proposals_lists_lagging_followers() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
@@ -614,7 +621,7 @@ fn newly_split_region_is_not_a_stall() {
 }
 
 #[test]
-fn shared_peer_id_stops_region_checks() {
+fn duplicate_peer_id_disables_region_checks() {
     let (early, shared) = (
         store_write_line("\"index\":9,\"commit\":8,\"rows\":0"),
         "\"shared\":4",

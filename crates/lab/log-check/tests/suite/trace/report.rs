@@ -9,7 +9,7 @@ use super::support::new_cluster;
 use crate::support::{en, report};
 
 #[test]
-fn trace_report_has_moments_and_source_lines() {
+fn trace_report_lists_events_with_source_lines() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.assert_no_violation();

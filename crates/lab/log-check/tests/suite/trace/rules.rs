@@ -74,7 +74,8 @@ fn blames_vote_cleared_in_handler_that_granted_it() {
             "S3 votes for S4",
         ],
     );
-    // Here the vote may have been cleared for the new term, and the new vote never recorded.
+    // Without the call stack, the vote may have been cleared correctly for the new term, so the
+    // checker blames the handler for not recording the new vote.
     let unclear = vote_after_response("").explanation();
     assert_eq!(unclear.1, "raft.go:187 RequestVote");
 }
@@ -175,7 +176,7 @@ fn detects_commit_of_old_term_entry() {
     trace.elect(1, &[2, 3]);
     trace.append(1, 2);
     trace.commit(1, 1);
-    // Another goroutine appends immediately.
+    // Another goroutine of the leader appends an entry right after the commit.
     trace.propose(1);
     trace.wait(10).append(1, 2);
     let (title, line, _) = trace.explanation();
@@ -382,7 +383,7 @@ fn detects_duplicate_skipped_and_divergent_applies() {
 }
 
 #[test]
-fn blames_snapshot_install_for_late_delivery() {
+fn blames_snapshot_install_if_snapshot_is_applied_late() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
@@ -409,8 +410,8 @@ fn blames_snapshot_install_for_late_delivery() {
     assert_eq!(line, "InstallSnapshot");
 }
 
-/// Emits a state of leader S0 in which source line `line` sets the applied index.
-fn emit_applied(trace: &mut Trace, applied: u64, line: &str) {
+/// Emits a state line for leader S0 in which the source location `line` sets the applied index.
+fn emit_applied_index(trace: &mut Trace, applied: u64, line: &str) {
     let incarnation = trace.servers[0].incarnation;
     trace.emit_event(&format!(
         "\"id\":0,\"life\":{incarnation},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
@@ -419,15 +420,15 @@ fn emit_applied(trace: &mut Trace, applied: u64, line: &str) {
 }
 
 #[test]
-fn blames_applied_decrease_with_entry_in_flight() {
+fn blames_applied_index_decrease_while_entry_is_in_flight() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
-    emit_applied(&mut trace, 1, "raft.go:911");
-    emit_applied(&mut trace, 0, "raft.go:301");
+    emit_applied_index(&mut trace, 1, "raft.go:911");
+    emit_applied_index(&mut trace, 0, "raft.go:301");
     trace.apply(0, 1, 100);
-    emit_applied(&mut trace, 1, "raft.go:911");
+    emit_applied_index(&mut trace, 1, "raft.go:911");
     trace.wait(5).apply(0, 1, 100);
     let (title, line, _) = trace.explanation();
     assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
@@ -435,18 +436,18 @@ fn blames_applied_decrease_with_entry_in_flight() {
 }
 
 #[test]
-fn blames_applied_decrease_undone_under_one_lock() {
+fn blames_applied_index_decrease_hidden_in_critical_section() {
     for is_sent_locked in [false, true] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
-        emit_applied(&mut trace, 1, "raft.go:580");
+        emit_applied_index(&mut trace, 1, "raft.go:580");
         trace.apply(0, 1, 100);
         if is_sent_locked {
             trace.wait(5).apply(0, 1, 100);
         }
-        emit_applied(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
+        emit_applied_index(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
         trace.apply(0, 1, 100);
         let (_, line, moments) = trace.explanation();
         assert_eq!(line.trim(), "raft.go:574", "{moments:?}");
@@ -454,7 +455,7 @@ fn blames_applied_decrease_undone_under_one_lock() {
 }
 
 #[test]
-fn apply_under_lock_is_located_from_next_state_line() {
+fn duplicate_apply_under_lock_blames_next_state_line() {
     for is_first_locked in [false, true] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
@@ -462,13 +463,13 @@ fn apply_under_lock_is_located_from_next_state_line() {
         trace.replicate(0, &[1, 2]);
         if is_first_locked {
             trace.apply(0, 1, 100);
-            emit_applied(&mut trace, 1, "raft.go:355");
+            emit_applied_index(&mut trace, 1, "raft.go:355");
         } else {
-            emit_applied(&mut trace, 1, "raft.go:355");
+            emit_applied_index(&mut trace, 1, "raft.go:355");
             trace.apply(0, 1, 100);
         }
         trace.wait(5).apply(0, 1, 100);
-        emit_applied(&mut trace, 2, "raft.go:855");
+        emit_applied_index(&mut trace, 2, "raft.go:855");
         let (title, line, _) = trace.explanation();
         assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
         assert_eq!(line.trim(), "raft.go:855", "{is_first_locked}");
@@ -476,7 +477,7 @@ fn apply_under_lock_is_located_from_next_state_line() {
 }
 
 #[test]
-fn entry_after_snapshot_needs_tester_confirmation() {
+fn old_entry_after_snapshot_is_reported_only_if_tester_fails() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
@@ -576,16 +577,16 @@ fn malformed_lines_do_not_panic() {
     let mut checker = TraceChecker::new();
     for line in trace.lines() {
         for cut in [line.len() / 3, line.len() / 2, line.len() - 1] {
-            checker.read(&line.as_bytes()[..cut]);
+            checker.check_line(&line.as_bytes()[..cut]);
         }
         for digit in ["0", "1", "3", "4"] {
             for number in [huge, "-1", "63", "64", "null", "[]", "{}"] {
                 let changed = line.replacen(&format!(":{digit}"), &format!(":{number}"), 2);
-                checker.read(changed.as_bytes());
+                checker.check_line(changed.as_bytes());
             }
         }
-        checker.read(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
-        checker.read(line.as_bytes());
+        checker.check_line(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
+        checker.check_line(line.as_bytes());
     }
     // Any verdict is acceptable as long as the checker does not panic.
     let _ = checker.finish();
@@ -671,7 +672,7 @@ fn stale_response_blames_match_index_update() {
 }
 
 #[test]
-fn detects_timer_reset_on_rejection_in_same_term() {
+fn detects_timer_reset_when_rejecting_vote_in_same_term() {
     let refuse = |is_newer: bool| {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
@@ -697,7 +698,7 @@ fn detects_timer_reset_on_rejection_in_same_term() {
 }
 
 #[test]
-fn blames_vote_reset_when_revoting_under_one_lock() {
+fn blames_vote_reset_if_second_vote_is_in_same_critical_section() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(1);
@@ -715,7 +716,7 @@ fn blames_vote_reset_when_revoting_under_one_lock() {
 }
 
 #[test]
-fn detects_entry_before_snapshot_after_restart() {
+fn detects_entry_applied_before_snapshot_on_restart() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {

@@ -134,7 +134,7 @@ fn partitioned_leader_counts_as_no_leader() {
 }
 
 #[test]
-fn reports_group_without_elections() {
+fn reports_stall_if_no_election_follows_leader_crash() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(100).kill(0);
@@ -144,7 +144,7 @@ fn reports_group_without_elections() {
 }
 
 #[test]
-fn reports_winner_that_never_leads() {
+fn reports_election_winner_that_never_becomes_leader() {
     let mut trace = new_cluster(3);
     for _ in 0..8 {
         trace.wait(300).campaign(2);
@@ -187,7 +187,7 @@ fn isolated_candidate_counts_as_no_candidate() {
 }
 
 #[test]
-fn stuck_leader_reports_its_own_commit_index() {
+fn stall_report_uses_commit_index_of_current_leader() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);

@@ -227,7 +227,8 @@ impl Trace {
         ));
     }
 
-    /// Sends the follower an `AppendEntries` request with its missing entries, which it accepts.
+    /// Sends the follower its missing entries in an `AppendEntries` request, and emits a successful
+    /// response.
     pub(crate) fn append(&mut self, leader: usize, follower: usize) {
         let log = &self.servers[follower].log;
         let own = &self.servers[leader].log;
@@ -352,7 +353,7 @@ pub(crate) fn assert_explanation(trace: &Trace, title: &str, line: &str, moments
 pub(crate) fn check_trace(lines: &[String]) -> Outcome {
     let mut checker = TraceChecker::new();
     for line in lines {
-        checker.read(line.as_bytes());
+        checker.check_line(line.as_bytes());
     }
     checker.finish()
 }

@@ -67,7 +67,7 @@ fn explains_stale_vote_of_leader_without_quorum() {
 }
 
 #[test]
-fn unrecognized_vote_response_is_unknown() {
+fn votes_are_reported_as_unknown_if_response_is_unrecognized() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let rpc = trace.send_vote_request(0, 1);

@@ -94,7 +94,7 @@ fn generated_url_omits_invalid_parameters() {
 }
 
 #[test]
-fn ignored_settings_lists_differences() {
+fn url_settings_that_differ_are_reported_as_ignored() {
     let setup = parse("cluster=x&stores=3&preset=etcd&replicas=9");
     assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
     let in_force = Settings {
@@ -120,7 +120,7 @@ fn ignored_settings_lists_differences() {
 
 #[test]
 fn alternate_cluster_name_derives_from_settings() {
-    let alternate = |text: &str| parse(text).alternate_name().as_str().to_owned();
+    let alternate = |text: &str| parse(text).alternate_cluster_name().as_str().to_owned();
     assert_eq!(
         alternate("stores=3&preset=etcd"),
         "default-stores-3-preset-etcd"
@@ -134,7 +134,7 @@ fn alternate_cluster_name_derives_from_settings() {
 }
 
 #[test]
-fn changes_keep_intermediate_settings_valid() {
+fn ordered_changes_keep_settings_valid_at_each_step() {
     let target = Settings {
         latency_ms_min: 50,
         latency_ms_max: 80,
@@ -171,7 +171,7 @@ fn invalid_values_are_reported_and_truncated() {
 }
 
 #[test]
-fn embed_uses_own_cluster_with_fallbacks() {
+fn embed_cluster_name_is_stable_and_has_fallbacks() {
     let name = |text: &str| parse(text).cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
@@ -201,7 +201,7 @@ fn embed_uses_own_cluster_with_fallbacks() {
 }
 
 #[test]
-fn lessons_and_embeds_default_to_simulated() {
+fn lessons_and_embeds_default_to_simulated_disks() {
     let is_simulated = |text: &str| parse(text).is_simulated();
     assert!(!is_simulated("stores=3"));
     assert!(is_simulated("embed=1") && is_simulated("lesson=partition"));

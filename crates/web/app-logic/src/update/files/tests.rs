@@ -134,7 +134,7 @@ fn goal_is_dropped_if_file_fails() {
 #[test]
 fn exercise_opens_in_its_own_cluster() {
     let mut state = page_with_query(&format!("scenario={URL}"));
-    assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
+    assert!(state.fetch_file_from_url().is_some() && state.fetch_file_from_url().is_none());
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
     let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
@@ -151,7 +151,7 @@ fn exercise_opens_in_its_own_cluster() {
 fn playlist_starts_only_if_all_files_are_valid() {
     for is_invalid in [false, true] {
         let mut state = page_with_query("playlist=week5.toml&step=2");
-        state.fetch_named_file();
+        state.fetch_file_from_url();
         let names = vec!["election".to_owned(), URL.to_owned()];
         let fetches = receive(&mut state, FromLesson::Playlist(names));
         assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);

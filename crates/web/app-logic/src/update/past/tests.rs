@@ -7,7 +7,7 @@ use super::*;
 use crate::{
     state::{
         appearance::{Lang, Theme},
-        lesson::tests::in_lesson,
+        lesson::tests::page_with_lesson,
         past::ScenePart,
         presenter::Present,
         setup::Setup,
@@ -231,7 +231,7 @@ fn log_scene_expands_dock_in_short_window() {
     }
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert!(state.is_dock_collapsed());
-    let mut state = in_lesson(StepState::Reading);
+    let mut state = page_with_lesson(StepState::Reading);
     state.window.low = true;
     assert!(state.is_dock_collapsed());
     let lesson = state.lessons.open.as_mut().expect("a lesson");
@@ -292,7 +292,7 @@ fn continued_scene_uses_default_timeouts() {
 fn scene_part_follows_shown_moment() {
     let mut state = page_with_scene_at(400_000);
     assert_eq!(state.scene_part(), Some(ScenePart::Subject));
-    assert_eq!(state.scene_moment(), Some(("election", None)));
+    assert_eq!(state.scene_and_time(), Some(("election", None)));
     let seeks = seek_goals(&dispatch(
         &mut state,
         Msg::Past(PastMsg::GoTo(time_goal(500_000))),
@@ -300,11 +300,11 @@ fn scene_part_follows_shown_moment() {
     receive(&mut state, seek_result(seeks[0].0, 500_000));
     assert_eq!(state.scene_part(), Some(ScenePart::After));
     let moment = Some("0.500000".to_owned());
-    assert_eq!(state.scene_moment(), Some(("election", moment)));
+    assert_eq!(state.scene_and_time(), Some(("election", moment)));
 }
 
 #[test]
-fn next_at_end_keeps_scene_open() {
+fn presenter_next_at_end_keeps_scene_open() {
     let mut state = page_with_scene_at(400_000);
     state.update_presenter(Present::Enter);
     for to in [901_000, 400_000, 901_000] {

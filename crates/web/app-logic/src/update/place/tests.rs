@@ -1,4 +1,4 @@
-//! Tests of what a reload restores.
+//! Tests for restoring the view state and exercises after a page reload.
 
 use protocol::{
     DiskKind, FromConductor, Run,
@@ -22,7 +22,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         inspector::Tab,
-        lesson::tests::in_lesson,
+        lesson::tests::page_with_lesson,
         setup::Setup,
         tests::frame,
     },
@@ -82,7 +82,7 @@ fn paused_frame(now: u64) -> Frame {
 }
 
 /// The first frame after a reload of a cluster that was paused at `now`.
-fn restarted_frame(now: u64) -> Frame {
+fn first_frame_after_reload(now: u64) -> Frame {
     let event = EventId { segment: 2, seq: 0 };
     Frame {
         event,
@@ -107,8 +107,8 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let mut old = open_page(before.clone());
     (old.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
 
-    let mut state = load_page(&[], old.place());
-    let messages = open_cluster(&mut state, true, restarted_frame(5_000));
+    let mut state = load_page(&[], old.view_state());
+    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(matches!(
         messages[0],
         ToConductor::Open {
@@ -149,11 +149,11 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
 #[test]
 fn saved_state_of_another_run_is_not_restored() {
-    let place = open_page(paused_frame(5_000)).place();
+    let place = open_page(paused_frame(5_000)).view_state();
     let messages = open_cluster(
         &mut load_page(&[], place.clone()),
         true,
-        restarted_frame(9_000_000),
+        first_frame_after_reload(9_000_000),
     );
     assert_eq!(find_job(&messages), None, "another tab has run the cluster");
     let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
@@ -161,12 +161,14 @@ fn saved_state_of_another_run_is_not_restored() {
         messages.contains(&ToConductor::Run(Run::Play)),
         "a new cluster should start running"
     );
-    assert_eq!(load_page(&[("embed", "1")], place).place(), None);
+    assert_eq!(load_page(&[("embed", "1")], place).view_state(), None);
 }
 
 #[test]
 fn invalid_saved_state_is_rejected_or_clamped() {
-    let mut place = open_page(paused_frame(5_000)).place().expect("a place");
+    let mut place = open_page(paused_frame(5_000))
+        .view_state()
+        .expect("a place");
     let text = place.encode();
     for end in 0..text.len() {
         assert_eq!(Place::decode(&text[..end]), None);
@@ -174,7 +176,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     (place.speed, place.selected) = (u32::MAX, Some(StoreId::new(1 << 50)));
     place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
     let mut state = load_page(&[], Some(place));
-    let messages = open_cluster(&mut state, true, restarted_frame(5_000));
+    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
     assert_eq!(
         (find_job(&messages), state.selected),
@@ -184,7 +186,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
 
 #[test]
 fn lesson_step_is_kept_in_the_url() {
-    let mut state = in_lesson(StepState::Reading);
+    let mut state = page_with_lesson(StepState::Reading);
     let mut view = state.lessons.open.clone().expect("a lesson");
     view.step = 2;
     let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
@@ -208,7 +210,7 @@ fn solved_exercise() -> Option<Place> {
         ..ReplayResult::default()
     });
     receive(&mut state, FromConductor::Replay { id, result });
-    let mut place = state.place()?;
+    let mut place = state.view_state()?;
     place.exercise.as_mut()?.is_reached = Some(true);
     Some(place)
 }

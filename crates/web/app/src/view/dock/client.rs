@@ -74,7 +74,7 @@ fn render_text_field(
         <input type="text" class={classes!("in", id)} data-testid={id} placeholder={label.clone()}
             title={label.clone()} aria-label={label} value={value.to_owned()} spellcheck="false"
             autocapitalize="off" oninput={cx.on_input(move |text| ClientMsg::Edit(field, text))}
-            onkeydown={cx.on_enter(ClientMsg::Submit(field.kind()))} />
+            onkeydown={cx.on_enter(ClientMsg::Submit(field.command_on_enter()))} />
     }
 }
 

@@ -103,7 +103,7 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
         What::Fact(fact) => {
             let term = facts::term(&fact.fact.body).map(term_class);
             let text = match &line.repeats {
-                Some(repeats) => repeat_text(cx, line, repeats),
+                Some(repeats) => repeated_event_text(cx, line, repeats),
                 None => cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
             };
             let count = line.repeats.as_ref().map_or(1, |repeats| repeats.count);
@@ -115,7 +115,7 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
                     <i class={classes!("fd-dot", term)} aria-hidden="true"></i>
                     <b>{ fact.store.to_string() }</b>
                     <span>
-                        if frame.regions.len() > 1 && fact.fact.scope_region().is_some() {
+                        if frame.regions.len() > 1 && fact.fact.affected_region().is_some() {
                             <em class={classes!("fd-region",
                                 cx.state.region_class(fact.fact.region))}>
                                 { fact.fact.region.to_string() }
@@ -153,7 +153,7 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
 }
 
 /// The text for an event that happened several times.
-fn repeat_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
+fn repeated_event_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
     let (What::Fact(last), Some(frame)) = (&line.what, &cx.state.frame) else {
         return String::new();
     };
@@ -188,7 +188,7 @@ fn repeat_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
     )
 }
 
-/// Renders an event's time. Clicking anywhere in the line shows that moment on the timeline.
+/// Renders an event's timestamp. Clicking anywhere in the event's line seeks to that time.
 fn render_time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     html! {
         <button type="button" class="fd-time" data-testid="feed-moment"

@@ -1,8 +1,8 @@
 //! The timeline: a lane for each store, aligned with the rows of the log beside it.
 //!
-//! Everything is drawn at `(when − origin) · scale`. In the live view, the painter moves the
-//! background so that the newest moment stays at the right edge. The origin seldom changes, so most
-//! elements need no new rendering.
+//! An event is drawn at `x = (time − origin) · scale`. In the live view, the painter scrolls the
+//! content so that the current time stays at the right edge. The origin rarely changes, so most
+//! elements do not need to be re-rendered.
 
 use protocol::Goal;
 use types::{
@@ -41,7 +41,7 @@ const HEADER_HEIGHT: f64 = 36.0;
 /// The width of the playhead's time label including its margin, in pixels.
 const TIME_LABEL_WIDTH: f64 = 64.0;
 /// The minimum distance from a labeled tick to the playhead, in pixels.
-const TICK_GAP: f64 = 48.0;
+const MIN_TICK_LABEL_GAP: f64 = 48.0;
 /// Below these scales, in pixels per second, heartbeats and other messages are not drawn.
 const MIN_HEARTBEAT_SCALE: f64 = 120.0;
 const MIN_MESSAGE_SCALE: f64 = 40.0;
@@ -51,7 +51,7 @@ pub(super) struct View<'a> {
     frame: &'a Frame,
     edge: VirtualTime,
     origin: VirtualTime,
-    /// Whether the right edge follows the newest moment.
+    /// Whether the timeline scrolls to keep the current time at its right edge.
     is_live: bool,
     scale: f64,
     lane: f64,
@@ -136,7 +136,7 @@ pub fn render_controls(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The button that returns to the newest moment.
+/// Renders the button that scrolls the timeline back to the current time.
 fn render_live_button(cx: ViewContext<'_>) -> Html {
     html! {
         <button type="button" class="btn sm ln-live" data-testid="timeline-live"
@@ -163,7 +163,7 @@ pub fn render_lanes(cx: ViewContext<'_>) -> Html {
             { render_content(cx, &view, height) }
             { load::render_graphs(cx, &view, bottom) }
             { render_playhead(cx, &view, height) }
-            { marks::render_key_moments(cx, &view) }
+            { marks::render_key_event_markers(cx, &view) }
         </g>
     };
     html! {
@@ -219,8 +219,8 @@ fn render_content(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     }
 }
 
-/// The lanes of a run that is compared with another one, with lines at the first difference and at
-/// the shown moment.
+/// Renders the lanes of one run in the comparison view. Vertical lines mark the playhead and the
+/// first difference between the runs.
 pub fn render_compared_lanes(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     let Some(view) = View::new(cx) else {
         return Html::default();
@@ -297,7 +297,8 @@ fn time_at_pointer(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use
     }
 }
 
-/// Dragging the lanes moves the timeline. Dragging the axis changes the moment that is shown.
+/// A pointer listener for dragging. Dragging the lanes scrolls the timeline, and dragging the axis
+/// moves the playhead.
 fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
     let send = cx.send.clone();
     let instant = time_at_pointer(view);
@@ -319,14 +320,14 @@ fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
     })
 }
 
-/// A click listener that seeks to the time under the pointer. The end of a drag is not a click.
+/// A click listener that seeks to the time under the pointer, unless the click ends a drag.
 fn seek_on_click(cx: ViewContext<'_>, view: &View<'_>) -> Callback<MouseEvent> {
     let instant = time_at_pointer(view);
     cx.send
         .reform(move |event: MouseEvent| Msg::Past(PastMsg::Click(instant(&event))))
 }
 
-/// Renders the playhead at the shown moment, and shades everything after it.
+/// Renders the playhead at the displayed time, and shades everything after it.
 fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     if cx.state.past.is_none() {
         return Html::default();
@@ -350,7 +351,7 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     }
 }
 
-/// The axis and its vertical lines.
+/// Renders the time axis with its tick labels and vertical grid lines.
 fn render_axis(view: &View<'_>, height: f64) -> Html {
     let step = tick_interval(view.scale, 76.0);
     let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
@@ -370,7 +371,7 @@ fn render_axis(view: &View<'_>, height: f64) -> Html {
     };
     // Omit tick labels that would overlap the time label of the playhead or of the right edge.
     let is_free = |at: &&VirtualTime| {
-        let is_near = |other| (view.x(**at) - view.x(other)).abs() < TICK_GAP;
+        let is_near = |other| (view.x(**at) - view.x(other)).abs() < MIN_TICK_LABEL_GAP;
         view.is_live || !(is_near(view.frame.now) || is_near(view.edge))
     };
     html! {
@@ -381,7 +382,8 @@ fn render_axis(view: &View<'_>, height: f64) -> Html {
     }
 }
 
-/// The leader of each term, above the lanes. If two overlap, the one with the later term is on top.
+/// Renders a band above the lanes for each term's leader. Where bands overlap, the later term is
+/// drawn on top.
 fn render_leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let bands = leader_bands(cx, view);
     let band = |(nth, leader): (usize, &LeaderBand)| {
@@ -404,7 +406,7 @@ fn render_leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     bands.iter().enumerate().map(band).collect()
 }
 
-/// The name of the leader at the right edge.
+/// Renders a fixed label for the leader band that reaches the right edge of the timeline.
 fn render_current_leader(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let bands = leader_bands(cx, view);
     let newest = bands.last().filter(|band| band.reaches_edge);
@@ -416,7 +418,7 @@ fn render_current_leader(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     html! { <span class={classes!("ln-reign", term_class(band.term))}>{ text }</span> }
 }
 
-/// The period in which a store led a term.
+/// The period during which a store was the leader in one term.
 struct LeaderBand {
     term: Term,
     store: StoreId,
@@ -436,7 +438,7 @@ impl LeaderBand {
             })
     }
 
-    /// The label, or `None` if the band is too short.
+    /// The band's label, shortened to fit `width` pixels, or `None` if no label fits.
     fn band_label(&self, cx: ViewContext<'_>, width: f64) -> Option<String> {
         let term = self.term.get().to_string();
         match width {
@@ -461,7 +463,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
         let track = timeline.role(view.frame.region.id, store);
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
             // A role also ends when the store's process goes down.
-            let died = timeline.first_down_after(store, begin);
+            let died = timeline.first_down_time_since(store, begin);
             let end = end.into_iter().chain(died).min();
             if let RegionRole::Peer { role, term, .. } = *role
                 && role == Role::Leader
@@ -490,7 +492,7 @@ fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html
     let roles = timeline.role(view.frame.region.id, store.id);
     let roles = roles.into_iter().flat_map(Track::spans);
     let role = |(begin, end, role): (VirtualTime, Option<VirtualTime>, &RegionRole)| {
-        let died = timeline.first_down_after(store.id, begin);
+        let died = timeline.first_down_time_since(store.id, begin);
         let span = view.visible_span(begin, end.into_iter().chain(died).min())?;
         let (class, thickness) = role_style(role, view.lane);
         Some(render_bar(class, thickness, y, span))
@@ -549,8 +551,9 @@ fn render_bar(class: Classes, thickness: f64, y: f64, (left, right): (f64, f64))
     }
 }
 
-/// The line style of a message kind, and the minimum scale at which it is drawn.
-const fn message_stroke(kind: MessageKind) -> (usize, f64) {
+/// Returns the index into `STROKE_CLASSES` for a message kind, and the minimum scale at which such
+/// messages are drawn.
+const fn message_line_style(kind: MessageKind) -> (usize, f64) {
     match kind {
         MessageKind::Append => (0, MIN_MESSAGE_SCALE),
         MessageKind::PreVote
@@ -578,7 +581,7 @@ struct Paths {
 fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
     for trace in cx.state.timeline.traces() {
-        let (line, from) = message_stroke(trace.message.kind);
+        let (line, from) = message_line_style(trace.message.kind);
         let span = (view.scale >= from).then(|| line_endpoints(view, trace));
         let Some((a, b)) = span.flatten() else {
             continue;

@@ -1,4 +1,5 @@
-//! The logs of all stores, one row each: common, missing and conflicting entries.
+//! The log matrix: one row per store, showing which Raft log entries match, are missing or
+//! conflict.
 
 use types::sorted::SortedMap;
 use types::{
@@ -41,7 +42,7 @@ struct Window {
     last: u64,
     /// The width of a column, in pixels.
     column: f64,
-    /// The values that the page's client wrote, by the position of their entries.
+    /// The values written through the client form, keyed by the position of their log entries.
     values: SortedMap<LogPosition, String>,
     lane: f64,
     /// The distance of a cell from the top of its row, and its height, in pixels.
@@ -60,9 +61,9 @@ impl Window {
             .map(|store| store.last.index.get())
             .max()?;
         let first = (end + 1).saturating_sub(columns).max(1);
-        let entry = cx.state.watched_entry();
+        let entry = cx.state.key_moment_log_index();
         let first = entry.map_or(first, |it| first.min(it.get().saturating_sub(columns / 2)));
-        // The log of a TinyKV region starts after index 5.
+        // Skip indexes that no store has in its log. For example, a TinyKV log starts at index 6.
         let least = frame
             .stores
             .iter()
@@ -123,7 +124,7 @@ impl Window {
     }
 }
 
-/// The values that the page's client wrote in the region that is shown, shortened for a cell.
+/// The values written through the client form in the shown region, truncated to fit a cell.
 fn client_values(frame: &Frame) -> SortedMap<LogPosition, String> {
     let value_of = |logged: &LoggedOperation| {
         let mut operations = frame.operations.iter();
@@ -342,8 +343,8 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
     }
 }
 
-/// Whether the entry at `index` lacks a majority of the old and of the new voters, or `None` if it
-/// has both majorities.
+/// During joint consensus, returns `(old, new)`: whether the entry at `index` still lacks a
+/// majority of the old voters, and of the new voters. Returns `None` if it lacks neither.
 fn missing_majorities(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
     let lacks = cx.state.missing_majorities(LogIndex::new(index));
     lacks.filter(|(old, new)| *old || *new)
@@ -469,7 +470,7 @@ fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html 
     }
 }
 
-/// The commit index, as a line after the last committed entry.
+/// Renders the commit index as a vertical line after the last committed entry.
 fn render_commit_line(window: &Window, store: &StoreFrame) -> Html {
     let commit = store.commit.get();
     if commit + 1 < window.first || commit > window.last {
@@ -490,7 +491,7 @@ fn render_progress(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> 
         // The leader stops tracking a removed member, but emits no event when it does.
         .filter(|_| cx.state.is_member(store.id))
         .and_then(|leader| leader.progress.iter().find(|(id, ..)| *id == store.id));
-    // A new leader does not know `match` yet.
+    // A `match` index of 0 means that a new leader does not know the follower's progress yet.
     let known = known.filter(|(_, matched, _)| *matched > LogIndex::ZERO);
     let Some((_, matched, next)) = known else {
         return Html::default();

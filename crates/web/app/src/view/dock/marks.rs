@@ -1,4 +1,4 @@
-//! Marks on the timeline: actions of the user, and events that changed the whole cluster.
+//! Icons on the timeline that mark user actions and major cluster events.
 
 use protocol::watched::WatchedMoment;
 use types::{
@@ -23,7 +23,7 @@ use crate::{
 
 /// The y coordinate of cluster-wide marks, above the lanes.
 const CLUSTER_MARK_Y: f64 = 25.0;
-/// The diameter of the disc that marks a key moment, in pixels.
+/// The diameter of the numbered marker for a key event, in pixels.
 const DISC_WIDTH: f64 = 18.0;
 
 /// The position and icon of an event's mark.
@@ -42,16 +42,16 @@ pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
         .collect()
 }
 
-/// Renders the numbered key moments in a run of the user's servers. Moments that contradict each
-/// other are red.
-pub(super) fn render_key_moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
+/// Renders numbered markers for the key events in a run of the user's servers. The events that
+/// prove a violation are red.
+pub(super) fn render_key_event_markers(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
         let y = moment
             .server
             .map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
-        // Shift the disc left to clear the right edge and the next disc in its lane.
+        // Shift the marker left so that it does not overlap the right edge or the next marker.
         let x = view.x(moment.at);
         let x = if x > 0.0 { x } else { x.min(-DISC_WIDTH / 2.0) };
         let x = if (later.1 - y).abs() < 1.0 {
@@ -85,7 +85,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
         What::Fact(fact) => {
             let mark = Mark {
                 store: Some(fact.store),
-                region: fact.fact.scope_region(),
+                region: fact.fact.affected_region(),
                 icon_name: fact_icon(&fact.fact.body),
             };
             (
@@ -163,7 +163,7 @@ fn action_mark(action: &Action) -> Mark {
             ..on(store, admin_icon(&request.command))
         },
         Action::Operator { request } => operator_mark(request),
-        _ => match commands::for_action(action) {
+        _ => match commands::store_command_for_action(action) {
             Some((command, store)) => on(&store, command.icon),
             None => cluster_mark("settings"),
         },

@@ -1,4 +1,4 @@
-//! The dock: the timeline, the client and the events, with the logs of all stores beside them.
+//! The bottom dock: tabs for the timeline, the client and the event feed, next to the log matrix.
 
 pub mod client;
 pub mod feed;

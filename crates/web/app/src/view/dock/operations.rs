@@ -41,7 +41,7 @@ pub fn render_operations(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
-    let state = variants::operation_name(&op.state);
+    let state = variants::operation_state_name(&op.state);
     let optional = |store: Option<types::id::StoreId>| {
         store
             .map(|store| store.get().to_string())
@@ -56,7 +56,7 @@ fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
             data-sendings={op.sendings.to_string()}>
             <i class="op-dot" aria-hidden="true"></i>
             <code title={command.clone()}>{ clip(&command, 64) }</code>
-            <span class="op-state">{ cx.t(variants::operation_key(&op.state)) }</span>
+            <span class="op-state">{ cx.t(variants::operation_state_key(&op.state)) }</span>
             { render_result(cx, op) }
             <small>{ operation_details(cx, op) }</small>
             { button(cx, "why-ask", "why-operation", "", "why-ask",

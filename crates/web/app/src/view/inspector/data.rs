@@ -1,4 +1,4 @@
-//! The applied keys and values in the store's memory.
+//! The inspector's *Data* tab: the key-value pairs in the store's in-memory state machine.
 
 use types::view::StoreView;
 use yew::prelude::*;

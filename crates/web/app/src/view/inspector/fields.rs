@@ -54,7 +54,7 @@ impl Field {
         }
     }
 
-    /// A field that shows `shown` instead of its value.
+    /// A field that displays custom HTML. `value` is used only in the `data-value` attribute.
     #[must_use]
     pub fn with_html(
         id: &'static str,
@@ -79,7 +79,7 @@ impl Field {
     }
 }
 
-/// Fields in two columns, or in one column if `single_column` is set.
+/// Renders the fields in two columns, or in one column if `single_column` is set.
 pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
     let line = |field: Field| {
         html! {
@@ -104,7 +104,7 @@ pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>)
     }
 }
 
-/// A heading with a note at its right end.
+/// Renders a section heading with a right-aligned note.
 pub fn render_heading(text: String, note: String) -> Html {
     html! { <h3>{ text }<span class="note">{ note }</span></h3> }
 }

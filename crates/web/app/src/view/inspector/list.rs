@@ -27,7 +27,7 @@ pub fn visible_range(count: usize, scroll: f64) -> Range<usize> {
     first..(first + RENDERED_ROWS).min(count)
 }
 
-/// A list of `count` rows with equal heights. `row` renders the row at a position.
+/// Renders a virtualized list of `count` rows of equal height. `row` renders the row at an index.
 pub fn render_virtual_list(
     cx: ViewContext<'_>,
     id: &'static str,

@@ -1,4 +1,4 @@
-//! The entries of the log, newest first.
+//! The inspector's *Log* tab: the peer's Raft log entries, newest first.
 
 use types::{
     frame::{StoreFrame, WhyTopic},
@@ -77,12 +77,13 @@ fn render_entry(
                 ("region", split.new_region.to_string().into()),
             ],
         ),
-        None => cx.t(variants::entry_key(entry.kind)),
+        None => cx.t(variants::entry_kind_key(entry.kind)),
     };
     html! {
         <div class={classes!("vl-row", "lg-row", (!committed).then_some("unc"))} role="row"
             key={entry.index.get()} data-testid="entry" data-index={entry.index.to_string()}
-            data-term={entry.term.get().to_string()} data-kind={variants::entry_name(entry.kind)}
+            data-term={entry.term.get().to_string()}
+            data-kind={variants::entry_kind_name(entry.kind)}
             data-command={verb.unwrap_or_default()} data-committed={bool_attr(committed)}>
             <span class="n" role="cell">{ entry.index.get() }</span>
             <span role="cell">{ term_pill(entry.term) }</span>
@@ -109,8 +110,8 @@ fn format_operands(command: &Command) -> String {
         .unwrap_or_else(|| display_bytes(command.key()))
 }
 
-/// A check mark if the entry is committed. Otherwise, the number of voters that this leader knows
-/// to have it.
+/// Renders a check mark if the entry at `index` is committed. Otherwise, a leader shows how many
+/// voters have replicated the entry, and any other peer shows a dash.
 fn render_replication_status(
     cx: ViewContext<'_>,
     store: &StoreFrame,

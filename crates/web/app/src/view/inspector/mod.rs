@@ -141,7 +141,7 @@ fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let content = match (inspector.tab, view) {
         (Tab::Store, view) => store::render_store_tab(cx, store, view),
         (Tab::Storage, view) => storage::render_storage_tab(cx, store, view),
-        // A store that is down does not respond.
+        // These tabs need a response from the store, which is unavailable while the store is down.
         (Tab::Raft | Tab::Log | Tab::Data, None) if inspector.error.is_some() => Html::default(),
         (Tab::Raft, view) => raft::render_raft_tab(cx, store, view),
         (Tab::Log, Some(view)) => log::render_log_tab(cx, store, view),
@@ -157,7 +157,7 @@ fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// The store or region commands below the tabs.
+/// Renders the command buttons at the bottom of the *Store* and *Raft* tabs.
 fn render_footer(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     match cx.state.inspector.tab {
         Tab::Store => command_buttons::render_store_commands(cx, store),
@@ -184,7 +184,8 @@ fn render_error_note(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// A note for an unresponsive store, for which the page shows its last response or only its disk.
+/// Renders a note that the store is unresponsive. The note explains that the inspector shows the
+/// store's last response or, if there is none, that only its disk can be inspected.
 fn render_stale_note(cx: ViewContext<'_>, has_response: bool) -> Html {
     let inspector = &cx.state.inspector;
     if inspector.error.is_none() || inspector.tab == Tab::Storage {

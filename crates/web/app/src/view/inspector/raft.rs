@@ -1,4 +1,4 @@
-//! The peer's raft state, and what it knows of the other peers.
+//! The inspector's *Raft* tab: a peer's Raft state, replication progress and received votes.
 
 use types::{
     frame::{StoreFrame, WhyTopic},
@@ -34,7 +34,7 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
     html! {
         <>
             { render_heading(cx.t("heading-peer"), String::new()) }
-            { render_fields(cx, false, state_fields(cx, store, peer)) }
+            { render_fields(cx, false, raft_state_fields(cx, store, peer)) }
             // Progress and votes are volatile, so a store that is down has neither.
             if is_alive(&store.life) {
                 { render_progress(cx, store, peer) }
@@ -43,7 +43,7 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
             { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
             { render_fields(cx, true, region_fields(cx, peer)) }
             { render_heading(cx.t("heading-apply"), String::new()) }
-            { render_fields(cx, false, apply_fields(cx, peer)) }
+            { render_fields(cx, false, apply_state_fields(cx, peer)) }
         </>
     }
 }
@@ -65,7 +65,7 @@ fn store_id_attr(store: Option<StoreId>) -> String {
         .unwrap_or_default()
 }
 
-fn state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field> {
+fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let store = frame.id;
     let region = &peer.region;
     let hard = peer.hard_state;
@@ -141,8 +141,8 @@ fn region_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     ]
 }
 
-/// The applied index, and how much of the log is compacted.
-fn apply_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
+/// The fields for the applied, flushed and truncated indexes and the snapshot state.
+fn apply_state_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     vec![
         Field::plain("applied", "field-applied", &peer.applied),
         Field::plain("flushed", "field-flushed", &peer.flushed),
@@ -159,8 +159,8 @@ fn apply_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
 /// The peer's snapshot state.
 fn snapshot_field(cx: ViewContext<'_>, state: SnapshotState) -> Field {
     let (name, key) = (
-        variants::snapshot_name(state),
-        variants::snapshot_key(state),
+        variants::snapshot_state_name(state),
+        variants::snapshot_state_key(state),
     );
     let (done, of) = match state {
         SnapshotState::Idle | SnapshotState::Generating => (0, 0),
@@ -199,7 +199,7 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
         let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
         let (class, text) = match own {
             true => ("pst self", cx.t("progress-self")),
-            false => follower_state(cx, known_lag(peer.last.index, known.matched), silence_us),
+            false => follower_status(cx, known_lag(peer.last.index, known.matched), silence_us),
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
@@ -231,8 +231,8 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
     }
 }
 
-/// The class and the text of a follower's state in the progress table.
-fn follower_state(
+/// The CSS class and the text that describe a follower's status in the progress table.
+fn follower_status(
     cx: ViewContext<'_>,
     lag: Option<u64>,
     silence_us: Option<u64>,

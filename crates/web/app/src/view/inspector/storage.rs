@@ -9,7 +9,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{clip, display_key, hex, hex_short},
+    i18n::format::{abbreviated_hex, clip, display_key, hex},
     state::is_alive,
     view::{
         context::ViewContext,
@@ -50,7 +50,8 @@ pub fn render_storage_tab(
         Field::plain("last", "field-last-on-disk", &store.durable),
         Field::plain("rows", "field-rows", &rows.rows.len()),
     ];
-    // The applied index is only in memory, and a store without a peer has reported no indexes.
+    // Hide the indexes if the store has no peer. Also hide the applied index while the store is
+    // down.
     top.retain(|field| match field.id {
         "rows" => true,
         "applied" => store.peer.is_some() && is_alive(&store.life),
@@ -66,7 +67,7 @@ pub fn render_storage_tab(
         <>
             { render_heading(cx.t("heading-disk"), place) }
             { render_fields(cx, false, top) }
-            { render_states(cx, rows) }
+            { render_region_states(cx, rows) }
             { render_heading(cx.t("heading-rows"), cx.t("rows-note")) }
             { render_virtual_list(cx, "row-list", rows.rows.len(), head,
                 |at| render_row(&rows.rows[at])) }
@@ -74,8 +75,8 @@ pub fn render_storage_tab(
     }
 }
 
-/// The raft, apply and region states of the region that is shown, field by field.
-fn render_states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
+/// Renders the fields of the shown region's persisted Raft state, apply state and region state.
+fn render_region_states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     let Some(shown) = cx.state.region().map(|region| region.id) else {
         return Html::default();
     };
@@ -127,7 +128,7 @@ fn render_row(view: &RowView) -> Html {
         <div class="vl-row st-row" role="row" data-testid="row" data-table={table.name()}
             data-row-key={hex(key)} data-crc={row.value.crc.to_string()}
             data-bytes={hex(&row.value.bytes)} title={title}>
-            <code role="cell">{ hex_short(key) }</code>
+            <code role="cell">{ abbreviated_hex(key) }</code>
             <span class="st-mean" role="cell">
                 <b>{ meaning }</b><small>{ clip(&values, 60) }</small>
             </span>

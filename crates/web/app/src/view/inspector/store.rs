@@ -1,4 +1,4 @@
-//! The store itself: process state, clock, disk cycles and hash.
+//! The inspector's *Store* tab: process state, clock, disk cycles and hash.
 
 use types::{
     frame::StoreFrame,

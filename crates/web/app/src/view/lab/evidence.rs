@@ -15,7 +15,7 @@ use crate::{
     view::context::{ViewContext, term_class},
 };
 
-pub(super) fn render_facts(cx: ViewContext<'_>, step: &Step) -> Html {
+pub(super) fn render_step_evidence(cx: ViewContext<'_>, step: &Step) -> Html {
     let Some(evidence) = &step.evidence else {
         return Html::default();
     };
@@ -32,14 +32,14 @@ pub(super) fn render_facts(cx: ViewContext<'_>, step: &Step) -> Html {
     }
 }
 
-fn term_color(term: u64) -> &'static str {
+fn term_color_class(term: u64) -> &'static str {
     term_class(Term::try_from(term).unwrap_or_default())
 }
 
 fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
     let entries = |(indexes, term): &(String, u64)| {
         html! {
-            <span class={term_color(*term)}>
+            <span class={term_color_class(*term)}>
                 { indexes.clone() }{ text_element("b", format!("T{term}")) }
             </span>
         }
@@ -73,7 +73,7 @@ fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
     })
 }
 
-/// The run on the stage, and its steps that have evidence, each with its number.
+/// Returns the run shown on the stage and its numbered steps, omitting steps without evidence.
 fn shown_run_and_steps(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
     let run = cx.state.lab.run().filter(|run| run.now_us.is_some())?;
     let steps = (1..).zip(&run.card.steps);
@@ -92,7 +92,7 @@ pub(super) fn render_step_details(cx: ViewContext<'_>) -> Option<Html> {
                 { text_element("i", number.to_string()) }{ text_element("b", format!("S{server}")) }
                 if let Some((term, role)) = &evidence.role {
                     <span>{ role.as_ref().map(|role| translate(cx, role)) }</span>
-                    <span class={classes!("own-term", term_color(*term))}>
+                    <span class={classes!("own-term", term_color_class(*term))}>
                         { cx.tr("fact-term", [("term", Arg::Number(*term))]) }
                     </span>
                 }
@@ -101,7 +101,7 @@ pub(super) fn render_step_details(cx: ViewContext<'_>) -> Option<Html> {
         Some(html! {
             <li class={step_class(step, is_now.then_some("is-now"))}>
                 { seek_button(cx, (None, Some("own-close-up")), step, is_now, head) }
-                { render_facts(cx, step) }
+                { render_step_evidence(cx, step) }
             </li>
         })
     };
@@ -114,8 +114,8 @@ pub(super) fn render_step_details(cx: ViewContext<'_>) -> Option<Html> {
     })
 }
 
-/// Renders the notes on a server's card: persisted values that differ from those in memory and,
-/// while the stage is at one of the run's steps, the steps that involve this server.
+/// Renders the notes on a server's card. One note lists persisted values that differ from those in
+/// memory. When the playhead is at a step of the run, further notes list this server's steps.
 #[must_use]
 pub fn render_store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
     let cx = localized_context(cx)?;

@@ -71,7 +71,8 @@ pub fn render_route(cx: ViewContext<'_>) -> Html {
                 { lab.map(render_page).or_else(|| cx.lab.has_failed.then(offline)) }
             </div>
             if watches {
-                // Only TinyKV has a key space.
+                // Only TinyKV runs have a scheduler and regions, so other runs have no key space to
+                // show.
                 if cx.state.scheduler_status().is_some() { { ruler::render_key_space(cx) } }
                 { stage::render_stage(cx) }
                 { render_server_controls(cx) }
@@ -82,7 +83,7 @@ pub fn render_route(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Controls for the user's servers.
+/// Renders the controls for injecting faults into the user's servers and sending commands to them.
 fn render_server_controls(cx: ViewContext<'_>) -> Html {
     let Some(run) = cx
         .state

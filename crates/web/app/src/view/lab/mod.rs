@@ -38,7 +38,7 @@ fn render_page(cx: ViewContext<'_>) -> Html {
         Page::Run(run) => run::render_run_page(cx, run),
     };
     html! {
-        // Inside a section, a header is not the banner landmark of the page.
+        // Use a `<section>`, so that a nested `<header>` does not become the ARIA banner landmark.
         <section class="own-page" data-testid="own-page" data-page={name} key={name}>
             { content }
         </section>
@@ -64,7 +64,8 @@ fn render_paragraph(cx: ViewContext<'_>, class: &'static str, text: Option<&Text
     html! { if !text.is_empty() { <p {class}>{ render_code_spans(&text) }</p> } }
 }
 
-/// Draws each item. Unlike an iterator chain, this is compiled only once per item type.
+/// Renders each item with `draw`. The dynamic dispatch reduces code size, because this function is
+/// instantiated once per item type instead of once per closure.
 fn render_each<T>(items: &[T], draw: &dyn Fn(&T) -> Html) -> Html {
     items.iter().map(draw).collect()
 }
@@ -82,12 +83,12 @@ fn command_button(cx: ViewContext<'_>, class: &'static str, button: &Button) -> 
 fn file_button(cx: ViewContext<'_>, key: &str) -> Html {
     let send = cx.send.clone();
     let chosen = Callback::from(move |event: Event| {
-        // The file list is live, so it is copied before the field is cleared.
+        // Copy the `FileList`, because clearing the input below also empties the list.
         if let Some(files) = browser::chosen_files(&event) {
             send.emit(Msg::Lab(LabMsg::Open(Some(Array::from(&files)))));
         }
-        // Clear the field, or choosing a rebuilt file with the same name would fire no change
-        // event.
+        // Clear the input. Otherwise, choosing a rebuilt file with the same name would not fire a
+        // `change` event.
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
             field.set_value("");
         }

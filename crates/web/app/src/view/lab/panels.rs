@@ -1,4 +1,4 @@
-//! The panels next to the card of a run.
+//! The detail panels shown next to a run's summary card.
 
 use lab_protocol::{
     Command, Topic,
@@ -21,10 +21,10 @@ use crate::{
     },
 };
 
-/// Characters shown of the command of a log entry.
+/// Maximum number of characters displayed for a log entry's command.
 const MAX_COMMAND_CHARS: usize = 7;
 /// The *Why?* topics, each with its `data-topic` value and its locale key.
-const TOPICS: [(Topic, &str, &str); 3] = [
+const WHY_TOPICS: [(Topic, &str, &str); 3] = [
     (Topic::Role, "role", "ask-role"),
     (Topic::Vote, "vote", "ask-vote"),
     (Topic::Commit, "commit", "ask-commit"),
@@ -38,7 +38,7 @@ pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u6
         Panel::Client(client) => ("client", stores::render_client_panel(cx, client)),
         Panel::Disk(disk) => ("disk", stores::render_disk_panel(cx, disk)),
         Panel::Fields(one) => ("fields", render_fields(cx, one, now_us)),
-        Panel::Listing(one) => ("listing", render_listing(cx, one)),
+        Panel::Listing(one) => ("listing", render_code_listing(cx, one)),
         Panel::Faults(steps) => ("faults", render_faults(cx, steps)),
         Panel::Output(one) => ("output", render_output(cx, one)),
         Panel::Reload => ("reload", render_reload_prompt(cx)),
@@ -58,7 +58,7 @@ pub(super) fn render_why_buttons(cx: ViewContext<'_>, server: u32) -> Html {
     let title = cx.tr("ask-title", [("server", format!("S{server}").into())]);
     html! {
         <div class="own-ask" role="group" aria-label={title.clone()}>
-            { text_element("b", title) }{ render_each(&TOPICS, &question) }
+            { text_element("b", title) }{ render_each(&WHY_TOPICS, &question) }
         </div>
     }
 }
@@ -146,8 +146,8 @@ fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> H
     }
 }
 
-/// The code of the lesson, in which each line is a button.
-fn render_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
+/// Renders the lesson's source code. Each line is a button for guessing that the bug is there.
+fn render_code_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
     let line = |line: &SourceLine| {
         let chosen = listing.guess.as_ref().filter(|_| line.is_marked);
         html! {

@@ -1,4 +1,4 @@
-//! One run: the card with the steps that led to its bug, and the panels next to it.
+//! The page for a single run: a card that lists the steps leading to the bug, and detail panels.
 
 use lab_protocol::{
     Command,
@@ -89,7 +89,7 @@ fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
         html! {
             <li class={step_class(step, step.is_selected.then_some("is-selected"))}>
                 { seek_button(cx, names, step, step.is_selected, head) }
-                { evidence::render_facts(cx, step) }
+                { evidence::render_step_evidence(cx, step) }
                 { step.quote.as_ref().map(|one| render_quote(cx, one)) }
                 { render_each(&step.lines, &line) }
             </li>

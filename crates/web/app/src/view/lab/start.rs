@@ -2,7 +2,7 @@
 
 use lab_protocol::{
     Command,
-    view::{EXAMPLE, ExampleStep, Quote, SourceLine},
+    view::{EXAMPLE_STEPS, ExampleStep, Quote, SourceLine},
 };
 use yew::prelude::*;
 
@@ -41,20 +41,20 @@ pub(super) fn render_start_page(cx: ViewContext<'_>) -> Html {
                 { text_element("p", cx.t("start-intro")) }
             </header>
             <div class="own-start">
-                <div>{ render_steps(cx) }{ render_errors(cx) }</div>
+                <div>{ render_setup_steps(cx) }{ render_build_errors(cx) }</div>
                 { render_example(cx) }
             </div>
         </>
     }
 }
 
-fn render_steps(cx: ViewContext<'_>) -> Html {
+fn render_setup_steps(cx: ViewContext<'_>) -> Html {
     let copy = if cx.state.lab.has_copied {
         "start-copied"
     } else {
         "start-copy"
     };
-    let is_bad = cx.state.lab.has_failed().then_some("is-bad");
+    let is_bad = cx.state.lab.has_file_error().then_some("is-bad");
     let step = |number: u32, title: &str, content: Html| {
         html! {
             <li>
@@ -97,7 +97,7 @@ fn render_steps(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_errors(cx: ViewContext<'_>) -> Html {
+fn render_build_errors(cx: ViewContext<'_>) -> Html {
     let system = browser::window().navigator().platform();
     let is_windows = system.is_ok_and(|name| name.starts_with("Win"));
     let error = |&(on_windows, elsewhere, key): &(&'static str, &'static str, &str)| {
@@ -130,7 +130,7 @@ fn render_errors(cx: ViewContext<'_>) -> Html {
 fn render_example(cx: ViewContext<'_>) -> Html {
     let moment = |(nth, moment): (usize, ExampleStep)| {
         // Highlight the faulty line, which wrongly clears the vote.
-        let is_marked = moment.line != EXAMPLE[0].line;
+        let is_marked = moment.line != EXAMPLE_STEPS[0].line;
         let line = SourceLine {
             number: moment.line,
             text: moment.code.to_owned(),
@@ -155,7 +155,7 @@ fn render_example(cx: ViewContext<'_>) -> Html {
         <aside class="own-example" aria-label={cx.t("example-label")}>
             { text_element("p", cx.t("example-label")) }
             { text_element("h2", cx.t("example-title")) }
-            <ol class="own-moments">{ for EXAMPLE.into_iter().enumerate().map(moment) }</ol>
+            <ol class="own-moments">{ for EXAMPLE_STEPS.into_iter().enumerate().map(moment) }</ol>
             { text_element("p", cx.t("run-passes")) }
             { button(cx, "btn", "own-example", "play", "bug-watch", Command::Example) }{ " " }
             { button(cx, "btn", "own-lesson-open", "lesson", "find-label", Command::Lesson) }

@@ -12,7 +12,7 @@ use super::{render_each, text_element, translate, translated_element};
 use crate::{
     i18n::{
         Arg,
-        format::{clip, display_bytes, hex, hex_short},
+        format::{abbreviated_hex, clip, display_bytes, hex},
         variants::command_text,
     },
     state::lab::Verb,
@@ -152,7 +152,7 @@ pub(super) fn render_disk_panel(cx: ViewContext<'_>, disk: &Disk) -> Html {
     }
 }
 
-/// A virtual list. The worker sends only the rows around the visible ones.
+/// Renders the disk's rows as a virtualized list. The worker sends only the rows near the viewport.
 fn render_rows(cx: ViewContext<'_>, disk: &Disk) -> Html {
     let (store, count, first) = (disk.store, disk.count as usize, disk.first as usize);
     let scroll = cx.send.reform(move |event: Event| {
@@ -184,7 +184,7 @@ fn render_row(row: &DiskRow) -> Html {
     html! {
         <div class="vl-row st-row" role="row" data-testid="own-row"
             title={format!("{database}\n{}\n{}", hex(&row.key), row.values)}>
-            <code role="cell">{ hex_short(&row.key) }</code>
+            <code role="cell">{ abbreviated_hex(&row.key) }</code>
             <span class="st-mean" role="cell">
                 { text_element("b", row.meaning.clone()) }
                 { text_element("small", clip(&row.values, 60)) }

@@ -49,7 +49,7 @@ pub(super) fn render_tests_page(cx: ViewContext<'_>, tests: &Tests) -> Html {
                 </h2>
                 { render_each(&tests.notes, &|note| render_paragraph(cx, "own-why", Some(note))) }
                 <div class="own-parts">
-                    { render_each(&tests.parts, &|one| render_part(cx, one, is_wide)) }
+                    { render_each(&tests.parts, &|one| render_test_group(cx, one, is_wide)) }
                 </div>
             </section>
             <footer class="own-foot">
@@ -148,7 +148,7 @@ fn render_failing_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
     }
 }
 
-fn render_part(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
+fn render_test_group(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
     let name = translate(cx, &part.status.name);
     html! {
         <details open={part.needs_attention || is_wide} key={name.as_str()}>

@@ -1,4 +1,4 @@
-//! Banners and notices, which leave the rest of the page usable.
+//! Non-modal banners and notices.
 
 use protocol::{ClusterName, DiskKind, RequestId, StorageUse};
 use types::{
@@ -67,7 +67,7 @@ pub fn render_banner(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The storage usage reported by the browser.
+/// Formats the storage usage in megabytes, or returns an empty string if the usage is unknown.
 fn format_megabytes(used: &StorageUse) -> String {
     let megabytes = |bytes: u64| format!("{} MB", bytes.div_ceil(1 << 20));
     used.bytes.map(megabytes).unwrap_or_default()
@@ -123,7 +123,7 @@ fn violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
     }
 }
 
-/// The banner for settings that prevent an election.
+/// Renders a warning that the cluster settings prevent a leader from being elected.
 fn no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
     html! {
         <div class="banner warn" data-testid="banner-no-leader" role="status">
@@ -157,7 +157,7 @@ fn settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
         )
     };
     let others: Vec<String> = ignored_settings.iter().map(other).collect();
-    let beside = cx.state.setup.alternate_name();
+    let beside = cx.state.setup.alternate_cluster_name();
     html! {
         <div class="banner" data-testid="banner-settings" role="status">
             { icon("info") }
@@ -175,7 +175,7 @@ fn settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Notices, which stay until the user closes them.
+/// Renders the notices, which stay visible until the user dismisses them.
 pub fn render_notices(cx: ViewContext<'_>) -> Html {
     let notice = |shown: &ShownNotice| {
         let (name, sentences) = variants::describe_page_notice(&shown.what);

@@ -16,8 +16,8 @@ use crate::{
 /// A button: its test id, its label, and the message that it sends.
 type Button = (&'static str, String, Msg);
 
-/// The blocking screen; empty if a cluster is open.
-pub fn render_screen(cx: ViewContext<'_>) -> Html {
+/// Renders the blocking screen, or nothing if a cluster is open.
+pub fn render_blocking_screen(cx: ViewContext<'_>) -> Html {
     let button = |id, key: &str, msg: ClusterMsg| (id, cx.t(key), msg.into());
     let restart = || button("restart", "blocked-restart", ClusterMsg::Restart);
     let reload = || button("reload", "blocked-reload", ClusterMsg::Reload);
@@ -67,7 +67,7 @@ pub fn render_screen(cx: ViewContext<'_>) -> Html {
     };
     let title = format!("blocked-{}", cx.state.phase.name());
     let text = match cx.state.phase {
-        Phase::Died(_) if !cx.state.is_saved() => cx.t("blocked-died-unsaved"),
+        Phase::Died(_) if !cx.state.is_cluster_persisted() => cx.t("blocked-died-unsaved"),
         _ => cx.t(&format!("{title}-text")),
     };
     render_card(cx, cx.t(&title), text, &message, buttons)

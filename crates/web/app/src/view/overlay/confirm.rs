@@ -9,19 +9,19 @@ use crate::{
     view::context::ViewContext,
 };
 
-/// The dialog for `command`.
+/// Renders the dialog that asks the user to confirm `command`.
 pub fn render_confirmation(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     let store = command.store().map(|store| store.to_string());
     let question = match command == commands::RESET.command() {
-        true => cx.state.reset_question(),
+        true => cx.state.reset_prompt_key(),
         false => view.question.unwrap_or_default(),
     };
     let text = cx.tr(question, [("store", store.unwrap_or_default().into())]);
-    // The label ends with an ellipsis because it opens this dialog.
+    // Strip the trailing ellipsis, which marks a command that opens a dialog.
     let label = cx.t(view.label).trim_end_matches('…').to_owned();
     let class = match command {
-        Command::Global(definition) if std::ptr::eq(definition, &commands::REAL_DISKS) => {
+        Command::Global(definition) if std::ptr::eq(definition, &commands::USE_REAL_DISKS) => {
             "btn primary"
         }
         _ => "btn danger-solid",
@@ -37,5 +37,5 @@ pub fn render_confirmation(cx: ViewContext<'_>, command: Command) -> Html {
             </div>
         </div>
     };
-    dialog::render_frame(cx, "sure", label, content)
+    dialog::render_modal(cx, "sure", label, content)
 }

@@ -1,4 +1,4 @@
-//! The frame of every dialog.
+//! The layout shared by modal dialogs.
 
 use yew::prelude::*;
 
@@ -7,8 +7,8 @@ use crate::{
     view::{button::icon_button, context::ViewContext},
 };
 
-/// A dialog with its title and a button that closes it.
-pub fn render_frame(cx: ViewContext<'_>, name: &'static str, title: String, content: Html) -> Html {
+/// Renders a modal dialog with a title, a close button and `content`.
+pub fn render_modal(cx: ViewContext<'_>, name: &'static str, title: String, content: Html) -> Html {
     html! {
         <section class="dialog" role="dialog" aria-modal="true" aria-label={title.clone()}
             data-testid="dialog" data-dialog={name}>

@@ -1,4 +1,4 @@
-//! The link menu: presets and individual properties.
+//! The menu for configuring faults on a network link, with presets and individual properties.
 
 use types::link::LinkPlan;
 use yew::prelude::*;
@@ -79,7 +79,7 @@ pub fn render_menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
                 <span>{ links_label(cx, links) }</span>
             </div>
             <div class="seg mn-links">{ for related_links(cx, links).into_iter().map(choice) }</div>
-            { for commands::ON_LINKS.iter().map(entry) }
+            { for commands::LINK_COMMANDS.iter().map(entry) }
             <hr />
             { for PROPERTY_ROWS.iter().map(|row| render_value_buttons(cx, links, row)) }
         </>
@@ -87,7 +87,8 @@ pub fn render_menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     menu::positioned_menu(at, cx.t("links-title"), content)
 }
 
-/// The alternative link selections to offer for `links`.
+/// The scopes that the user can switch to from `links`: one direction, both directions, or all
+/// links of a store.
 fn related_links(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     match links {
         Links::One(a, b) | Links::Both(a, b) => {
@@ -153,7 +154,7 @@ fn format_change(change: LinkChange) -> String {
 }
 
 /// Describes how `plan` differs from the cluster settings.
-pub fn describe_plan(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
+pub fn describe_overrides(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
     let default = LinkPlan::from_settings(&cx.state.settings());
     let latency = |plan: &LinkPlan| (plan.latency_ms_min, plan.latency_ms_max);
     let mut text = Vec::new();

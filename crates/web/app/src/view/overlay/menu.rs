@@ -65,10 +65,10 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
                 }
             </div>
             <div class="mn-quick">
-                { entries(commands::COMMON) }
+                { entries(commands::COMMON_COMMANDS) }
             </div>
             <hr />
-            { region::store_entries(cx, store) }
+            { region::store_menu_entries(cx, store) }
             <hr />
             { for commands::STORE_GROUPS.iter().map(|one| {
                 collapsible_group(one.icon, cx.t(one.label), entries(one.commands))
@@ -99,7 +99,8 @@ fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// Renders a menu entry. If it has no message to send, it is disabled and shows the reason.
+/// Renders a menu entry that dispatches `action`. If `action` is `None`, the entry is disabled and
+/// shows `why` as the reason.
 pub fn menu_item(
     cx: ViewContext<'_>,
     id: impl Into<AttrValue>,
@@ -132,10 +133,10 @@ pub fn item_with_control(icon_name: &'static str, text: String, choice: Html) ->
     html! { <div class="mi is-wide">{ icon(icon_name) }<span>{ text }</span>{ choice }</div> }
 }
 
-/// The menu of the cluster.
+/// Renders the cluster menu.
 pub fn render_cluster_menu(cx: ViewContext<'_>) -> Html {
     let group = |commands: &&[&'static Definition]| {
-        html! { <>{ command_buttons::global_entries(cx, commands) }<hr /></> }
+        html! { <>{ command_buttons::global_menu_entries(cx, commands) }<hr /></> }
     };
     html! {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("brand-name")}>
@@ -146,12 +147,12 @@ pub fn render_cluster_menu(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The menu of the scheduler.
+/// Renders the scheduler menu.
 pub fn render_scheduler_menu(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="menu hang is-right" role="dialog" data-testid="menu"
             aria-label={cx.t("scheduler-title")}>
-            { command_buttons::global_entries(cx, commands::ON_SCHEDULER) }
+            { command_buttons::global_menu_entries(cx, commands::SCHEDULER_COMMANDS) }
         </div>
     }
 }

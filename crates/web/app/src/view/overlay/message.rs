@@ -11,7 +11,7 @@ use crate::{
     i18n::{format::seconds, variants},
     motion::{MessageKey, progress},
     platform::measure,
-    state::{decimals::decimals, geometry::LANE},
+    state::{decimals::decimals, geometry::LANE_OFFSET},
     update::{MessageMsg, Msg},
     view::{
         command_buttons,
@@ -57,7 +57,7 @@ pub fn render_menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
                     ("due", seconds(message.due.get()).into()),
                 ]) }
             </p>
-            { for commands::ON_MESSAGE.iter().map(entry) }
+            { for commands::MESSAGE_COMMANDS.iter().map(entry) }
         </>
     };
     menu::positioned_menu(menu_position(cx, message), name, content)
@@ -70,7 +70,7 @@ fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
     let way = cx
         .state
         .geometry()
-        .link_ends(message.from, message.to, LANE);
+        .link_ends(message.from, message.to, LANE_OFFSET);
     let point = way.map(|(from, to)| from.lerp(to, at)).unwrap_or_default();
     let stage = measure::area_by_id("stage");
     let edge = stage.map(|stage| stage.corner).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Everything above the page: banners, menus, dialogs and the blocking screen.
+//! Overlays: banners, menus, dialogs and the blocking screen.
 
 pub mod banner;
 pub mod blocking_screen;

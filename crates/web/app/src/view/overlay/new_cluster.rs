@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The settings that have a row of their own.
+/// The names of the settings that are always visible, outside the collapsed groups.
 const STORES_SETTING: &str = "stores";
 const PRESET_SETTING: &str = "preset";
 
@@ -40,7 +40,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
             </div>
         </>
     };
-    dialog::render_frame(cx, "new-cluster", cx.t("menu-new-cluster"), content)
+    dialog::render_modal(cx, "new-cluster", cx.t("menu-new-cluster"), content)
 }
 
 fn render_start_button(cx: ViewContext<'_>) -> Html {
@@ -64,7 +64,7 @@ fn render_start_button(cx: ViewContext<'_>) -> Html {
 
 /// The checkbox for keeping the current cluster in this browser.
 fn render_keep_checkbox(cx: ViewContext<'_>) -> Html {
-    let key = match cx.state.is_saved() {
+    let key = match cx.state.is_cluster_persisted() {
         true => "dialog-keep",
         false => "dialog-separate",
     };
@@ -91,7 +91,7 @@ fn render_name_field(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_store_count(cx: ViewContext<'_>) -> Html {
-    let now = cx.state.form_text(STORES_SETTING);
+    let now = cx.state.setting_field_text(STORES_SETTING);
     let choice = |count: u64| {
         let text = count.to_string();
         Choice {
@@ -120,7 +120,7 @@ fn render_store_count(cx: ViewContext<'_>) -> Html {
 
 /// The presets, each with a description.
 fn render_presets(cx: ViewContext<'_>) -> Html {
-    let now = cx.state.form_text(PRESET_SETTING);
+    let now = cx.state.setting_field_text(PRESET_SETTING);
     let preset = |preset: Preset| {
         let name = preset.name();
         let msg = Msg::Cluster(ClusterMsg::EditSetting(

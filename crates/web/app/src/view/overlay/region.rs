@@ -1,4 +1,4 @@
-//! The menu of the region that is shown, and the form that splits it.
+//! The menu for the shown region, and the form for splitting that region.
 
 use types::{
     frame::{RegionFrame, StoreFrame},
@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// The menu of the region that is shown, with the list of regions.
+/// Renders the menu for the shown region, which also lists all regions.
 pub fn render_menu(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
@@ -40,7 +40,7 @@ pub fn render_menu(cx: ViewContext<'_>) -> Html {
                 { for frame.regions.iter().map(|one| render_region_entry(cx, shown, one)) }
             </div>
             <hr />
-            { command_buttons::global_entries(cx, commands::ON_REGION) }
+            { command_buttons::global_menu_entries(cx, commands::REGION_COMMANDS) }
             if cx.state.setup.embed && frame.scheduler.is_some() {
                 <hr />
                 { menu_item(cx, "scheduler-menu", "settings", cx.t("scheduler-menu"), "",
@@ -69,8 +69,8 @@ fn render_region_entry(cx: ViewContext<'_>, shown: RegionId, item: &RegionFrame)
     }
 }
 
-/// The shown region's commands for a store's menu.
-pub fn store_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+/// Renders the entries of a store's menu that act on the shown region.
+pub fn store_menu_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
@@ -87,13 +87,13 @@ pub fn store_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// The list of stores to which a store's peer can move.
+/// Renders a dropdown for moving the peer on store `from` to another store.
 fn render_move_select(cx: ViewContext<'_>, from: StoreId) -> Html {
     let command = commands::MOVE_PEER.on(from);
     if cx.state.availability(command).is_err() {
         return command_buttons::menu_entry(cx, command);
     }
-    let goal = |to| Some((to, cx.state.move_peer(from, to).ok()?));
+    let goal = |to| Some((to, cx.state.move_peer_action(from, to).ok()?));
     let goals: Vec<_> = cx.state.stores().into_iter().filter_map(goal).collect();
     let label = cx.t("region-move");
     let option = |(to, _): &(StoreId, _)| {
@@ -121,7 +121,7 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
-    let refused = cx.state.split_at(&cx.state.forms.split_key).err();
+    let refused = cx.state.split_action(&cx.state.forms.split_key).err();
     let title = cx.tr("split-title", [("region", region.id.to_string().into())]);
     let content = html! {
         <form class="dg-body" onsubmit={cx.on_submit(RegionMsg::Split)} autocomplete="off">
@@ -142,5 +142,5 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
             }
         </form>
     };
-    dialog::render_frame(cx, "split", title, content)
+    dialog::render_modal(cx, "split", title, content)
 }

@@ -14,7 +14,7 @@ use crate::{
     view::{context::ViewContext, icons::icon, select::Select},
 };
 
-/// All groups with the settings for which `filter` is true. Empty groups are left out.
+/// Renders the settings that pass `filter` in collapsible groups. Empty groups are omitted.
 pub fn render_groups(cx: ViewContext<'_>, filter: impl Fn(&SettingSpec) -> bool) -> Html {
     let settings = cx.state.form_settings();
     let settings = settings.unwrap_or_else(|_| cx.state.settings());
@@ -101,13 +101,13 @@ fn render_field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
             </span>
             if spec.option_names().is_empty() {
                 <input type="text" inputmode="numeric" class="in" data-testid={id}
-                    value={cx.state.form_text(name)}
+                    value={cx.state.setting_field_text(name)}
                     oninput={cx.on_input(move |text|
                         ClusterMsg::EditSetting(name.to_owned(), text))}
                     onchange={cx.on_change(apply)} />
                 <em>{ unit }</em>
             } else {
-                <Select {id} value={cx.state.form_text(name)}
+                <Select {id} value={cx.state.setting_field_text(name)}
                     onchange={cx.on_change(apply)}>
                     { for spec.option_names().iter().map(|choice| render_option(cx, spec, choice)) }
                 </Select>

@@ -35,10 +35,10 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
             </div>
         </>
     };
-    dialog::render_frame(cx, "settings", cx.t("settings-title"), content)
+    dialog::render_modal(cx, "settings", cx.t("settings-title"), content)
 }
 
-/// The settings of the page itself.
+/// Renders the display preferences, such as the language, the theme and projector mode.
 fn render_appearance(cx: ViewContext<'_>) -> Html {
     let lang = |lang: Lang| Choice {
         id: format!("lang-{}", lang.code()),

@@ -8,7 +8,7 @@ use crate::{
     view::{context::ViewContext, icons::icon, overlay::dialog},
 };
 
-/// The elements of the page that can be saved as pictures, by their ids.
+/// The ids of the elements that can be exported as images.
 const EXPORTABLE_PARTS: [&str; 2] = ["stage", "dock"];
 
 /// Renders the share link and the embed snippet once they are ready.
@@ -19,7 +19,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("share-text") }</p>
-            if let Some((link, what)) = scene_link(cx).or_else(|| run_link(cx)) {
+            if let Some((link, what)) = scene_link(cx).or_else(|| recording_link(cx)) {
                 { render_copy_field(cx, "share-link", "primary", link) }
                 <p>{ cx.t("share-html") }</p>
                 { render_copy_field(cx, "share-html", "", embed_snippet(cx, &what)) }
@@ -36,7 +36,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
             </div>
         </div>
     };
-    dialog::render_frame(cx, "share", cx.t("share-title"), content)
+    dialog::render_modal(cx, "share", cx.t("share-title"), content)
 }
 
 /// The submission dialog, which shows only the link.
@@ -44,23 +44,24 @@ fn submission_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("hand-in-text") }</p>
-            { run_link(cx).map(|(link, _)| render_copy_field(cx, "share-link", "primary", link)) }
+            { recording_link(cx)
+                .map(|(link, _)| render_copy_field(cx, "share-link", "primary", link)) }
         </div>
     };
-    dialog::render_frame(cx, "share", cx.t("hand-in"), content)
+    dialog::render_modal(cx, "share", cx.t("hand-in"), content)
 }
 
-/// The link to the run from the replay worker, and the matching embed attribute.
-fn run_link(cx: ViewContext<'_>) -> Option<(String, String)> {
+/// Returns the share URL that contains the recorded run, and the equivalent embed attribute.
+fn recording_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     let link = browser::page_url_with_suffix(cx.state.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
 }
 
-/// The link to a moment of a scene, and the matching embed attributes. Unlike a recording, a scene
-/// keeps its captions and continues after that moment.
+/// Returns the share URL for the current position in a scene, and the equivalent embed attributes.
+/// Unlike a recording, a scene keeps its captions and continues past that position.
 fn scene_link(cx: ViewContext<'_>) -> Option<(String, String)> {
-    let (scene, at) = cx.state.scene_moment()?;
+    let (scene, at) = cx.state.scene_and_time()?;
     let (parameter, attribute) = match at {
         Some(at) => (format!("&at={at}"), format!("at=\"{at}\"")),
         None => (String::new(), "paused".to_owned()),
@@ -69,7 +70,8 @@ fn scene_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     Some((link, format!("scenario=\"{scene}\" {attribute}")))
 }
 
-/// The HTML snippet that embeds the moment in another page.
+/// The HTML snippet that embeds the playground in another page. `what` holds the attributes that
+/// select the content.
 fn embed_snippet(cx: ViewContext<'_>, what: &str) -> String {
     let script = browser::page_url_with_suffix("embed.js").unwrap_or_default();
     let show = match cx.state.is_log_scene() {

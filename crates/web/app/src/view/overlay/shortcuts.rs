@@ -7,8 +7,8 @@ use crate::{
     view::{context::ViewContext, overlay::dialog, stage},
 };
 
-/// Keys that are not command shortcuts.
-const OTHER_KEYS: [(&str, &str); 10] = [
+/// The keys listed in the dialog in addition to the command shortcuts.
+const NON_COMMAND_KEYS: [(&str, &str); 10] = [
     ("← →", "key-present-steps"),
     ("1 … 9", "key-pick"),
     ("Alt ← →", "key-region"),
@@ -31,7 +31,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let commands = offers
         .filter(|offer| !offer.shortcut.is_empty())
         .map(|offer| line((offer.shortcut, cx.t(offer.label))));
-    let others = OTHER_KEYS
+    let others = NON_COMMAND_KEYS
         .into_iter()
         .map(|(key, text)| line((key, cx.t(text))));
     let letters = cx.state.appearance.letters;
@@ -49,5 +49,5 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
             <p data-testid="describe">{ stage::describe_stage(cx) }</p>
         </div>
     };
-    dialog::render_frame(cx, "shortcuts", cx.t("shortcuts-title"), content)
+    dialog::render_modal(cx, "shortcuts", cx.t("shortcuts-title"), content)
 }

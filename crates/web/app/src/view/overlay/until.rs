@@ -34,7 +34,7 @@ pub fn render_menu(cx: ViewContext<'_>) -> Html {
 /// The row for a custom event: a store, an event type, and a message kind or number.
 fn render_custom_event(cx: ViewContext<'_>) -> Html {
     let until = cx.state.until;
-    let events = cx.state.until_events();
+    let events = cx.state.selectable_stop_events();
     let is_chosen = |(_, event): &&(&str, UntilEvent)| {
         std::mem::discriminant(event) == std::mem::discriminant(&until.event)
     };
@@ -62,7 +62,7 @@ fn render_custom_event(cx: ViewContext<'_>) -> Html {
                 onclick={cx.on(msg)}>{ icon(icon_name) }</button>
         }
     };
-    let is_over = cx.state.past.is_none() && !cx.state.can_happen(wanted);
+    let is_over = cx.state.past.is_none() && !cx.state.can_still_occur(wanted);
     html! {
         <div class="mn-until">
             { render_select(cx, "until-store", "heading-store", store.unwrap_or_default(), stores,
@@ -105,7 +105,8 @@ fn render_event_argument(cx: ViewContext<'_>, label: &str, until: Until) -> Html
             let event = event(text.parse::<u32>().unwrap_or_default().into());
             TimeMsg::ChooseUntil(Until { event, ..until })
         };
-        // Keep an empty field empty. A zero would become part of the next number typed.
+        // Show 0 as an empty field. Otherwise, the 0 would remain in the number that the user
+        // types.
         let shown = (number > 0).then(|| number.to_string());
         html! {
             <input type="number" class="in" min="1" data-testid="until-number"

@@ -55,5 +55,5 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
             </div>
         </form>
     };
-    dialog::render_frame(cx, "workload", cx.t("workload-title"), content)
+    dialog::render_modal(cx, "workload", cx.t("workload-title"), content)
 }

@@ -13,7 +13,7 @@ use crate::{
     view::context::{ViewContext, term_class},
 };
 
-/// The dial of `store`. Its width is `scale` times 132 pixels.
+/// Renders the dial of `store`, which is `132 * scale` pixels wide.
 pub fn render_dial(
     cx: ViewContext<'_>,
     id: StoreId,
@@ -28,15 +28,15 @@ pub fn render_dial(
             if selected { <circle r="52.5" class="d-sel" /> }
             if cx.state.store_mark(id).is_some() { <circle r="56" class="d-mark" /> }
             <circle r="48" class="d-bg" />
-            { render_ring(id, store) }
-            { render_core(store) }
+            { render_timer_ring(id, store) }
+            { render_role_shape(store) }
             { render_votes(cx, store) }
             { render_badge(cx.state.process_state(id).as_ref()) }
         </svg>
     }
 }
 
-fn render_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
+fn render_timer_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
     let Some(store) = store else {
         return html! { <circle r="43" class="d-dead" /> };
     };
@@ -59,8 +59,8 @@ fn render_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
             html! {
                 <>
                     <circle r="43" class="d-track" />
-                    // The painter rotates these arcs. First one half of the ring turns into view
-                    // on the right, then the other half on the left.
+                    // The painter animates the timer by rotating these two half rings into view:
+                    // first the right half, then the left half.
                     <svg x="0" y="-48" width="48" height="96" viewBox="0 -48 48 96">
                         <path id={format!("arc-a-{}", id.get())} d="M0 43A43 43 0 0 1 0 -43" />
                     </svg>
@@ -78,7 +78,7 @@ fn render_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn render_core(store: Option<&StoreFrame>) -> Html {
+fn render_role_shape(store: Option<&StoreFrame>) -> Html {
     let Some(store) = store.filter(|store| store.incarnation.get() > 0 && store.peer.is_some())
     else {
         return html! {

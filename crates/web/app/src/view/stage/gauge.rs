@@ -1,4 +1,5 @@
-//! The commit gauge in the center: the commit index, and which stores have it.
+//! The gauge in the center of the stage. It shows the commit index and which voters have all
+//! committed entries.
 
 use types::{id::StoreId, raft::Term};
 use yew::prelude::*;
@@ -18,8 +19,7 @@ use crate::{
 /// The smallest scale at which the gauge is legible.
 pub const MIN_SCALE: f64 = 0.55;
 
-/// The background of the commit gauge. It covers the links that cross the center, but not their
-/// messages.
+/// Renders the gauge's background, which hides the links behind it but not the messages on them.
 pub fn render_background(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     if cx.state.window.small || cx.state.setup.embed || cx.state.joint_progress().is_some() {
         return Html::default();

@@ -32,19 +32,19 @@ use crate::{
 /// Renders the stage title, which usually names the shown region.
 pub fn render_title(cx: ViewContext<'_>) -> Html {
     if cx.state.window.small {
-        return render_small_title(cx);
+        return render_text_gauge(cx);
     }
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
-    // The heading above the stage replaces the title.
+    // Omit the title if a heading is already shown above the stage.
     if cx.state.has_run_heading() || cx.state.shown_file().is_some() {
         return Html::default();
     }
     if let Some(title) = joint::render_title(cx) {
         return title;
     }
-    if !cx.state.shows_details() {
+    if !cx.state.should_show_details() {
         // Omit the quorum caption: a lesson has its own instructions, and a recording may
         // contradict the caption.
         return match cx.state.shows_lesson() || cx.state.shows_recording() {
@@ -87,7 +87,7 @@ fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_small_title(cx: ViewContext<'_>) -> Html {
+fn render_text_gauge(cx: ViewContext<'_>) -> Html {
     let commit = cx.state.commit_index();
     let voters = cx.state.voting_stores();
     let voters = voters.iter().filter_map(|store| cx.state.store(*store));
@@ -98,7 +98,7 @@ fn render_small_title(cx: ViewContext<'_>) -> Html {
         return Html::default();
     }
     if let Some(progress) = cx.state.joint_progress() {
-        return joint::render_small_title(cx, &progress);
+        return joint::render_text_gauge(cx, &progress);
     }
     html! {
         <div class="mo-head" data-testid="gauge" data-commit={commit.to_string()}>
@@ -128,7 +128,8 @@ pub fn render_toolbar(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// A click listener that stops the event, so that the stage below does not receive it.
+/// A click listener that dispatches `msg` and stops propagation, so that the stage does not also
+/// handle the click.
 pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent> {
     let msg = msg.into();
     cx.send.reform(move |event: MouseEvent| {
@@ -137,8 +138,8 @@ pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent
     })
 }
 
-/// The voters on wiped stores, each beside the store that replaced it. They still count in every
-/// quorum.
+/// Renders a marker for each voter whose store was wiped, next to the replacement store. These
+/// voters are still in the configuration, so they affect the quorum size.
 pub fn render_wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let mark = |store: StoreId| {
         let at = geometry.place(cx.state.ring.successor_of(store)?)?.at;
@@ -226,7 +227,7 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
             "fate-no-quorum-short"
         });
     }
-    if let Some([(old, of_old), (new, of_new)]) = cx.state.joint_votes(stores) {
+    if let Some([(old, of_old), (new, of_new)]) = cx.state.running_joint_voter_counts(stores) {
         let votes = [
             ("old", format!("{old}/{of_old}").into()),
             ("new", format!("{new}/{of_new}").into()),
@@ -255,10 +256,10 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     }
 }
 
-/// The meaning of lines and shapes, with the number of messages in flight.
+/// Renders the legend for the stage's lines and shapes, with the number of messages in flight.
 pub fn render_legend(cx: ViewContext<'_>) -> Html {
     let preset = cx.state.settings().preset;
-    let is_detailed = cx.state.shows_details();
+    let is_detailed = cx.state.should_show_details();
     let count = |kinds: &[MessageKind]| {
         cx.state.frame.as_ref().map_or(0, |frame| {
             let fits = |kind: &MessageKind| kinds.contains(kind);
@@ -327,7 +328,7 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// How many messages of other regions are in flight.
+/// Renders the number of in-flight messages that belong to regions other than the shown one.
 fn render_other_regions(cx: ViewContext<'_>) -> Html {
     let Some(frame) = cx
         .state

@@ -1,5 +1,5 @@
-//! Joint consensus on the stage: the old and the new voters, what each group still lacks, and the
-//! choice of new voters.
+//! Visualizes joint consensus: the old and new voter sets, how far each is from a majority, and the
+//! controls for choosing new voters.
 
 use types::id::StoreId;
 use yew::prelude::*;
@@ -29,7 +29,7 @@ fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
     names.join(" ")
 }
 
-/// A band behind each voter set, connecting adjacent stores.
+/// Renders a band behind each voter set that connects its adjacent stores.
 pub fn render_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
@@ -69,8 +69,9 @@ pub fn render_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// A label for the voter sets (old, new or both) that contain `store`. It follows the user's
-/// selection while they choose voters, and otherwise the configuration that the store has applied.
+/// A label that says whether `store` is in the old voter set, the new one or both. While the user
+/// is choosing voters, it reflects their selection. Otherwise, it reflects the configuration that
+/// the store has applied.
 pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
     let joint = match cx.state.partition.tool {
         Tool::Voters => cx.state.shown_voters()?,
@@ -135,7 +136,7 @@ fn missing_votes_label(cx: ViewContext<'_>, set: &VoterSet) -> String {
 }
 
 /// A text version of [`render_gauge()`] for small windows.
-pub fn render_small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
+pub fn render_text_gauge(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
     let row = |(set, name): (&VoterSet, &'static str)| {
         html! {
             <em class={classes!("j-row", (set.missing_for_majority() == 0).then_some("ok"))}>
@@ -158,7 +159,7 @@ fn pill_width(set: &VoterSet) -> f64 {
 
 /// The largest scale at which the labels to the left of the pills stay clear of the dials.
 fn max_gauge_scale(geometry: &Geometry, pill_width: f64) -> f64 {
-    // In pixels. Labels keep their minimum font size when the gauge shrinks.
+    // Both sizes are in pixels and are not scaled, because labels have a minimum font size.
     const LABEL_WIDTH: f64 = 30.0;
     const HALF_HEIGHT: f64 = 30.0;
     let (center, radius) = (geometry.center, 66.0 * geometry.dial);
@@ -221,7 +222,7 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointPr
     }
 }
 
-/// The preview of the voter change, with its buttons.
+/// Renders a preview of the membership change that the user is composing, with its buttons.
 pub fn render_preview(cx: ViewContext<'_>) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();

@@ -10,7 +10,7 @@ use crate::{
     state::{
         angle,
         decimals::px,
-        geometry::{Geometry, LANE, Point},
+        geometry::{Geometry, LANE_OFFSET, Point},
         links::Links,
         page::{Overlay, Tool},
     },
@@ -22,7 +22,8 @@ use crate::{
     },
 };
 
-/// The ring, or the islands and partition lines during a partition.
+/// Renders the ring of stores or, during a partition, the separated groups and the lines between
+/// them.
 pub fn render_background(geometry: &Geometry) -> Html {
     if geometry.islands.is_empty() {
         let reach = |radius: f64| px(radius + 14.0);
@@ -75,11 +76,11 @@ pub fn render_links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     html! { <><g class="links">{ for lines }</g>{ own }</> }
 }
 
-/// The offset of a label from its link, in pixels. Messages would cover a closer one.
-const LABEL_OFFSET: f64 = 4.0 * LANE;
+/// The distance from a link to its label, in pixels. It keeps the label clear of moving messages.
+const LABEL_OFFSET: f64 = 4.0 * LANE_OFFSET;
 
-/// Labels for link overrides, next to the sender of each direction. Identical directions share one
-/// label.
+/// Renders labels for the overridden properties of the link between `a` and `b`. Each direction's
+/// label is near its sender. If both directions are the same, they share one label.
 fn render_override_labels(
     cx: ViewContext<'_>,
     geometry: &Geometry,
@@ -89,7 +90,7 @@ fn render_override_labels(
     let [there, back] = [(a, b), (b, a)].map(|way| cx.state.link_override(way));
     let is_same = there == back;
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
-        let mut text = link::describe_plan(cx, plan?);
+        let mut text = link::describe_overrides(cx, plan?);
         let (begin, end) = geometry.link_ends(from, to, LABEL_OFFSET)?;
         // A small stage has room for only one property, but its center is free because it has no
         // gauge.
@@ -175,7 +176,7 @@ fn render_link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
     }
 }
 
-/// An arrow in the middle of a link, for the direction that still works.
+/// Renders an arrow in the middle of a one-way link, pointing in the direction that still works.
 fn render_arrow(from: Point, to: Point) -> Html {
     let middle = from.lerp(to, 0.5);
     let angle = angle::atan2(to.y - from.y, to.x - from.x).to_degrees();

@@ -16,7 +16,7 @@ use crate::{
     platform::measure,
     state::{
         State,
-        geometry::{COMPACT_ABOVE, Point},
+        geometry::{COMPACT_LAYOUT_THRESHOLD, Point},
         is_alive,
         message::{name, parse_name},
         page::Tool,
@@ -31,10 +31,10 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
     let is_split = !geometry.islands.is_empty();
     let tool = cx.state.partition.tool;
     let (is_partitioning, is_choosing) = (tool == Tool::Partition, tool == Tool::Voters);
-    let crowded = geometry.places.len() > COMPACT_ABOVE;
+    let crowded = geometry.places.len() > COMPACT_LAYOUT_THRESHOLD;
     let has_gauge = !is_split && !is_partitioning;
     let is_drawing = cx.state.partition.line.is_some();
-    // A run of the user's servers has no live present, so it is never styled as the past.
+    // Runs of the user's servers are always replays, so do not apply the style for past states.
     let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
     html! {
         <main id="stage" class={classes!(
@@ -46,7 +46,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             onpointerdown={pointer_listener(cx, |at, _|
                 Some(Msg::Network(NetworkMsg::StartLine(at))))}
             onpointermove={pointer_listener(cx, move |at, event| match event.buttons() {
-                // No button is pressed, so it was released outside the stage. Cancel the line.
+                // The button was released outside the stage, so cancel the partition line.
                 0 => is_drawing.then_some(Msg::Network(NetworkMsg::CancelLine)),
                 _ => Some(Msg::Network(NetworkMsg::MoveLine(at))),
             })}
@@ -58,7 +58,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
                 Some(Msg::Network(NetworkMsg::CancelLine)))}>
             <h1 class="heard">{ cx.t("brand-name") }</h1>
             <svg class="stage-svg" role="img" aria-label={describe_stage(cx)}>
-                { partition::render_far_side(cx, &geometry) }
+                { partition::render_side_shading(cx, &geometry) }
                 { joint::render_bands(cx, &geometry) }
                 { links::render_background(&geometry) }
                 { links::render_links(cx, &geometry) }
@@ -83,7 +83,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             if !cx.state.window.small && !cx.state.setup.embed && cx.state.watched.is_none() {
                 { header::render_legend(cx) }
             }
-            { past::render_bar(cx) }
+            { past::render_time_travel_bar(cx) }
         </main>
     }
 }
@@ -116,8 +116,8 @@ fn on_message_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     })
 }
 
-/// A listener for the partition line, which gets the pointer's position on the stage. It does not
-/// check the selected tool, because that may have changed since the last rendering.
+/// A pointer listener for drawing the partition line. It calls `msg` with the pointer's position on
+/// the stage. It does not check the selected tool, which may have changed since the last render.
 fn pointer_listener(
     cx: ViewContext<'_>,
     msg: impl Fn(Point, &PointerEvent) -> Option<Msg> + 'static,

@@ -20,14 +20,14 @@ use crate::{
     },
 };
 
-/// The line being drawn, or `None` until it separates stores.
+/// The partition line that the user is drawing, or `None` if it does not separate any stores yet.
 fn separating_line(cx: ViewContext<'_>) -> Option<PartitionLine> {
     let line = cx.state.drawn_line();
     line.filter(|_| cx.state.partition_groups().is_some())
 }
 
 /// Shades the area on the far side of the partition line being drawn.
-pub fn render_far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn render_side_shading(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(line) = separating_line(cx) else {
         return Html::default();
     };
@@ -67,8 +67,8 @@ pub fn render_preview(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// The names and votes of one side, and whether it can still commit.
-fn render_side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html {
+/// Renders one side of the partition: its stores, its vote count and whether it has a quorum.
+fn render_side_summary(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html {
     let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
     let quorum = cx.state.has_quorum(stores);
     let leader = cx.state.leader().filter(|_| cx.state.joint().is_none());
@@ -101,7 +101,7 @@ fn render_side_labels(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionL
         let spot = geometry.label_position(line, stores)?;
         let (x, y) = (spot.x.round(), spot.y.round());
         let place = format!("transform:translate({}px,{}px)", px(x), px(y));
-        Some(render_side(cx, stores, Some(place)))
+        Some(render_side_summary(cx, stores, Some(place)))
     };
     let labels = groups.iter().flatten().filter_map(label);
     html! {
@@ -134,7 +134,7 @@ fn render_selection_preview(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="partition-preview" role="status">
             if let Some(groups) = &groups {
-                { for groups.iter().map(|stores| render_side(cx, stores, None)) }
+                { for groups.iter().map(|stores| render_side_summary(cx, stores, None)) }
             } else {
                 <span class="wp-hint">{ cx.t("partition-hint") }</span>
             }

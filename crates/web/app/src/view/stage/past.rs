@@ -1,4 +1,4 @@
-//! The bar at the bottom of the stage while a moment of the past is shown.
+//! The bar at the bottom of the stage while the user is viewing an earlier point in time.
 
 use protocol::Goal;
 use yew::prelude::*;
@@ -12,13 +12,13 @@ use crate::{
     },
 };
 
-/// Renders the bar that shows how long ago the shown moment was, with buttons to go to the previous
+/// Renders the bar that shows how far back in time the view is, with buttons to go to the previous
 /// event, the next event and the present.
-pub fn render_bar(cx: ViewContext<'_>) -> Html {
+pub fn render_time_travel_bar(cx: ViewContext<'_>) -> Html {
     let (Some(past), Some(frame)) = (&cx.state.past, &cx.state.frame) else {
         return Html::default();
     };
-    // For the user's servers, the top bar has these buttons and branching is not possible.
+    // Runs of the user's servers cannot be branched, and their top bar already has these buttons.
     if cx.state.watched.is_some() {
         return Html::default();
     }
@@ -30,7 +30,7 @@ pub fn render_bar(cx: ViewContext<'_>) -> Html {
         "past-note"
     };
     // A narrow bar only has space for the time offset.
-    let (title, live) = match (past.is_file(), cx.state.window.small) {
+    let (title, live) = match (past.is_recording(), cx.state.window.small) {
         (true, true) if ago == 0 => ("timeline-end", "close"),
         (true, true) => ("past-ago", "close"),
         (true, false) if ago == 0 => ("past-file-end", "past-close"),
@@ -54,7 +54,7 @@ pub fn render_bar(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("past-label")}>
             <p>
                 <b>{ cx.tr(title, [("seconds", seconds(ago).into())]) }</b>
-                if !past.is_file() { <span>{ cx.t(note) }</span> }
+                if !past.is_recording() { <span>{ cx.t(note) }</span> }
             </p>
             { beside("past-back", "earlier", "past-back", ",", Goal::Back) }
             { beside("past-forward", "step", "past-forward", ".", Goal::Forward) }

@@ -31,7 +31,7 @@ use crate::{
     },
 };
 
-/// The store at `place`.
+/// Renders a store's dial and card at the stage position given by `place`.
 pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     let id = place.store;
     let frame = cx.state.store(id);
@@ -69,7 +69,7 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
                 mark.map(mark_class), low)}
             style={format!("transform:translate({}px,{}px);--ds:{};--card:{}px", px(place.at.x),
                 px(place.at.y), decimals(geometry.dial, 3), px(geometry.card_width(place)))}
-            aria-pressed={bool_attr(cx.state.is_pressed(id))}
+            aria-pressed={bool_attr(cx.state.is_store_button_pressed(id))}
             data-store={id.get().to_string()} data-far={bool_attr(far)}
             data-mark={mark.map(mark_class)}
             data-role={frame.map(role_name)}
@@ -109,8 +109,8 @@ const fn mark_class(mark: Mark) -> &'static str {
     }
 }
 
-/// Shows the store's entry at the index of the visible violation. The term's color shows which
-/// stores agree.
+/// Renders the store's log entry at the index where the displayed violation occurred. The entry is
+/// colored by term, so that disagreeing stores stand out.
 fn render_violation_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     let index = cx.state.violated_index();
     let Some(Slot::Entry(entry)) = store.zip(index).map(|(store, index)| slot(store, index)) else {
@@ -148,8 +148,8 @@ fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
     }
 }
 
-/// The part of the button's accessible name after its visible text. The name starts with the
-/// visible text, so that users of voice control can say it.
+/// Renders the store's term as text for screen readers only. It follows the visible text in the
+/// button's accessible name, so that voice control users can still say what they see.
 fn render_hidden_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
     let term = frame.map_or(0, |store| store.term.get());
     let text = cx.tr("store-term", [("term", term.to_string().into())]);
@@ -236,7 +236,7 @@ fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> 
     }
 }
 
-/// A note about an unusual state of the store, and its severity.
+/// The CSS class and the text of a note about an abnormal store state, or `None` if there is none.
 fn status_note(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static str, String)> {
     let Some(store) = frame else {
         return Some(("", cx.t("life-starting")));
