@@ -22,6 +22,7 @@ impl FakeConductor {
         let mut config = SimulationConfig::without_faults(settings.seed);
         config.cluster.settings = settings;
         let mut sim = Simulation::with_setup(config, RULE_REGISTRIES);
+        sim.conductor_mut().enable_invariant_checks();
         sim.run_ms(0);
         let pace = Pace {
             running: !is_paused,
@@ -55,6 +56,11 @@ impl FakeConductor {
                 let result = self.sim.act(action);
                 return Some(FromConductor::Acted { id, result });
             }
+            // The inspector's Store tab also renders without hashes.
+            ToConductor::Query {
+                query: Query::Hashes,
+                ..
+            } => {}
             ToConductor::Query { id, query } => {
                 let result = self.answer_query(query);
                 return Some(FromConductor::Answer { id, result });
@@ -64,6 +70,16 @@ impl FakeConductor {
             _ => {}
         }
         None
+    }
+
+    /// Advances virtual time by `ms` milliseconds, but stops at the event of [`Run::Until`].
+    pub(crate) fn run_ms(&mut self, ms: u64) {
+        let end = self.sim.conductor().now().plus(ms * 1_000);
+        while self.sim.advance(end) {
+            if self.sim.conductor_mut().take_stop_event_reached() {
+                return self.apply_run_command(Run::Pause);
+            }
+        }
     }
 
     fn apply_run_command(&mut self, run: Run) {

@@ -9,6 +9,16 @@
 mod fake_conductor;
 mod page;
 
+mod checks;
+mod commands;
+mod finder;
+mod first_visit;
+mod forms;
+mod message_menu;
+mod network;
+mod regions;
 mod stage;
+mod store_state;
+mod workloads;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -16,7 +16,7 @@ use js_sys::{Function, Promise, Reflect};
 use protocol::{BUILD, FromConductor, ToConductor};
 use types::{
     action::Action,
-    frame::{Frame, OperationState, ProcessStatus},
+    frame::{Frame, OperationState, ProcessStatus, StoreFrame},
     id::StoreId,
     raft::Role,
     settings::Settings,
@@ -281,11 +281,24 @@ impl Page {
                 self.settle().await;
                 return found;
             }
-            self.conductor.sim.run_ms(FRAME_MS);
+            self.conductor.run_ms(FRAME_MS);
             self.real_ms += FRAME_MS as f64;
             self.deliver_frame();
         }
         panic!("timed out at {:?}", self.frame());
+    }
+
+    /// Advances virtual time until the store `id` exists and satisfies `check`.
+    pub(crate) async fn wait_for_store(
+        &mut self,
+        id: StoreId,
+        check: impl Fn(&StoreFrame) -> bool,
+    ) {
+        self.run_until(|frame| {
+            let store = frame.stores.iter().find(|store| store.id == id)?;
+            check(store).then_some(())
+        })
+        .await;
     }
 
     /// Advances virtual time by at least `ms` milliseconds.
@@ -358,6 +371,13 @@ impl Page {
         value.unwrap_or_default()
     }
 
+    /// Returns the current value of an input, a text area or a select.
+    pub(crate) fn value(&self, selector: &str) -> String {
+        let value = Reflect::get(&self.find(selector), &"value".into());
+        let value = value.ok().and_then(|value| value.as_string());
+        value.expect("the element has a value")
+    }
+
     /// Sends a bubbling event. The browser's default action runs too, so a click submits a form.
     pub(crate) async fn fire(&mut self, selector: &str, kind: &str) {
         let init = MouseEventInit::new();
@@ -366,7 +386,12 @@ impl Page {
         init.set_detail(1);
         let event = MouseEvent::new_with_mouse_event_init_dict(kind, &init);
         let event = event.expect("the event is valid");
-        let result = self.find(selector).dispatch_event(&event);
+        self.dispatch_event(selector, &event).await;
+    }
+
+    /// Sends an event that the caller has created.
+    pub(crate) async fn dispatch_event(&mut self, selector: &str, event: &web_sys::Event) {
+        let result = self.find(selector).dispatch_event(event);
         result.expect("the event is dispatched");
         self.settle().await;
     }
@@ -382,10 +407,12 @@ impl Page {
 
     /// Sets the value of an input, a text area or a select, as a user would.
     pub(crate) async fn fill(&mut self, selector: &str, value: &str) {
-        let field: HtmlElement = self.find(selector).unchecked_into();
-        Reflect::set(&field, &"value".into(), &value.into()).expect("the value is writable");
-        self.fire(selector, "input").await;
-        self.fire(selector, "change").await;
+        // Set the value before each event, because a render resets a controlled select.
+        for kind in ["input", "change"] {
+            let field: HtmlElement = self.find(selector).unchecked_into();
+            Reflect::set(&field, &"value".into(), &value.into()).expect("the value is writable");
+            self.fire(selector, kind).await;
+        }
     }
 
     /// Presses a key while no control has the focus.

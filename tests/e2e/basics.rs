@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
-use tests::harness::{ONE_REGION, Page, TIMEOUT, by, log_line, run_parallel, until};
+use tests::harness::{Page, TIMEOUT, by, log_line, run_parallel, until};
 
 /// An operation in the client's list.
 #[derive(Debug, Deserialize)]
@@ -17,7 +17,7 @@ async fn wait_for_newest_operation(page: &Page, kind: &str) -> Result<()> {
         format!("the list shows a completed {kind}"),
         TIMEOUT,
         || async {
-            let shown: Vec<OperationRow> = page.data(&by("operation")).await?;
+            let shown: Vec<OperationRow> = page.datasets(&by("operation")).await?;
             let newest = shown.first();
             Ok(newest
                 .filter(|newest| newest.kind == kind && newest.state == "done")
@@ -31,7 +31,7 @@ async fn wait_for_newest_operation(page: &Page, kind: &str) -> Result<()> {
 async fn elects_leader_and_reads_back_put() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         let elapsed_ms: f64 = page.eval("return performance.now()", &[]).await?;
         log_line(&format!(
             "{} became leader {:.2} s after navigation",
@@ -58,26 +58,13 @@ async fn elects_leader_and_reads_back_put() -> Result<()> {
 }
 
 #[tokio::test]
-async fn cluster_works_with_three_and_nine_stores() -> Result<()> {
+async fn cluster_works_with_nine_store_workers() -> Result<()> {
     run_parallel(|fixture| async move {
-        let session = fixture.browser(&tests::harness::Options::default()).await?;
-        for stores in [3, 9] {
-            let cluster = fixture.cluster(&format!("s{stores}"));
-            let query = format!("/?hooks=1&cluster={cluster}{ONE_REGION}&stores={stores}");
-            let page = Page::new(session.clone(), &fixture.server.url(&query));
-            page.open().await?;
-            page.leader().await?;
-            page.put("count", &stores.to_string()).await?;
-            let frame = page.wait_for_convergence().await?;
-            ensure!(
-                frame.stores.len() == stores,
-                "unexpected store count: {}",
-                frame.stores.len()
-            );
-            let drawn: Vec<serde_json::Value> = page.data(&by("store")).await?;
-            ensure!(drawn.len() == stores, "{} stores are drawn", drawn.len());
-            ensure!(page.get("count").await? == Some(stores.to_string()));
-        }
+        let page = fixture.live_page("&stores=9").await?;
+        page.wait_for_leader().await?;
+        page.put("key", "1").await?;
+        ensure!(page.wait_for_convergence().await?.stores.len() == 9);
+        ensure!(page.get("key").await?.as_deref() == Some("1"));
         Ok(())
     })
     .await

@@ -12,7 +12,8 @@ use tests::harness::{
 use types::frame::ProcessStatus;
 use types::io::Stop;
 
-/// The content security policy under which the page must run, with no other origins.
+/// A strict content security policy that the page must support. It allows scripts only from the
+/// page's own origin.
 const STRICT_CSP: &str = "script-src 'self' 'wasm-unsafe-eval'";
 const SAME_ORIGIN_CSP: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
     style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; img-src 'self' data: blob:; \
@@ -20,7 +21,7 @@ const SAME_ORIGIN_CSP: &str = "default-src 'self'; script-src 'self' 'wasm-unsaf
 
 /// Checks that the cluster serves a write and a read.
 async fn check_put_and_get(page: &Page) -> Result<()> {
-    page.leader().await?;
+    page.wait_for_leader().await?;
     page.put("color", "red").await?;
     let value = page.get("color").await?;
     ensure!(value.as_deref() == Some("red"), "read {value:?}");
@@ -60,7 +61,7 @@ async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
 async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(Server, Page)> {
     let url = inner.url(&format!(
         "/?hooks=1&cluster={}{ONE_REGION}",
-        fixture.cluster("c")
+        fixture.cluster_name("c")
     ));
     let html = format!(
         "<!doctype html><title>Course</title><iframe sandbox=\"allow-scripts\" width=\"1200\" \
@@ -100,7 +101,7 @@ async fn sandboxed_frame_with_cors_uses_memory_disks() -> Result<()> {
     .await
 }
 
-/// Waits until the page reports a missing feature without running the app.
+/// Waits until the page shows a startup error whose `data-failed` code is `expected`.
 async fn wait_for_startup_error(page: &Page, expected: &str) -> Result<()> {
     let script = "
         const failed = document.getElementById('failed');
@@ -144,8 +145,8 @@ async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
     .await
 }
 
-/// Samples the held Web Locks while another tab takes over the cluster, until `window.e2eOver` is
-/// set.
+/// Script that repeatedly records which clients hold the Web Locks with the prefix `arguments[0]`,
+/// until `window.e2eOver` is set.
 const WATCH_LOCKS: &str = "
     const samples = window.e2eSamples = [];
     (async () => {
@@ -158,11 +159,11 @@ const WATCH_LOCKS: &str = "
     return null;";
 
 #[tokio::test]
-async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
+async fn takeover_stops_old_stores_before_starting_new_ones() -> Result<()> {
     run_parallel(|fixture| async move {
         let first = fixture.live_page("").await?;
         check_put_and_get(&first).await?;
-        let lock_prefix = storage_name(&fixture.cluster("c"));
+        let lock_prefix = storage_name(&fixture.cluster_name("c"));
         let held = "return (await navigator.locks.query()).held
             .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
         let before: Vec<String> = first.eval_async(held, &[json!(lock_prefix)]).await?;
@@ -216,7 +217,7 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
 async fn store_panic_shows_as_crash_with_message() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        let store = page.leader().await?.id;
+        let store = page.wait_for_leader().await?.id;
         page.put("kept", "1").await?;
         page.inject_fault(Hook::PanicStore { store }).await?;
         let message = page
@@ -241,9 +242,9 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
                 "the notice is {notice:?}, not {message:?}"
             );
         }
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
-        page.start(store).await?;
+        page.start_store(store).await?;
         page.wait_for_convergence().await.map(drop)
     })
     .await
@@ -253,7 +254,7 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
 async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         let before = page.frame().await?.event.segment;
         page.inject_fault(Hook::PanicConductor).await?;
@@ -265,7 +266,7 @@ async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
             (frame.event.segment > before).then_some(frame.event.segment)
         });
         ensure!(after.await? == before + 1);
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let kept = page.get("kept").await?;
         ensure!(kept.as_deref() == Some("1"), "read {kept:?}");
         Ok(())
@@ -275,7 +276,7 @@ async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
 
 /// Checks that the browser reported no violations of the content security policy.
 async fn check_no_csp_violations(page: &Page, server: &Server) -> Result<()> {
-    // When this request is answered, all earlier reports have arrived.
+    // Make one more request, so that any earlier violation reports reach the server first.
     let _: u16 = page
         .eval_async("return (await fetch('./boot.js')).status", &[])
         .await?;
@@ -303,7 +304,7 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
             let server = fixture.serve(hosting).await?;
             let url = server.url(&format!(
                 "/?hooks=1&cluster={}{ONE_REGION}",
-                fixture.cluster("c")
+                fixture.cluster_name("c")
             ));
             let page = Page::new(session.clone(), &url);
             page.open().await?;
@@ -345,7 +346,7 @@ async fn page_runs_from_subpath() -> Result<()> {
     run_parallel(|fixture| async move {
         let path = format!(
             "{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}",
-            fixture.cluster("c")
+            fixture.cluster_name("c")
         );
         let page = Page::new(
             fixture.browser(&Options::default()).await?,

@@ -6,9 +6,9 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target_dir};
 
-/// Requests are counted until this long after the first leader is elected.
+/// How long to keep counting requests after the first leader is elected.
 const REQUEST_WINDOW: Duration = Duration::from_secs(30);
-/// Maximum number of requests in that period.
+/// Maximum number of requests from the start of a page load to the end of `REQUEST_WINDOW`.
 const MAX_REQUESTS: usize = 50;
 /// Length of the period over which layouts are counted.
 const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
@@ -32,19 +32,20 @@ async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<(Page
         ..Options::default()
     };
     let session = fixture.browser(&options).await?;
-    let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster("c")));
+    let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster_name("c")));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session, &url);
     let mut fetched: Vec<String> = page.eval_async(WAIT_FOR_STAGE, &[]).await?;
     fetched.retain(|path| is_production_path(path));
     page.wait_until_open().await?;
-    page.wait_for_frame("a leader is elected", crate::rows::leader)
+    page.wait_for_frame("a leader is elected", crate::rows::find_leader)
         .await?;
     Ok((page, fetched))
 }
 
-/// Returns the requested paths, excluding test hooks. Fails if there are too many.
-fn checked_request_paths(server: &Server) -> Result<Vec<String>> {
+/// Returns the paths requested from `server`, excluding test hooks. Fails if there are more than
+/// `MAX_REQUESTS`.
+fn check_request_budget(server: &Server) -> Result<Vec<String>> {
     let all = server.requests().into_iter().map(|request| request.path);
     let all: Vec<String> = all.filter(|path| is_production_path(path)).collect();
     ensure!(all.len() <= MAX_REQUESTS, "{} requests: {all:?}", all.len());
@@ -60,10 +61,10 @@ fn is_production_path(path: &str) -> bool {
 async fn initial_load_makes_few_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         // Wait for the files that the page loads lazily once the cluster is running.
         tokio::time::sleep(Duration::from_secs(2)).await;
-        checked_request_paths(&fixture.server).map(drop)
+        check_request_budget(&fixture.server).map(drop)
     })
     .await
 }
@@ -77,7 +78,7 @@ async fn first_visit_makes_few_requests() -> Result<()> {
         let server = fixture.serve(Hosting::default()).await?;
         let (_page, until_stage) = open_as_first_visit(&fixture, &server).await?;
         tokio::time::sleep(REQUEST_WINDOW).await;
-        let fetched = json!({ "until_stage": until_stage, "all": checked_request_paths(&server)? });
+        let fetched = json!({ "until_stage": until_stage, "all": check_request_budget(&server)? });
         let file = target_dir("bench")?.join("fetched.json");
         Ok(std::fs::write(file, fetched.to_string())?)
     })

@@ -1,103 +1,48 @@
-//! Tests of the live checks, injected bugs, and the replay worker.
+//! Tests of the checks that run in the conductor and in the replay worker.
 
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, Run};
-use serde::Deserialize;
-use tests::harness::{Fixture, Page, by, log_line, run_exclusive, run_parallel, until};
-use thirtyfour::{By, components::SelectElement};
+use tests::harness::{Page, by, run_exclusive, run_parallel, until};
+use thirtyfour::By;
 use types::action::Action;
-use types::frame::{Frame, StoreFrame};
+use types::frame::Frame;
 use types::id::StoreId;
-use types::store::{AdminCommand, AdminRequest, Command};
-use types::verdict::{HistoryVerdict, Invariant};
+use types::store::Command;
+use types::verdict::HistoryVerdict;
 use types::workload::Workload;
 
 /// An injected bug must be reported within this time.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A named value in the panel that reports a violation.
-#[derive(Debug, Deserialize)]
-struct VerdictField {
-    field: String,
-    value: String,
-}
-
-async fn verdict_field(page: &Page, name: &str) -> Result<String> {
-    let fields: Vec<VerdictField> = page.data(&by("verdict").descendants("field")).await?;
-    let found = fields.into_iter().find(|field| field.field == name);
-    Ok(found
-        .with_context(|| format!("the verdict has no field {name}"))?
-        .value)
-}
-
-/// Injects a bug into a store through its menu, like a user. An empty `rule` removes the bug.
-async fn inject_bug(page: &Page, store: StoreId, rule: &str) -> Result<()> {
-    let store_card = by("store").with("store", &store.get().to_string());
-    page.open_menu(&store_card, &store.to_string()).await?;
-    let list = page.find(&by("menu-rules")).await?;
-    page.expand(&by("menu-rules")).await?;
-    SelectElement::new(&list)
-        .await?
-        .select_by_value(rule)
-        .await?;
-    let what = format!("{store} uses the rule {rule:?}");
-    page.wait_for_frame(&what, |frame| {
+/// Injects the `half_commits` bug, and waits until the store uses it.
+async fn inject_half_commits_bug(page: &Page, store: StoreId) -> Result<()> {
+    let name = Some("half_commits".to_owned());
+    page.act(Action::Rule { store, name }).await?;
+    page.wait_for_frame("the store has the bug", |frame| {
         let found = frame.stores.iter().find(|other| other.id == store)?;
-        (found.rules_in_force.as_deref().unwrap_or_default() == rule).then_some(())
+        found.rules_in_force.is_some().then_some(())
     })
     .await
 }
 
-/// Partitions the leader and one follower from the other two stores, then writes through the
-/// leader.
-async fn write_without_quorum(page: &Page, leader: &StoreFrame) -> Result<()> {
-    page.put("before", "1").await?;
-    let others: Vec<StoreId> = (1..=4)
-        .map(StoreId::new)
-        .filter(|store| *store != leader.id)
-        .collect();
-    page.partition(&[vec![leader.id, others[0]], others[1..].to_vec()])
-        .await?;
-    let put = Command::put("half", "2");
-    page.submit(put, Some(leader.id)).await.map(drop)
-}
-
-async fn open_four_stores(fixture: &Fixture) -> Result<(Page, StoreFrame)> {
-    let page = fixture.page("&stores=4").await?;
-    let leader = page.leader().await?;
-    Ok((page, leader))
-}
-
 #[tokio::test]
-async fn violation_reports_invariant_store_and_event() -> Result<()> {
+async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
     run_parallel(|fixture| async move {
-        let (page, leader) = open_four_stores(&fixture).await?;
-        inject_bug(&page, leader.id, "half_commits").await?;
-        let store_card = by("store").with("store", &leader.id.get().to_string());
-        page.find(
-            &store_card
-                .clone()
-                .inside("bug-mark")
-                .with("rule", "half_commits"),
-        )
-        .await?;
-        write_without_quorum(&page, &leader).await?;
-        let started = std::time::Instant::now();
+        let page = fixture.page("&stores=4").await?;
+        let leader = page.wait_for_leader().await?.id;
+        inject_half_commits_bug(&page, leader).await?;
+        page.put("before", "1").await?;
+        let mut others: Vec<StoreId> = (1..=4).map(StoreId::new).collect();
+        others.retain(|store| *store != leader);
+        page.partition(&[vec![leader, others[0]], others[1..].to_vec()])
+            .await?;
+        page.submit(Command::put("half", "2"), Some(leader)).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find_within(&card, DETECTION_TIMEOUT).await?;
-        log_line(&format!(
-            "detected after {:.1} s",
-            started.elapsed().as_secs_f32()
-        ));
-        ensure!(verdict_field(&page, "invariant").await? == "R6");
-        ensure!(verdict_field(&page, "store").await? == leader.id.to_string());
         let frame = page.pause().await?;
         let broken = frame.checks.broken.context("no violation in the frame")?;
-        ensure!(broken.invariant == Invariant::CommittedOnQuorum);
-        ensure!(broken.store == leader.id);
-        ensure!(verdict_field(&page, "event").await? == broken.moment.event.to_string());
         ensure!(
             broken.moment.event <= frame.event && broken.moment.at == frame.now,
             "time advanced from {:?} to {} at {}",
@@ -105,11 +50,9 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
             frame.event,
             frame.now
         );
-        page.wait_for_data(&by("check-invariants"), "state", "broken")
+        // Selecting a store closes the violation panel. The banner must lead back to it.
+        page.click(&by("store").with("store", &leader.get().to_string()))
             .await?;
-        // The stores do not respond while the cluster is paused by the violation. Check that the
-        // explanation is still reachable after selecting one.
-        page.click(&store_card).await?;
         page.find(&by("inspector")).await?;
         page.click(&by("banner-stopped").inside("banner-why"))
             .await?;
@@ -119,76 +62,6 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
         })
         .await?;
         ensure!(page.is_visible(&card).await?, "the verdict disappeared");
-        page.click(&by("verdict-close")).await?;
-        page.find(&by("inspector")).await?;
-        page.click(&by("check-invariants")).await?;
-        page.find(&card).await?;
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("").await?;
-        let leader = page.leader().await?.id;
-        let store = StoreId::new(if leader == StoreId::new(4) { 5 } else { 4 });
-        inject_bug(&page, store, "snapshot_ignored").await?;
-        page.act(Action::Crash { store }).await?;
-        page.put("one", "1").await?;
-        page.put("two", "2").await?;
-        let region = page.frame().await?.region.id;
-        let command = AdminCommand::CompactLog { keep: 0 };
-        let request = AdminRequest { region, command };
-        let compact = Action::Admin {
-            store: leader,
-            request,
-        };
-        page.act(compact).await?;
-        page.wait_for_frame("the leader lacks entries that the store needs", |frame| {
-            let find_store = |id| frame.stores.iter().find(|store| store.id == id);
-            (find_store(leader)?.truncated.index > find_store(store)?.last.index).then_some(())
-        })
-        .await?;
-        page.act(Action::Start { store }).await?;
-        let chip = by("check-progress");
-        page.find_within(&chip, DETECTION_TIMEOUT).await?;
-        page.wait_for_data(&chip, "state", "snapshot").await?;
-        let title = page.find(&chip).await?.attr("title").await?;
-        let title = title.context("the chip has no tooltip")?;
-        ensure!(
-            title.contains(&format!("{region} on {store} has waited")),
-            "{title}"
-        );
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn same_faults_without_bug_report_no_violation() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let (page, leader) = open_four_stores(&fixture).await?;
-        inject_bug(&page, leader.id, "half_commits").await?;
-        inject_bug(&page, leader.id, "").await?;
-        write_without_quorum(&page, &leader).await?;
-        page.run(Run::Speed(5_000)).await?;
-        let deadline = page.frame().await?.now.plus(5_000_000);
-        let later = page
-            .wait_for_frame("five seconds pass", |frame| {
-                (frame.now >= deadline).then(|| frame.clone())
-            })
-            .await?;
-        ensure!(later.checks.broken.is_none(), "{:?}", later.checks.broken);
-        ensure!(
-            later.checks.checked > 100,
-            "only {} checked",
-            later.checks.checked
-        );
-        page.wait_for_data(&by("check-invariants"), "state", "hold")
-            .await?;
-        ensure!(!page.is_visible(&by("verdict")).await?);
         Ok(())
     })
     .await
@@ -199,11 +72,11 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         for round in 0..2 {
-            let leader = page.leader().await?;
+            let leader = page.wait_for_leader().await?;
             page.put("key", &round.to_string()).await?;
             page.crash(leader.id).await?;
-            page.leader().await?;
-            page.start(leader.id).await?;
+            page.wait_for_leader().await?;
+            page.start_store(leader.id).await?;
             page.wait_for_convergence().await?;
             ensure!(page.get("key").await? == Some(round.to_string()));
             let checks = page.frame().await?.checks;
@@ -216,6 +89,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     .await
 }
 
+/// Waits until the linearizability checker has caught up and has checked at least `operations`.
 async fn wait_for_history_check(page: &Page, operations: u64) -> Result<Frame> {
     page.wait_for_frame("the history is checked", |frame| {
         let history = &frame.checks.history;
@@ -228,7 +102,7 @@ async fn wait_for_history_check(page: &Page, operations: u64) -> Result<Frame> {
 async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("key", "1").await?;
         ensure!(page.get("key").await?.as_deref() == Some("1"));
         let frame = wait_for_history_check(&page, 2).await?;
@@ -243,7 +117,7 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
         // After a reload, the key holds a value that no operation in the new history wrote. The
         // checker must accept it.
         page.open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
         let frame = wait_for_history_check(&page, 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
@@ -253,10 +127,10 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
 }
 
 #[tokio::test]
-async fn new_replay_worker_resumes_long_history() -> Result<()> {
+async fn restarted_replay_worker_resumes_checking_long_history() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let workload = Workload {
             per_second: 200,
             clients: 16,
@@ -264,7 +138,7 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
             ..Workload::default()
         };
         page.act(Action::Workload(Some(workload))).await?;
-        page.run(Run::Speed(5_000)).await?;
+        page.control_playback(Run::Speed(5_000)).await?;
         // By now the checker state has been saved, and the conductor has dropped the first events.
         let is_long = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
         page.wait_for_frame("1,100 operations are checked", is_long)
@@ -284,14 +158,14 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
 async fn replay_worker_reproduces_live_hashes() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         page.put("key", "1").await?;
-        inject_bug(&page, leader.id, "half_commits").await?;
+        inject_half_commits_bug(&page, leader.id).await?;
         page.crash(leader.id).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let (store, name) = (leader.id, None);
         page.act(Action::Rule { store, name }).await?;
-        page.start(leader.id).await?;
+        page.start_store(leader.id).await?;
         page.wait_for_convergence().await?;
         page.pause().await?;
         let early = page.hashes().await?;
@@ -330,7 +204,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
 async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("key", "1").await?;
         for panics in [false, true] {
             let ms = if panics { 1_000 } else { 20_000 };

@@ -27,7 +27,7 @@ async fn current_url(page: &Page) -> Result<Option<String>> {
     page.eval("return location.href", &[]).await
 }
 
-/// Branches from the shown moment and returns the URL of the new cluster.
+/// Branches a new cluster from the current playback position, and returns the cluster's URL.
 async fn create_branch(page: &Page) -> Result<String> {
     let before = current_url(page).await?;
     page.click(&by("past-branch")).await?;
@@ -46,7 +46,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
         let driver = &first.session.driver;
         let first_window = driver.window().await?;
         first.find(&by("past-branch")).await?;
-        // Open this tab before the first one branches.
+        // Open the second tab before the first tab creates its branch.
         let scene_url = first.url.replace("cluster=c", "cluster=d");
         let second = open_tab(&first, &scene_url).await?;
         second.find(&by("past-branch")).await?;
@@ -54,7 +54,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
         driver.switch_to_window(first_window.clone()).await?;
         let first_url = create_branch(&first).await?;
         first.wait_until_open().await?;
-        first.leader().await?;
+        first.wait_for_leader().await?;
         first.put("kept", "1").await?;
         driver.switch_to_window(second_window.clone()).await?;
         let second_url = create_branch(&second).await?;
@@ -62,7 +62,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
         // Reopening the branch replays its recording, which must restore the write.
         driver.goto(first_url.as_str()).await?;
         first.wait_until_open().await?;
-        first.leader().await?;
+        first.wait_for_leader().await?;
         let kept = first.get("kept").await?;
         ensure!(
             kept.as_deref() == Some("1"),
@@ -71,7 +71,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
         ensure!(first_url != second_url, "both tabs are at {first_url}");
         driver.switch_to_window(second_window).await?;
         second.wait_until_open().await?;
-        second.leader().await.map(drop)
+        second.wait_for_leader().await.map(drop)
     })
     .await
 }
@@ -81,7 +81,7 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("&stores=3").await?;
         page.put("before", "1").await?;
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         page.put("left", "2").await?;
         press(&page, ",").await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
@@ -89,7 +89,7 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
         for key in ["after", "later"] {
             page.wait_until_open().await?;
             page.put(key, "3").await?;
-            let current = page.leader().await?;
+            let current = page.wait_for_leader().await?;
             let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
             ensure!(identity(&current) == identity(&leader), "{current:?}");
             page.get(key).await?;
@@ -104,7 +104,8 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
     .await
 }
 
-/// Writes a newer segment to the cluster database `a[0]`, as another tab would.
+/// Script that saves a newer recording segment in the cluster database `a[0]`, as another tab
+/// would.
 const WRITE_NEWER_SEGMENT: &str = "
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
@@ -134,8 +135,8 @@ const READ_SAVED_SEGMENT: &str = "
 async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
-        let database = [json!(storage_name(&fixture.cluster("c")))];
+        page.wait_for_leader().await?;
+        let database = [json!(storage_name(&fixture.cluster_name("c")))];
         let _: Value = page.eval_async(WRITE_NEWER_SEGMENT, &database).await?;
         // Each action triggers an immediate save, which must be rejected.
         page.put("late", "1").await?;
@@ -172,7 +173,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         other.open().await?;
         let page = Page::new(session, &page_url("mine"));
         page.open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         page.wait_for_convergence().await?;
         let worker: String = page
@@ -186,7 +187,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.open().await?;
         let text = page.text(&by("banner-memory")).await?;
         ensure!(text.contains("storage is full"), "banner: {text:?}");
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         let disks = page.disks().await?;
         ensure!(disks.iter().all(|(_, disk)| !disk.rows.is_empty()));
@@ -209,7 +210,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.wait_for_data(&by("disks"), "value", "indexeddb")
             .await?;
         page.wait_until_open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -220,16 +221,16 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
 async fn duplicate_cluster_name_prompts_user() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("menu-new-cluster")).await?;
-        page.fill(&by("other-cluster"), &fixture.cluster("c"))
+        page.fill(&by("other-cluster"), &fixture.cluster_name("c"))
             .await?;
         page.click(&by("dialog-apply")).await?;
         page.find(&by("banner-settings")).await?;
         page.wait_until_open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         page.click(&by("banner-beside")).await?;
         until("another cluster is open", TIMEOUT, || async {
@@ -239,7 +240,7 @@ async fn duplicate_cluster_name_prompts_user() -> Result<()> {
         .await?;
         page.wait_until_open().await?;
         ensure!(!page.is_visible(&by("banner-settings")).await?);
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.is_none(), "the old cluster is open");
         Ok(())
     })

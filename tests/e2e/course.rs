@@ -13,7 +13,7 @@ async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
 async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.click(&by("search-open")).await?;
         page.fill(&by("search-text"), "BasicConf").await?;
         let hit = by("search-hit").with("hit", "TestBasicConfChange3B");

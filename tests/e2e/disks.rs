@@ -106,7 +106,7 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
 async fn inspector_rows_match_indexeddb() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         for (key, value) in [("apple", "1"), ("pear", "2"), ("plum", ""), ("梨", "四")] {
             page.put(key, value).await?;
         }
@@ -120,7 +120,7 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
         for store in stores {
             let view = page.rows(store).await?;
             let expected: Vec<StoredRow> = view.rows.iter().map(to_stored_row).collect();
-            let mut actual = Database::new(&fixture.cluster("c"), store)
+            let mut actual = Database::new(&fixture.cluster_name("c"), store)
                 .rows(&page)
                 .await?;
             let position = |name: &str| Table::ALL.iter().position(|table| table.name() == name);
@@ -151,7 +151,7 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
             let states = ["raft_local_state", "raft_apply_state", "region_local_state"];
             let actual = actual.iter().filter(|row| states.contains(&&*row.table));
             let actual: BTreeSet<StateField> = actual.flat_map(state_fields).collect();
-            let shown: Vec<StateField> = page.data(&by("state-field")).await?;
+            let shown: Vec<StateField> = page.datasets(&by("state-field")).await?;
             let shown: BTreeSet<StateField> = shown.into_iter().collect();
             ensure!(
                 actual.len() > 10 && shown == actual,
@@ -190,7 +190,7 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
         };
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let pairs: Vec<(String, String)> = (0..20)
             .map(|n| (format!("key-{n}"), format!("value-{n}")))
             .collect();
@@ -200,7 +200,7 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
 
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let after = page.frame().await?;
         ensure!(
             after.event.segment == before.event.segment + 1,
@@ -219,7 +219,8 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
     .await
 }
 
-/// Number of polls for an open transaction before crashing at an arbitrary moment.
+/// Maximum number of polls for an open transaction. After that, the store is crashed even if it is
+/// idle.
 const MAX_POLLS: usize = 10;
 
 /// Crashes one store, if possible during a transaction. Returns the store and that transaction.
@@ -230,7 +231,7 @@ async fn crash_one_store(
 ) -> Result<(StoreId, Option<Cycle>)> {
     let polls = Cell::new(0);
     let victim = until("there is a store to crash", TIMEOUT, || async {
-        let leader_id = page.leader().await?.id;
+        let leader_id = page.wait_for_leader().await?.id;
         let frame = page.frame().await?;
         let is_eligible = |store: &&StoreFrame| {
             store.life == ProcessStatus::Up && (store.id == leader_id) == is_leader
@@ -249,7 +250,8 @@ async fn crash_one_store(
     Ok((victim, crashed.writing))
 }
 
-/// Counts the open transactions that are missing from the disks of the restarted stores.
+/// Counts the transactions that were open during a crash and are missing from the store's disk
+/// after its restart.
 async fn count_aborted_transactions(
     page: &Page,
     crashes: &[(StoreId, Option<Cycle>)],
@@ -289,18 +291,18 @@ async fn acknowledged_writes_survive_crashes() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "slow: more crashes"]
-async fn twenty_crashes_lose_no_acknowledged_writes() -> Result<()> {
+async fn acknowledged_writes_survive_twenty_crashes() -> Result<()> {
     crash_while_writing(20, 5).await
 }
 
-/// Crashes stores at least `min_crashes` times, until `min_hits` of the crashes hit an open
-/// transaction.
+/// Crashes stores while a client writes, and checks that no acknowledged write is lost. Continues
+/// until there have been `min_crashes` crashes, `min_hits` of them during a transaction.
 async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture
             .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
             .await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let writer = Writer::start(&page).await?;
         let mut crashes = Vec::new();
         let hits = |crashes: &[(StoreId, Option<Cycle>)]| {
@@ -316,7 +318,7 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
             let round = crashes.len();
             let crash = crash_one_store(&page, round % 4 == 0, round).await?;
             crashes.push(crash);
-            page.start(crash.0).await?;
+            page.start_store(crash.0).await?;
             page.wait_for_state(crash.0, &ProcessStatus::Up).await?;
         }
         writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;

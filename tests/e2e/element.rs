@@ -47,8 +47,9 @@ const COLLECT_ERRORS: &str = "
     const send = (line) => cluster.ask(line).then(() => null, String);
     return await Promise.all(a[0].map(send));";
 
-/// Posts malformed and malicious messages directly to the frame, bypassing the element.
-const FLOOD_FRAME: &str = "
+/// Script that posts malformed and malicious messages directly to the embed's iframe, bypassing the
+/// `<raft-playground>` element.
+const FLOOD_IFRAME: &str = "
     const frame = document.querySelector('raft-playground iframe').contentWindow;
     for (const message of [null, 7, {}, { event: 'x' }, '', '{', 'raft-playground/', [[]],
         'raft-playground/9 1 crash S1', 'raft-playground/1 x crash S1']) {
@@ -74,7 +75,7 @@ const RECORD_READY_TIMES: &str = "<script>
 /// A recording served next to every course page.
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
-/// Opens a course page on another origin with this body.
+/// Opens a course page that contains the HTML `body`, on a different origin than the playground.
 pub(crate) async fn open_course_page(
     fixture: &Fixture,
     body: &str,
@@ -145,8 +146,9 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
         ]);
         let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
         ensure!(errors.iter().all(Option::is_some), "{errors:?}");
-        page.eval_async::<Value>(FLOOD_FRAME, &[]).await?;
-        // A slow browser may still be processing the flood, and rejects requests until then.
+        page.eval_async::<Value>(FLOOD_IFRAME, &[]).await?;
+        // A slow browser may still be processing the flood of messages. The embed rejects requests
+        // until it has caught up.
         let all_running = "const cluster = document.querySelector('raft-playground');
             for (;;) {
                 const state = await cluster.ask('state').catch(() => null);
@@ -239,8 +241,8 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("state").await?;
         let reopened = hashes().await?;
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
-        // A scenario opened with the `at` attribute is also live, and its state matches the
-        // recorded scene at that time.
+        // With the `at` attribute, the embed runs a live cluster from that time in the scenario.
+        // Its state must match the recorded scene at the same time.
         let scene = "figure-8";
         replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         send("state").await?;
@@ -351,7 +353,8 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
 #[tokio::test]
 async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
     run_parallel(|fixture| async move {
-        // Static hosts allow caching, so the ten frames download each file once.
+        // Allow caching, as a static host does, so that the ten iframes share one download of each
+        // file.
         let playground = Hosting {
             cacheable: true,
             ..Hosting::default()

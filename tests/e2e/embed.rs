@@ -10,10 +10,10 @@ use tests::harness::{
 use types::frame::ProcessStatus;
 use types::id::StoreId;
 
-use crate::rows::{field, numeric_field, press, store_selector};
+use crate::rows::{field_value, numeric_field, press, store_selector};
 
-/// Serves a course page on its own origin. Its frame embeds the playground, with hooks and real
-/// disks.
+/// Serves a course page on a separate origin. The page embeds the playground in an iframe, with
+/// test hooks and IndexedDB disks enabled.
 async fn serve_course_page(fixture: &Fixture) -> Result<Server> {
     let settings = "stores=3&amp;scheduler=off&amp;replicas=3&amp;disks=real";
     let inner = format!("/?hooks=1&amp;embed=1&amp;{settings}");
@@ -50,20 +50,20 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
         open_embed(&page).await?;
-        let layout: Vec<serde_json::Value> = page.data(&by("app")).await?;
+        let layout: Vec<serde_json::Value> = page.datasets(&by("app")).await?;
         ensure!(layout == [json!({ "testid": "app", "layout": "embed" })]);
         for part in ["ruler", "inspector", "client-key", "dock", "settings-open"] {
             ensure!(!page.is_visible(&by(part)).await?, "{part} is shown");
         }
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         ensure!(page.frame().await?.stores.len() == 3);
         page.put("apple", "1").await?;
-        // A frame gets key presses only after a click into it.
+        // An iframe receives key presses only after a click has focused it.
         page.click(&store_selector(leader.id)).await?;
         press(&page, "k").await?;
         page.wait_for_state(leader.id, &ProcessStatus::Crashed)
             .await?;
-        let new_leader = page.leader().await?;
+        let new_leader = page.wait_for_leader().await?;
         ensure!(new_leader.id != leader.id && new_leader.term > leader.term);
         let name = cluster_name(&page).await?;
         for store in (1..=3).map(StoreId::new).filter(|id| *id != leader.id) {
@@ -75,7 +75,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
                 || async move {
                     let rows = database.rows(page).await?;
                     let has_new_term = |row: &tests::harness::StoredRow| {
-                        field(row, "hard_state.term").is_some()
+                        field_value(row, "hard_state.term").is_some()
                             && numeric_field(row, "hard_state.term") > leader.term.get()
                     };
                     Ok(rows.iter().any(has_new_term).then_some(()))
@@ -98,7 +98,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
         open_embed(&page).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("apple", "1").await?;
         let first = cluster_name(&page).await?;
         // Open a second tab with the same course page.
@@ -107,14 +107,14 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         let second_tab = driver.new_tab().await?;
         driver.switch_to_window(second_tab).await?;
         open_embed(&page).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let second = cluster_name(&page).await?;
         ensure!(first != second, "both tabs use cluster {first}");
         ensure!(page.get("apple").await?.is_none(), "the tabs share disks");
         driver.close_window().await?;
         driver.switch_to_window(first_tab).await?;
         open_embed(&page).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(
             cluster_name(&page).await? == first,
             "wrong cluster restored"
@@ -127,7 +127,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
             frame.operations.is_empty().then_some(())
         })
         .await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(
             page.get("apple").await?.is_none(),
             "the key survived the reset"

@@ -1,5 +1,5 @@
-//! Tests of the example embeds. Each is built by its real tool and served from a different origin
-//! than the playground.
+//! Tests of the example embeds. Each example is built with the tool that it targets, such as
+//! mdBook, and served from a different origin than the playground.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -109,7 +109,8 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
         let slides = driver.current_url().await?;
         for (key, expected) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
             driver.enter_frame(0).await?;
-            // Firefox's driver sometimes misses a click in a frame that the deck has scaled.
+            // Focus the store with a script, because Firefox's driver sometimes misses a click in
+            // an iframe that reveal.js has scaled.
             let store = by("store").with("store", "3");
             page.find(&store).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
@@ -121,8 +122,8 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
                 Ok((page.eval::<u64>(slide, &[]).await? == expected).then_some(()))
             })
             .await?;
-            // Use a fresh embed for the next key. A reload could open the other slide, because the
-            // deck updates the URL after a delay.
+            // Load a fresh embed for the next key press. A plain reload could open the wrong slide,
+            // because reveal.js updates the URL after a delay.
             driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
             page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")])

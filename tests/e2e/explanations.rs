@@ -1,5 +1,6 @@
 //! Tests of the page's explanations: what happened to an operation, why an entry is waiting, and
-//! where a run with a bug diverges. Also covers simulated clusters.
+//! where a run with a bug diverges. Also tests moving a simulated cluster to real disks. All of
+//! these need the replay worker.
 
 use anyhow::{Context as _, Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
@@ -10,6 +11,7 @@ use types::{
 
 use crate::rows::{press, select_store};
 
+/// Waits until the explanation panel contains every string in `expected`.
 async fn wait_for_reasons(page: &Page, expected: &[&str]) -> Result<()> {
     let what = format!("the reasons contain {expected:?}");
     until(what, TIMEOUT, || async {
@@ -24,7 +26,7 @@ async fn wait_for_reasons(page: &Page, expected: &[&str]) -> Result<()> {
 async fn page_explains_finished_and_pending_writes() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
-        let leader = page.leader().await?.id;
+        let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
         page.click(&by("dock-client")).await?;
         page.click(&by("why-operation")).await?;
@@ -57,13 +59,13 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
 }
 
 #[tokio::test]
-async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
+async fn vote_and_disabled_command_are_explained_by_crash() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
-        let first = page.leader().await?.id;
+        let first = page.wait_for_leader().await?.id;
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        let second = page.leader().await?.id;
+        let second = page.wait_for_leader().await?.id;
         let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
         let mut others = stores.filter(|id| ![first, second].contains(id));
         select_store(&page, others.next().context("no third store")?).await?;
@@ -105,13 +107,13 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
 async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
-        let leader = page.leader().await?.id;
+        let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
         page.wait_for_data(&by("disks"), "value", "simulated")
             .await?;
         page.crash(leader).await?;
-        page.leader().await?;
-        page.start(leader).await?;
+        page.wait_for_leader().await?;
+        page.start_store(leader).await?;
         page.wait_for_state(leader, &ProcessStatus::Up).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "real disks").await?;
@@ -120,7 +122,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.click(&by("confirm-yes")).await?;
         page.wait_for_data(&by("disks"), "value", "indexeddb")
             .await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())
     })

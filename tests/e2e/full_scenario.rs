@@ -9,12 +9,13 @@ use types::id::StoreId;
 
 use crate::registry;
 use crate::rows::{
-    MULTI_REGION, SPLIT_KEY, TestEnv, field, numeric_field, running_members, show_region,
-    split_region, stable_leader, store_without_peer, wait_for_key, wait_for_membership,
-    wait_for_region_row, wait_for_truncation,
+    MULTI_REGION, SPLIT_KEY, TestEnv, field_value, numeric_field, running_members, show_region,
+    split_region, store_without_peer, wait_for_key, wait_for_membership, wait_for_region_row,
+    wait_for_stable_leader, wait_for_truncation,
 };
 
-/// Moves a peer to another store, using the store menu opened from the search.
+/// Moves the shown region's peer from store `from` to store `to`, by running the command from the
+/// search box and choosing the target in the store menu.
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
     registry::run_command(page, MOVE_PEER.on(from)).await?;
     let script = "const list = document.querySelector(arguments[0]);
@@ -37,7 +38,7 @@ async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
 /// snapshot.
 async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
-    let leader = stable_leader(page).await?.id;
+    let leader = wait_for_stable_leader(page).await?.id;
     let isolated = *running_members(page, &[leader])
         .await?
         .first()
@@ -77,7 +78,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page(MULTI_REGION).await?;
         let ctx = (&*fixture, &page);
-        stable_leader(&page).await?;
+        wait_for_stable_leader(&page).await?;
         let keys = ["apple", "grape", "melon", "plum", "quince"];
         for key in keys {
             page.put(key, key).await?;
@@ -85,11 +86,11 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         // Split the region, and crash the leader of the new one.
         let second = split_region(&page, SPLIT_KEY).await?;
         show_region(&page, second).await?;
-        let crashed = stable_leader(&page).await?.id;
+        let crashed = wait_for_stable_leader(&page).await?.id;
         page.crash(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Crashed)
             .await?;
-        let leader = stable_leader(&page).await?.id;
+        let leader = wait_for_stable_leader(&page).await?.id;
         page.put("zebra", "1").await?;
         // Move the crashed store's peer to a store that has none, and verify the change on the
         // disks of the leader and the target.
@@ -97,13 +98,13 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         move_peer(&page, crashed, target).await?;
         wait_for_membership(ctx, leader, crashed, false).await?;
         wait_for_key(ctx, target, "zebra").await?;
-        page.start(crashed).await?;
+        page.start_store(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Up).await?;
         wait_for_region_row(ctx, crashed, "region_local_state", "a tombstone", |row| {
-            field(row, "state") == Some("Tombstone")
+            field_value(row, "state") == Some("Tombstone")
         })
         .await?;
-        // The page may still show the peer a moment after the disk has removed it.
+        // The stage may briefly still show the peer after it has been removed from the disk.
         page.wait_for_frame("the peer is gone from the stage", |frame| {
             let mut stores = frame.stores.iter();
             stores.find(|store| store.id == crashed && store.peer.is_none())?;
@@ -114,7 +115,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         // The same cluster continues after a reload, with every key.
         page.session.driver.refresh().await?;
         page.wait_until_open().await?;
-        stable_leader(&page).await?;
+        wait_for_stable_leader(&page).await?;
         for key in keys {
             ensure!(
                 page.get(key).await?.as_deref() == Some(key),
@@ -123,7 +124,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         }
         ensure!(page.get("zebra").await?.as_deref() == Some("4"));
         for check in ["check-invariants", "check-history"] {
-            let state: Vec<serde_json::Value> = page.data(&by(check)).await?;
+            let state: Vec<serde_json::Value> = page.datasets(&by(check)).await?;
             ensure!(
                 !state.is_empty() && !format!("{state:?}").contains("broken"),
                 "unexpected state of {check}: {state:?}"

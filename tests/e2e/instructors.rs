@@ -33,13 +33,13 @@ text = "Only in English."
 "#;
 
 /// Returns the manual's code blocks that are tagged with `language`, in order.
-fn snippets(language: &str) -> Vec<&'static str> {
+fn manual_snippets(language: &str) -> Vec<&'static str> {
     let blocks = MANUAL.split("```").skip(1).step_by(2);
     let code = |block: &'static str| block.strip_prefix(language)?.strip_prefix('\n');
     blocks.filter_map(code).collect()
 }
 
-/// Serves the files of the manual, the `extra` files, and `html` as the course page.
+/// Serves `html` as the course page, along with the manual's example files and the `extra` files.
 async fn serve_course_page(
     fixture: &Fixture,
     html: &str,
@@ -53,7 +53,7 @@ async fn serve_course_page(
         "lost-write.toml",
         include_str!("../../www/examples/lost-write.toml"),
     ));
-    for file in snippets("toml") {
+    for file in manual_snippets("toml") {
         let named = file
             .strip_prefix("# ")
             .and_then(|file| file.split_once('\n'));
@@ -77,17 +77,17 @@ async fn open_url(fixture: &Fixture, url: &str) -> Result<Page> {
 
 /// Returns the `nth` URL in the manual, counting from 0.
 pub(crate) fn snippet_url(fixture: &Fixture, nth: usize) -> String {
-    let url = snippets("text")[nth].trim();
+    let url = manual_snippets("text")[nth].trim();
     url.replace(PLAYGROUND_URL, &fixture.server.url("/"))
 }
 
-/// Opens the `nth` URL in the manual, using the files of `course`.
+/// Opens the `nth` URL in the manual, with the placeholder course URL replaced by that of `course`.
 async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Result<Page> {
     let url = snippet_url(fixture, nth);
-    // Use a private cluster that needs only one worker.
+    // Use a cluster name unique to this test, and simulated disks so that one worker is enough.
     let query = format!(
         "&cluster={}&disks=simulated&welcome=0",
-        fixture.cluster("c")
+        fixture.cluster_name("c")
     );
     open_url(
         fixture,
@@ -142,7 +142,7 @@ fn example_files_match_manual() {
 #[tokio::test]
 async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
     run_parallel(|fixture| async move {
-        let site = serve_course_page(&fixture, snippets("html")[0], &[], false).await?;
+        let site = serve_course_page(&fixture, manual_snippets("html")[0], &[], false).await?;
         let page = open_snippet_url(&fixture, 0, &site).await?;
         page.find(&by("scene")).await?;
         press(&page, "f").await?;
@@ -157,8 +157,13 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
 #[tokio::test]
 async fn exercise_works_on_host_without_cors() -> Result<()> {
     run_parallel(|fixture| async move {
-        let site =
-            serve_course_page(&fixture, snippets("html")[1], &[("grades.toml", "")], false).await?;
+        let site = serve_course_page(
+            &fixture,
+            manual_snippets("html")[1],
+            &[("grades.toml", "")],
+            false,
+        )
+        .await?;
         let page = open_url(&fixture, &site.url("/course.html")).await?;
         let state = send_command(&page, "state").await?;
         ensure!(state["leader"] == 1 && state["term"] == 1, "{state}");
@@ -246,7 +251,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
             &fixture.page_url("&disks=simulated"),
         );
         page.open().await?;
-        let leader = page.leader().await?.id;
+        let leader = page.wait_for_leader().await?.id;
         page.click(&by("share-open")).await?;
         page.click(&by("share-scenario")).await?;
         let saved = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
@@ -261,7 +266,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
             frame.pace.running.then_some(())
         })
         .await?;
-        ensure!(page.leader().await?.id == leader);
+        ensure!(page.wait_for_leader().await?.id == leader);
         let follower = if leader.get() == 1 { 2 } else { 1 };
         page.crash(types::id::StoreId::new(follower)).await?;
         page.wait_for_data(&by("goal"), "reached", "true").await?;

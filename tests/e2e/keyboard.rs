@@ -32,7 +32,7 @@ async fn focus_element(page: &Page, id: &str) -> Result<()> {
 async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.click(&by("speed-500")).await?;
         wait_for_focus(&page, "BODY").await?;
         press(&page, " ").await?;
@@ -70,7 +70,7 @@ async fn dialog_traps_and_restores_focus() -> Result<()> {
 async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         focus_element(&page, "speed-1000").await?;
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "speed-500").await?;

@@ -1,7 +1,7 @@
-// Returns the text layout problems on the page, one per line. Text must not be smaller than
-// `arguments[0]` pixels, clipped, wider than its frame, covered by other text, a control or a dial,
-// or crossed by a link on the stage. No message may pass over a store name. An ellipsis is allowed
-// if a `title` has the full text.
+// Returns a list of the text layout problems on the page. Text must be at least `arguments[0]`
+// pixels in size and fit its background shape. It must not be clipped, except by an ellipsis if a
+// `title` has the full text. It must not overlap other text, a control, a store's dial or a network
+// link on the stage. No message may pass over a store name.
 const minFontSize = arguments[0];
 const problems = new Set();
 // Elements that may cover other content: dialogs, menus, the timeline's current time label, and the
@@ -9,11 +9,11 @@ const problems = new Set();
 const OVERLAYS = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .own-ask, .mobile .partition-preview';
 // Moving elements, which may overlap or be clipped: messages cross each other, and the live
 // timeline scrolls under its labels and out of view.
-const MOVING = '#messages, #lanes-ground';
-// `LANE` is the offset of a message from its link (`geometry::LANE`). `PILL` is half the size of a
-// message with a two-digit label. Both are in pixels.
-const LANE = 8;
-const PILL = { x: 22, y: 10 };
+const MOVING_ELEMENTS = '#messages, #lanes-ground';
+// Distance in pixels between a message and the line of its network link (`geometry::LANE_OFFSET`).
+const LANE_OFFSET = 8;
+// Half the width and height, in pixels, of a message with a two-digit label.
+const MESSAGE_HALF_SIZE = { x: 22, y: 10 };
 const style = new Map();
 const styleOf = (element) => {
   if (!style.has(element)) style.set(element, getComputedStyle(element));
@@ -23,7 +23,7 @@ const describe = (element) => {
   const ancestor = element.closest('[data-testid], [class]');
   return `${ancestor?.dataset?.testid ?? ''}.${ancestor?.getAttribute('class') ?? ''}`;
 };
-const VISIBILITY = { opacityProperty: true, visibilityProperty: true };
+const VISIBILITY_OPTIONS = { opacityProperty: true, visibilityProperty: true };
 const hasArea = (item) => item.right - item.left > 1 && item.bottom - item.top > 1;
 
 // Returns the part of `box` that the element's ancestors do not clip. `clippedBy` is the ancestor
@@ -98,8 +98,9 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   if (!text || element.closest('script, style, noscript, title, select, .heard, #boot, #failed')) {
     continue;
   }
-  // Chromium reports the text of a hidden SVG as visible.
-  if (!element.checkVisibility(VISIBILITY) || !element.getBoundingClientRect().width) continue;
+  // Chromium reports the text of a hidden SVG as visible, so also check the width.
+  if (!element.checkVisibility(VISIBILITY_OPTIONS)) continue;
+  if (!element.getBoundingClientRect().width) continue;
   const range = document.createRange();
   range.selectNodeContents(node);
   const what = `"${text.slice(0, 40)}" (${describe(element)})`;
@@ -109,9 +110,9 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     if (box.width < 1 || box.height < 1) continue;
     const part = visiblePart(element, box);
     const hasEllipsis = part.clippedBy && styleOf(part.clippedBy).textOverflow === 'ellipsis';
-    // The page truncates very long values itself, before CSS does.
+    // The page itself shortens very long values with "…", so compare only the text before it.
     const hasTitle = element.closest('[title]')?.title.includes(text.split('…')[0]);
-    if (part.clippedBy && !(hasEllipsis && hasTitle) && !element.closest(MOVING)) {
+    if (part.clippedBy && !(hasEllipsis && hasTitle) && !element.closest(MOVING_ELEMENTS)) {
       problems.add(`cut by ${describe(part.clippedBy)}: ${what}`);
     }
     const edge = backingShape(element)?.getBoundingClientRect();
@@ -127,9 +128,9 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   }
 }
 // Controls, icons, and panels on the stage hide what is below them.
-const SOLID = 'button, input, select, a[href], .ic, .isl-label, .head-tools';
-for (const element of document.querySelectorAll(SOLID)) {
-  if (element.closest('.store') || !element.checkVisibility(VISIBILITY)) continue;
+const OPAQUE_ELEMENTS = 'button, input, select, a[href], .ic, .isl-label, .head-tools';
+for (const element of document.querySelectorAll(OPAQUE_ELEMENTS)) {
+  if (element.closest('.store') || !element.checkVisibility(VISIBILITY_OPTIONS)) continue;
   const part = visiblePart(element, element.getBoundingClientRect());
   items.push({ element, what: `control (${describe(element)})`, ...part });
   // Measure form controls separately, because their text has no text node with a layout box.
@@ -144,7 +145,7 @@ for (const element of document.querySelectorAll(SOLID)) {
 const shown = items.filter(hasArea).sort((a, b) => a.left - b.left);
 const layerOf = (item) => (item.layer ??= item.element.closest(OVERLAYS) ?? document.body);
 const isMoving = (item) =>
-  item.element.closest(MOVING) && !item.element.closest('.ln-body.is-past');
+  item.element.closest(MOVING_ELEMENTS) && !item.element.closest('.ln-body.is-past');
 shown.forEach((a, index) => {
   for (let next = index + 1; next < shown.length && shown[next].left < a.right - 1.5; next += 1) {
     const b = shown[next];
@@ -180,15 +181,18 @@ for (const link of document.querySelectorAll('#stage .link')) {
     item.element.closest('.store-card, .tag-under, .isl-label') && !isOpaque(item.element);
   // Every position that a message can have on this link, whether or not one is there now.
   const [from, to] = [points[0], points[40]];
-  const side = { x: ((from.y - to.y) / length) * LANE, y: ((to.x - from.x) / length) * LANE };
-  const clear = Math.ceil(40 * Math.min((PILL.x + 5) / length, 0.3));
+  const side = {
+    x: ((from.y - to.y) / length) * LANE_OFFSET,
+    y: ((to.x - from.x) / length) * LANE_OFFSET,
+  };
+  const clear = Math.ceil(40 * Math.min((MESSAGE_HALF_SIZE.x + 5) / length, 0.3));
   const pills = points
     .slice(clear, -clear)
     .flatMap(({ x, y }) => [-1, 1].map((sign) => ({ x: x + sign * side.x, y: y + sign * side.y })));
   for (const item of shown.filter((item) => item.element.matches('.p-name') && isBareLabel(item))) {
     const covers = (pill) => {
       const { x, y } = distance(item, pill);
-      return x < PILL.x * matrix.a && y < PILL.y * matrix.a;
+      return x < MESSAGE_HALF_SIZE.x * matrix.a && y < MESSAGE_HALF_SIZE.y * matrix.a;
     };
     if (pills.some(covers)) problems.add(`messages pass over ${item.what}`);
   }

@@ -15,7 +15,7 @@ struct Step {
 pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
     // Use a longer timeout, because the setup script can be slow on a busy machine.
     until(format!("step {step} is ready"), TIMEOUT * 3, || async {
-        let shown: Vec<Step> = page.data(&by("lesson-step")).await?;
+        let shown: Vec<Step> = page.datasets(&by("lesson-step")).await?;
         let ready = shown
             .into_iter()
             .next()
@@ -30,7 +30,7 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=three-of-five").await?;
         ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
-        // The reader performs the first write.
+        // Perform the first write manually, as a user would.
         page.click(&by("dock-client")).await?;
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
@@ -109,17 +109,17 @@ async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
         let page = fixture.page("&lesson=no-such-lesson").await?;
         let reason = page.text(&by("lesson-failure")).await?;
         ensure!(reason.contains("no-such-lesson"), "{reason}");
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("key", "1").await
     })
     .await
 }
 
 #[tokio::test]
-async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
+async fn scene_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let before = page.frame().await?.now;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("scene-election")).await?;

@@ -1,13 +1,11 @@
-//! Tests of URLs that contain cluster settings, and of the settings form.
+//! Tests of URLs that contain cluster settings.
 
 use anyhow::{Result, ensure};
 use tests::harness::{Page, by, run_parallel};
 use types::frame::Frame;
 
-use crate::rows::press;
-
 #[tokio::test]
-async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
+async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let old = fixture.live_page("").await?;
         old.put("apple", "1").await?;
@@ -25,33 +23,13 @@ async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
         let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
         page.wait_for_frame("there are three stores", has_three_stores)
             .await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(
             page.get("apple").await?.is_none(),
             "the old data survived the reset"
         );
         ensure!(!page.is_visible(&by("banner-settings")).await?);
         Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn latency_range_applies_after_both_ends_are_typed() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("").await?;
-        page.click(&by("settings-open")).await?;
-        for (field, text) in [("latency_ms_min", "50"), ("latency_ms_max", "80")] {
-            page.fill(&by(&format!("field-{field}")), text).await?;
-            press(&page, "\u{e007}").await?;
-        }
-        let has_range = |frame: &Frame| {
-            let settings = frame.settings;
-            let range = (settings.latency_ms_min, settings.latency_ms_max);
-            (range == (50, 80)).then_some(())
-        };
-        page.wait_for_frame("latencies are 50 to 80 ms", has_range)
-            .await
     })
     .await
 }

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Hosting, Options, Page, SUB_PATH, Server, TIMEOUT, run_parallel, until};
 
-/// Caches the page immediately. `boot.js` would do so only after a delay.
+/// Script that fills the offline cache immediately. `boot.js` would do so only after a delay.
 const CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
     (await navigator.serviceWorker.ready).active.postMessage(null);";
@@ -42,7 +42,8 @@ const CREATE_BUILD: &str = "
 /// Speeds up a script's timers by 100 times, because `boot.js` caches the page only after a delay.
 const FAST_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
 
-/// Returns the build names of the page and of its script. Both are empty for the original build.
+/// Script that returns the build names that `CREATE_BUILD` added to the page and to `boot.js`. Both
+/// are empty for the original build.
 const READ_BUILD_NAMES: &str = "
     const { page, script } = document.documentElement.dataset;
     return [page ?? '', script ?? ''];";
@@ -55,8 +56,8 @@ struct Build {
 }
 
 impl Build {
-    /// Returns a server configuration that serves this build. Omitting the script simulates a
-    /// partial upload.
+    /// Returns a server configuration that serves this build. If `with_script` is false, the
+    /// build's `boot.js` is left out to simulate a partial upload.
     fn to_hosting(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
@@ -73,12 +74,12 @@ impl Build {
         }
         Hosting {
             pages,
-            ..static_host()
+            ..cacheable_hosting()
         }
     }
 }
 
-fn static_host() -> Hosting {
+fn cacheable_hosting() -> Hosting {
     Hosting {
         cacheable: true,
         ..Hosting::default()
@@ -129,7 +130,7 @@ async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
     run_parallel(|fixture| async move {
-        let server = fixture.serve(static_host()).await?;
+        let server = fixture.serve(cacheable_hosting()).await?;
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
         // Open a static file, so that the build script runs on the host's origin without loading
@@ -157,7 +158,7 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
 #[tokio::test]
 async fn new_build_replaces_cached_build_atomically() -> Result<()> {
     run_parallel(|fixture| async move {
-        let server = fixture.serve(static_host()).await?;
+        let server = fixture.serve(cacheable_hosting()).await?;
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(SUB_PATH));
         page.session.driver.goto(page.url.as_str()).await?;
@@ -171,7 +172,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
             .eval_async(CREATE_BUILD, &[json!("third"), json!("")])
             .await?;
 
-        // While a build is only partially uploaded, the first one stays cached.
+        // While the second build is only partially uploaded, the original build stays cached.
         server.reconfigure(second.to_hosting(false));
         reload_page(&page).await?;
         ensure!(reload_offline(&page, &server).await? == ["", ""]);

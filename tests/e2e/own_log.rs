@@ -38,7 +38,7 @@ pub(crate) const FREE_TEXT_LOG: &str = "S0 becomes leader in term 2\nS1 becomes 
 async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let _: serde_json::Value = page.eval_async(DROP_LOG, &[json!(DOUBLE_VOTE_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "broken");
         page.find(&report).await?;
@@ -51,10 +51,10 @@ async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
 }
 
 #[tokio::test]
-async fn uncheckable_log_suggests_kit() -> Result<()> {
+async fn uncheckable_log_suggests_running_own_raft() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let _: serde_json::Value = page.eval_async(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "nothing");
         page.find(&report).await?;
@@ -68,7 +68,7 @@ async fn uncheckable_log_suggests_kit() -> Result<()> {
 async fn example_log_shows_violation() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("own-log-open")).await?;
         page.click(&by("own-log-example")).await?;
@@ -81,7 +81,7 @@ async fn example_log_shows_violation() -> Result<()> {
         wait_for_text(&page, "own-fields", "vote").await?;
         audit_page(&page, fixture.kind, "the run in a log").await?;
         page.click(&by("own-back")).await?;
-        // The test's failure message links to the symptom finder.
+        // The test failure quoted in the log report links to the symptom finder.
         page.click(&by("own-log-finder")).await?;
         page.find(&by("dialog").with("dialog", "finder")).await?;
         press(&page, "\u{e00c}").await

@@ -21,7 +21,7 @@ const DOUBLE_VOTE_BUG: (&str, &str) = (
 );
 /// The source line that must be reported for `DOUBLE_VOTE_BUG`.
 const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
-/// The expected cards for `tests/lab/failures`: each title, and text that the card must contain.
+/// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
 const EXPECTED_CARDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
@@ -52,7 +52,7 @@ pub(crate) const DROP_FILE: &str = "
 /// A WebAssembly module with no functions.
 const EMPTY_MODULE: &[u8] = b"\0asm\x01\0\0\0";
 
-/// Encodes a short WebAssembly section.
+/// Encodes a WebAssembly section. `content` must be shorter than 128 bytes.
 fn encode_section(kind: u8, content: &[u8]) -> Vec<u8> {
     let length = u8::try_from(content.len()).expect("section length should fit in a byte");
     assert!(length < 0x80, "section is too long for a one-byte length");
@@ -64,7 +64,7 @@ fn encode_name(text: &str) -> Vec<u8> {
     [&[length], text.as_bytes()].concat()
 }
 
-/// A module that imports one function.
+/// Returns a WebAssembly module that imports `function` from `module`.
 fn module_with_import(module: &str, function: &str) -> Vec<u8> {
     let type_section = encode_section(1, &[1, 0x60, 0, 0]);
     let import = [
@@ -82,8 +82,8 @@ fn module_with_import(module: &str, function: &str) -> Vec<u8> {
     .concat()
 }
 
-/// A module built by a different kit version.
-fn module_from_other_kit() -> Vec<u8> {
+/// Returns a WebAssembly module whose metadata names an incompatible `raftkit` version.
+fn module_with_wrong_kit_version() -> Vec<u8> {
     let metadata = [
         encode_name("raftkit"),
         br#"{"kit":0,"tests":["TestA"]}"#.to_vec(),
@@ -141,7 +141,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
             ),
             (
                 "old.wasm",
-                module_from_other_kit(),
+                module_with_wrong_kit_version(),
                 "old.wasm was built with a different version of the kit",
             ),
             (
@@ -167,7 +167,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
 async fn cluster_pauses_while_lab_is_open() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&welcome=1").await?;
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         page.put("apple", "red").await?;
         page.click(&by("own-raft-open")).await?;
         page.find(&by("own-kit")).await?;
@@ -175,13 +175,13 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
         let now = page
             .wait_for_frame("the cluster is paused", paused_at)
             .await?;
-        // Shortcuts do not affect the hidden cluster.
+        // Keyboard shortcuts must not affect the cluster while the lab view hides it.
         press(&page, " ").await?;
         ensure!(page.frame().await?.now == now);
         page.click(&by("own-raft-leave")).await?;
         let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
         page.wait_for_frame("time advances", has_advanced).await?;
-        ensure!(page.leader().await?.term == leader.term);
+        ensure!(page.wait_for_leader().await?.term == leader.term);
         ensure!(page.get("apple").await?.as_deref() == Some("red"));
         Ok(())
     })
@@ -226,7 +226,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
             build_lab(dir.path(), None).await?,
         );
         let page = fixture.page("&welcome=1").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.click(&by("own-raft-open")).await?;
         choose_file(&page, &bad).await?;
         page.find_within(&by("own-watch"), SEARCH_TIMEOUT).await?;
@@ -274,7 +274,7 @@ async fn cli_exit_code_reflects_test_outcome() -> Result<()> {
         "if true {\n\t\treturn -1",
     );
     let program = build_lab(dir.path(), Some(skeleton)).await?;
-    // Even-numbered schedules have delays, so a failure there is inconclusive.
+    // Even-numbered schedules inject delays, so a test failure in one of them is inconclusive.
     for (arguments, code, text) in [
         (
             ["InitialElection", "--schedules", "1"],

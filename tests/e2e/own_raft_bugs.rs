@@ -1,5 +1,5 @@
-//! Injects common student mistakes into a solution of our lab. Each must be reported with its
-//! source line, except for wrong responses to clients, which have none.
+//! Injects common student mistakes into the lab's reference solution, and checks that each one is
+//! reported with its source line. Incorrect responses to clients are reported without a line.
 
 use std::path::Path;
 
@@ -8,11 +8,12 @@ use serde::Deserialize;
 use tests::harness::{build_patched_lab, repo_root, run_parallel};
 use tokio::process::Command;
 
-/// A mistake in a file of our lab.
+/// A common student mistake, as a patch to the reference solution in `tests/lab`.
 struct Mistake {
     /// The file to patch: `RAFT_FILE` or `SERVICE_FILE`.
     file: &'static str,
-    /// A substring of the names of the tests that must expose the mistake: a lab part or one test.
+    /// The `--test` filter for the tests that must expose the mistake: a lab part, such as `3C`, or
+    /// a test name.
     test_filter: &'static str,
     /// Number of runs needed to expose the mistake.
     runs: u32,
@@ -51,7 +52,7 @@ const VOTE_NOT_PERSISTED: Mistake = Mistake {
     line: "rf.votedFor = args.CandidateId",
 };
 
-const OLD_TERM_COMMITTED: Mistake = Mistake {
+const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
     file: RAFT_FILE,
     test_filter: "3C",
     runs: 12,
@@ -63,7 +64,7 @@ const OLD_TERM_COMMITTED: Mistake = Mistake {
     line: "rf.commitIndex = index",
 };
 
-const LOGS_NOT_COMPARED: Mistake = Mistake {
+const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
     file: RAFT_FILE,
     test_filter: "3B",
     runs: 14,
@@ -192,8 +193,9 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
     line: "",
 };
 
-/// Searches for the mistake as a student would, and checks the report.
-async fn assert_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
+/// Builds the lab with `mistake`, runs `check-raft` on it, and checks that the expected bug and
+/// source line are reported.
+async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let code = std::fs::read_to_string(repo_root().join("tests/lab").join(mistake.file))?;
     let mut source = code.clone();
     for (old, new) in mistake.changes {
@@ -206,7 +208,7 @@ async fn assert_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(&program);
     command.args(["--json", "--runner", &page, "--test", mistake.test_filter]);
-    // Each job compiles the program separately.
+    // Use a single job, because each job would compile the program separately.
     command.args(["--schedules", &mistake.runs.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
     let report = serde_json::from_slice::<Report>(&output.stdout);
@@ -228,12 +230,12 @@ async fn assert_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     Ok(())
 }
 
-async fn assert_all_reported(mistakes: &[Mistake]) -> Result<()> {
+async fn assert_mistakes_reported(mistakes: &[Mistake]) -> Result<()> {
     let dir = tempfile::tempdir()?;
     let mut failures = Vec::new();
     for (index, mistake) in mistakes.iter().enumerate() {
         let mistake_dir = dir.path().join(index.to_string());
-        if let Err(error) = assert_reported(&mistake_dir, mistake).await {
+        if let Err(error) = assert_mistake_reported(&mistake_dir, mistake).await {
             failures.push(format!("{error:#}"));
         }
     }
@@ -242,19 +244,19 @@ async fn assert_all_reported(mistakes: &[Mistake]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn impossible_client_response_is_reported() -> Result<()> {
-    run_parallel(|_| async { assert_all_reported(&[DUPLICATE_REQUEST_APPLIED]).await }).await
+async fn request_applied_twice_is_reported() -> Result<()> {
+    run_parallel(|_| async { assert_mistakes_reported(&[DUPLICATE_REQUEST_APPLIED]).await }).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more bugs"]
 async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
     run_parallel(|_| async {
-        assert_all_reported(&[
-            OLD_TERM_COMMITTED,
+        assert_mistakes_reported(&[
+            OLD_TERM_ENTRY_COMMITTED,
             ENTRY_APPLIED_TWICE,
             VOTE_NOT_PERSISTED,
-            LOGS_NOT_COMPARED,
+            VOTE_FOR_OUTDATED_LOG,
             NO_STEP_DOWN,
             STALE_APPEND_TRUNCATES_LOG,
             DOUBLE_VOTE,

@@ -48,7 +48,7 @@ struct LabWorker {
 }
 
 impl LabWorker {
-    async fn open(program: &Path) -> Result<Self> {
+    async fn spawn(program: &Path) -> Result<Self> {
         let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
         let mut command = Command::new("node");
         command.args(["--input-type=module", "--eval", LAUNCHER, "--", &page]);
@@ -95,7 +95,7 @@ impl LabWorker {
         }
     }
 
-    async fn act(&mut self, action: Action) -> Result<Result<ActionOutcome, Misuse>> {
+    async fn send_action(&mut self, action: Action) -> Result<Result<ActionOutcome, Misuse>> {
         match self.call(ToConductor::Act { id: 1, action }).await? {
             FromConductor::Acted { result, .. } => Ok(result),
             other => bail!("{other:?}"),
@@ -115,7 +115,7 @@ impl LabWorker {
 }
 
 /// The running leader with the highest term.
-fn leader(frame: &Frame) -> Result<StoreId> {
+fn find_leader(frame: &Frame) -> Result<StoreId> {
     let is_leader = |store: &&types::frame::StoreFrame| {
         store.role == Role::Leader && store.life == ProcessStatus::Up
     };
@@ -124,7 +124,7 @@ fn leader(frame: &Frame) -> Result<StoreId> {
     newest.map(|store| store.id).context("no leader")
 }
 
-/// Returns the partition that isolates `server`.
+/// Returns an action that partitions `server` from all other servers.
 fn isolation_action(frame: &Frame, server: StoreId) -> Action {
     let others = frame.stores.iter().map(|store| store.id);
     let others = others.filter(|store| *store != server).collect();
@@ -144,31 +144,37 @@ fn put_action(text: &'static str) -> Action {
     }
 }
 
-/// Isolates the leader, then crashes and restarts the next one. Returns the observed frames.
+/// Isolates the leader, then crashes and restarts its successor. Returns the observed frames.
 async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     let run = FIVE_SERVERS;
     worker.replay(ToConductor::Watch { id: 1, run }).await?;
     let (initial, _) = worker.seek(1_500).await?;
-    let first = leader(&initial)?;
-    worker.act(isolation_action(&initial, first)).await??;
+    let first = find_leader(&initial)?;
+    worker
+        .send_action(isolation_action(&initial, first))
+        .await??;
     let (partitioned, _) = worker.seek(3_500).await?;
-    let second = leader(&partitioned)?;
+    let second = find_leader(&partitioned)?;
     ensure!(
         second != first && partitioned.blocked.len() == 8,
         "expected a partition and a leader other than {first}"
     );
-    worker.act(put_action("101")).await??;
+    worker.send_action(put_action("101")).await??;
     let (written, _) = worker.seek(4_000).await?;
     let commits = written.stores.iter().map(|store| store.commit.get());
     ensure!(commits.clone().filter(|commit| *commit == 1).count() == 4);
-    worker.act(Action::Heal).await??;
-    worker.act(Action::Crash { store: second }).await??;
-    let second_crash = worker.act(Action::Crash { store: second }).await?;
+    worker.send_action(Action::Heal).await??;
+    worker
+        .send_action(Action::Crash { store: second })
+        .await??;
+    let second_crash = worker.send_action(Action::Crash { store: second }).await?;
     ensure!(second_crash == Err(Misuse::NotRunning { store: second }));
     let (crashed, _) = worker.seek(6_000).await?;
-    ensure!(leader(&crashed)? != second);
-    worker.act(Action::Start { store: second }).await??;
-    worker.act(put_action("102")).await??;
+    ensure!(find_leader(&crashed)? != second);
+    worker
+        .send_action(Action::Start { store: second })
+        .await??;
+    worker.send_action(put_action("102")).await??;
     let (recovered, violated) = worker.seek(7_500).await?;
     ensure!(violated.is_none(), "{violated:?}");
     let all_caught_up = recovered
@@ -203,19 +209,20 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
     };
     let opened = worker.replay(ToConductor::Watch { id: 1, run }).await?;
     let shown = opened.frame.context("no frame")?;
-    let store = leader(&shown)?;
-    worker.act(Action::Crash { store }).await??;
+    let store = find_leader(&shown)?;
+    worker.send_action(Action::Crash { store }).await??;
     let (before, _) = worker.seek(1_233).await?;
     ensure!(
         before.stores == shown.stores,
         "the run diverged before the crash"
     );
-    // The test had already isolated a third server, and injects no further faults.
+    // The lab test has already isolated one of its three servers, which blocks four one-way links.
+    // It injects no more faults.
     ensure!(shown.blocked.len() == 4, "{:?}", shown.blocked);
     worker.seek(1_500).await?;
-    worker.act(Action::Heal).await??;
+    worker.send_action(Action::Heal).await??;
     let (after, _) = worker.seek(4_000).await?;
-    let new = leader(&after)?;
+    let new = find_leader(&after)?;
     ensure!(
         new != store && after.blocked.is_empty(),
         "{:?}",
@@ -229,16 +236,16 @@ async fn interactive_session_is_deterministic() -> Result<()> {
     run_parallel(|_| async {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
-        let mut worker = LabWorker::open(&program).await?;
+        let mut worker = LabWorker::spawn(&program).await?;
         let first = run_fault_sequence(&mut worker).await?;
         ensure!(
             run_fault_sequence(&mut worker).await? == first,
             "the runs differ"
         );
-        // An action at an earlier moment makes the run diverge.
+        // Rewinding and then performing a different action makes the run diverge.
         let (earlier, _) = worker.seek(3_500).await?;
         ensure!(earlier.stores == first[1].stores);
-        worker.act(Action::Heal).await??;
+        worker.send_action(Action::Heal).await??;
         let (other, _) = worker.seek(5_000).await?;
         ensure!(
             other.blocked.is_empty()
@@ -257,7 +264,8 @@ async fn check_message_hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
     page.wait_for_data(&play, "running", "false").await?;
-    // Heartbeats are sent together, so an extra step is harmless.
+    // Step until a message is in flight. An extra step is harmless, because the leader sends
+    // several heartbeats at once.
     until("a message is in flight", TIMEOUT, || async {
         page.click(&by("past-forward")).await?;
         Ok((!page.message_dots().await?.is_empty()).then_some(()))
@@ -289,7 +297,7 @@ async fn check_message_hold_and_release(page: &Page) -> Result<()> {
     page.click_center(&pill).await?;
     page.click(&by("menu-release")).await?;
     until("no message is held", TIMEOUT, || async {
-        Ok(page.data::<Dot>(&held).await?.is_empty().then_some(()))
+        Ok(page.datasets::<Dot>(&held).await?.is_empty().then_some(()))
     })
     .await
 }
@@ -330,14 +338,16 @@ async fn violation_stops_interactive_servers() -> Result<()> {
     run_parallel(|_| async {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), Some(NO_STEP_DOWN)).await?;
-        let mut worker = LabWorker::open(&program).await?;
+        let mut worker = LabWorker::spawn(&program).await?;
         let run = FIVE_SERVERS;
         worker.replay(ToConductor::Watch { id: 1, run }).await?;
         let (initial, _) = worker.seek(1_500).await?;
-        let first = leader(&initial)?;
-        worker.act(isolation_action(&initial, first)).await??;
+        let first = find_leader(&initial)?;
+        worker
+            .send_action(isolation_action(&initial, first))
+            .await??;
         let (_, early) = worker.seek(3_500).await?;
-        worker.act(Action::Heal).await??;
+        worker.send_action(Action::Heal).await??;
         let (end, violated) = worker.seek(9_000).await?;
         ensure!(
             early.is_none() && violated.is_some(),

@@ -28,7 +28,7 @@ const HASH_WORKER_RESPONSE: &str = "
     return bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 16777619), 2166136261) >>> 0;";
 
 #[tokio::test]
-async fn trace_frames_match_native_frames() -> Result<()> {
+async fn trace_worker_response_matches_native_replay() -> Result<()> {
     run_parallel(|fixture| async move {
         let run = SavedRun::read(&std::fs::read(repo_root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {

@@ -11,17 +11,19 @@ use crate::{
     screens::audit_page,
 };
 
-/// Number of schedules to run: both tests on the course's own network, one of them again with
-/// delays, and the kit's own test, which runs once the first two have passed.
+/// Number of schedules to run. The two course tests each run once on the course's network, and one
+/// of them runs again with delays. The fourth schedule runs the test that `raftkit` adds, which
+/// starts once both course tests have passed.
 const SCHEDULES: &str = "4";
 
-/// Covers both the search and manual commands, so that the program is built only once.
+/// Covers both `check-raft` and manual commands in one test, so that the program is built only
+/// once.
 #[tokio::test]
-async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
+async fn tinykv_passes_check_raft_and_accepts_commands() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = dir.path().join("store.wasm");
-        build_and_search(&program).await?;
+        build_and_check_tinykv(&program).await?;
         check_manual_commands(&fixture, &program).await
     })
     .await
@@ -29,7 +31,7 @@ async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
 
 /// Builds the TinyKV fixture and checks that `check-raft` finds no failure. Unlike the 6.824 labs,
 /// a TinyKV store reads and writes files.
-async fn build_and_search(program: &Path) -> Result<()> {
+async fn build_and_check_tinykv(program: &Path) -> Result<()> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let mut build = Command::new("go");

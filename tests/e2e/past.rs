@@ -1,4 +1,4 @@
-//! Tests of rewinding: the page shows a past moment exactly as it was, read-only.
+//! Tests of rewinding: the page shows an earlier state exactly as it was, and is read-only.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use types::{
 
 use crate::{
     forms::select_option,
-    rows::{SPLIT_KEY, press, select_store, stable_leader},
+    rows::{SPLIT_KEY, press, select_store, wait_for_stable_leader},
 };
 
 const END_KEY: &str = "\u{e010}";
@@ -31,7 +31,7 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
         for (const row of document.querySelectorAll('[data-testid=log-row]'))
             shown['log ' + row.dataset.store] = row.textContent;
         const body = document.querySelector('[data-testid=inspector] .in-body');
-        // Frames omit the election timer, so there is no value to compare it with.
+        // Remove the election timer from the text, because replayed frames do not include it.
         shown.inspector = (body?.innerText ?? '').replace(/\\d+ of \\d+ ticks/, '');
         for (const id of ['event', 'run-hash', 'in-flight'])
             shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
@@ -50,9 +50,9 @@ async fn step_forward(page: &Page) -> Result<()> {
     press(page, ".").await
 }
 
-/// Commits a write, pauses, and steps forward. Returns the entry's index and what was shown after
-/// each of `count` events. `fault` is injected halfway through.
-async fn record_moments(
+/// Commits a write, pauses, and steps through `count` events, injecting `fault` halfway. Returns
+/// the log index of the write and the view state at each step.
+async fn record_view_states(
     page: &Page,
     watched: StoreId,
     count: usize,
@@ -66,7 +66,7 @@ async fn record_moments(
         ..UntilEvent::Index(index).anywhere()
     };
     page.submit(Command::put("key", "1"), None).await?;
-    page.run(Run::Until(until_committed)).await?;
+    page.control_playback(Run::Until(until_committed)).await?;
     let paused_event = |frame: &Frame| {
         let is_reached = frame.stores.iter().any(|store| store.commit >= index);
         (is_reached && !frame.pace.running).then_some(frame.event)
@@ -114,16 +114,16 @@ async fn record_moments(
     Ok((index, moments))
 }
 
-/// Waits until the page's view state equals the recorded `moment`.
-async fn wait_for_moment(page: &Page, moment: &ViewState) -> Result<()> {
-    wait_for_event(page, &moment["event"]).await?;
-    let what = format!("the view matches event {}", moment["event"]);
+/// Waits until the page's view state equals `expected`.
+async fn wait_for_view_state(page: &Page, expected: &ViewState) -> Result<()> {
+    wait_for_event(page, &expected["event"]).await?;
+    let what = format!("the view matches event {}", expected["event"]);
     let same = until(what, TIMEOUT, || async {
-        Ok((read_view_state(page).await? == *moment).then_some(()))
+        Ok((read_view_state(page).await? == *expected).then_some(()))
     });
     if let Err(error) = same.await {
         let found = read_view_state(page).await?;
-        return Err(error.context(format!("got {found:#?}\nexpected {moment:#?}")));
+        return Err(error.context(format!("got {found:#?}\nexpected {expected:#?}")));
     }
     Ok(())
 }
@@ -139,13 +139,14 @@ async fn replay_matches_live_view_at_100_events() -> Result<()> {
     compare_replay_with_live(20).await
 }
 
-/// Compares `count` moments in each of the five phases of a run.
+/// Checks that a replay shows the same view states as the live run, at `count` events in each of
+/// five phases.
 async fn compare_replay_with_live(count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture
             .live_page("&stores=3&replicas=3&scheduler=on")
             .await?;
-        let leader = page.leader().await?.id;
+        let leader = page.wait_for_leader().await?.id;
         let stores = page.frame().await?.stores;
         let mut others: Vec<_> = stores.iter().map(|store| store.id).collect();
         let follower = others.iter().position(|id| *id != leader);
@@ -160,11 +161,11 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
             Action::Start { store: follower },
         ] {
             select_store(&page, third).await?;
-            phases.push(record_moments(&page, third, count, Some(fault)).await?);
+            phases.push(record_view_states(&page, third, count, Some(fault)).await?);
             page.play().await?;
         }
         page.act(Action::Heal).await?;
-        // The page has no key space until there is a second region.
+        // The page shows the key space only once there is a second region.
         let request = OperatorRequest::Split {
             region: page.frame().await?.region.id,
             key: Some(SPLIT_KEY.into()),
@@ -175,7 +176,7 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
         })
         .await?;
         select_store(&page, third).await?;
-        phases.push(record_moments(&page, third, count, None).await?);
+        phases.push(record_view_states(&page, third, count, None).await?);
         // Run for two more seconds, because the last events before a reload may not be saved.
         page.play().await?;
         let now = page.frame().await?.now;
@@ -184,34 +185,38 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
         })
         .await?;
         page.open().await?;
-        stable_leader(&page).await?;
+        wait_for_stable_leader(&page).await?;
         select_store(&page, third).await?;
         phases.push(
-            record_moments(&page, third, count, Some(Action::Crash { store: leader })).await?,
+            record_view_states(&page, third, count, Some(Action::Crash { store: leader })).await?,
         );
-        revisit_moments(&page, &phases).await
+        check_replayed_view_states(&page, &phases).await
     })
     .await
 }
 
-/// Rewinds to each recorded moment and compares the view, then returns to the present.
-async fn revisit_moments(page: &Page, phases: &[(LogIndex, Vec<ViewState>)]) -> Result<()> {
+/// Rewinds to each recorded view state and checks that the page matches it, then returns to the
+/// present.
+async fn check_replayed_view_states(
+    page: &Page,
+    phases: &[(LogIndex, Vec<ViewState>)],
+) -> Result<()> {
     let present = page.frame().await?.event.to_string();
     for (index, moments) in phases.iter().rev() {
         page.click(&by("until-menu")).await?;
         select_option(page, &by("until-event"), "until-event-index").await?;
         page.fill(&by("until-number"), &index.to_string()).await?;
         page.click(&by("until-last")).await?;
-        wait_for_moment(page, &moments[0]).await?;
+        wait_for_view_state(page, &moments[0]).await?;
         for moment in &moments[1..] {
             step_forward(page).await?;
-            wait_for_moment(page, moment).await?;
+            wait_for_view_state(page, moment).await?;
         }
     }
-    // Stepping back visits the same moments.
+    // Stepping backward must show the same view states in reverse order.
     for moment in phases[0].1.iter().rev().skip(1) {
         press(page, ",").await?;
-        wait_for_moment(page, moment).await?;
+        wait_for_view_state(page, moment).await?;
     }
     press(page, END_KEY).await?;
     page.wait_for_data(&by("event"), "value", &present).await
@@ -221,14 +226,14 @@ async fn revisit_moments(page: &Page, phases: &[(LogIndex, Vec<ViewState>)]) -> 
 async fn timeline_click_shows_former_leader() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=5").await?;
-        let first = page.leader().await?;
+        let first = page.wait_for_leader().await?;
         let elected_at = page.frame().await?.now;
         page.wait_for_frame("the first leader has led for 2 s", |frame| {
             (frame.now.since(elected_at) > 2_000_000).then_some(())
         })
         .await?;
         page.crash(first.id).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let now = page.frame().await?.now;
         page.wait_for_frame("the second leader has led for 1 s", |frame| {
             (frame.now.since(now) > 1_000_000).then_some(())
@@ -270,13 +275,13 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
 }
 
 #[tokio::test]
-async fn leader_explanation_links_to_causing_crash() -> Result<()> {
+async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=5&replicas=5").await?;
-        let first = page.leader().await?.id;
+        let first = page.wait_for_leader().await?.id;
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        let second = page.leader().await?.id;
+        let second = page.wait_for_leader().await?.id;
         select_store(&page, second).await?;
         page.click(&by("why-ask")).await?;
         let reasons = page.text(&by("why-reasons")).await?;
@@ -307,17 +312,17 @@ async fn leader_explanation_links_to_causing_crash() -> Result<()> {
 async fn opening_recording_preserves_own_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let teacher = fixture.page("&stores=5&replicas=5").await?;
-        let first = teacher.leader().await?.id;
+        let first = teacher.wait_for_leader().await?.id;
         teacher.crash(first).await?;
         teacher
             .wait_for_state(first, &ProcessStatus::Crashed)
             .await?;
-        teacher.leader().await?;
+        teacher.wait_for_leader().await?;
         teacher.pause().await?;
         let end = teacher.hashes().await?;
         let recording = teacher.recording().await?;
         let student = fixture.page("&stores=3").await?;
-        student.leader().await?;
+        student.wait_for_leader().await?;
         let choose_file = "const field = document.querySelector('[data-testid=own-log-file]');
             const files = new DataTransfer();
             files.items.add(new File([new Uint8Array(a[0])], 'run.raftrec'));
@@ -363,15 +368,15 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
 }
 
 #[tokio::test]
-async fn share_link_opens_same_moment() -> Result<()> {
+async fn share_link_opens_at_same_event() -> Result<()> {
     run_parallel(|fixture| async move {
         let teacher = fixture.page("&stores=5&replicas=5").await?;
-        let first = teacher.leader().await?.id;
+        let first = teacher.wait_for_leader().await?.id;
         teacher.crash(first).await?;
         teacher
             .wait_for_state(first, &ProcessStatus::Crashed)
             .await?;
-        teacher.leader().await?;
+        teacher.wait_for_leader().await?;
         teacher.pause().await?;
         let moment = teacher.hashes().await?;
         teacher.click(&by("share-open")).await?;
@@ -396,7 +401,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
         student
             .wait_for_data(&by("run-hash"), "value", &hash)
             .await?;
-        // Branching continues the run from the shared moment as a new cluster.
+        // Branching continues the run from the shared position as a new cluster.
         student.click(&by("past-branch")).await?;
         student.wait_until_open().await?;
         let frame = student
@@ -434,10 +439,10 @@ async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
 }
 
 #[tokio::test]
-async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
+async fn run_until_new_leader_works_forward_and_backward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3").await?;
-        let first = page.leader().await?;
+        let first = page.wait_for_leader().await?;
         page.pause().await?;
         page.crash(first.id).await?;
         page.click(&by("until-menu")).await?;
@@ -466,7 +471,7 @@ async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
 async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
-        let first = page.leader().await?.id;
+        let first = page.wait_for_leader().await?.id;
         page.pause().await?;
         page.crash(first).await?;
         page.click(&by("until-menu")).await?;
@@ -483,7 +488,7 @@ async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
             "not paused at a RequestVote: {candidates:?} {voters:?}"
         );
         page.play().await?;
-        let second = page.leader().await?.id;
+        let second = page.wait_for_leader().await?.id;
         page.pause().await?;
         let others = page.frame().await?.stores;
         let voter = others

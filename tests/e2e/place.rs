@@ -14,7 +14,7 @@ async fn reload(page: &Page) -> Result<()> {
 
 /// The data attributes of all stores on the stage.
 async fn store_attributes(page: &Page) -> Result<Vec<Value>> {
-    page.data(&by("store")).await
+    page.datasets(&by("store")).await
 }
 
 async fn wait_for_stores(page: &Page, expected: &[Value]) -> Result<()> {
@@ -49,7 +49,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
 }
 
 #[tokio::test]
-async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
+async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=three-of-five").await?;
         wait_for_lesson_step(&page, 0).await?;
@@ -65,7 +65,7 @@ async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
         page.find(&by("scene")).await?;
         page.click(&by("past-back")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        let before: Vec<Value> = page.data(&by("past")).await?;
+        let before: Vec<Value> = page.datasets(&by("past")).await?;
         reload(&page).await?;
         let now = before[0]["now"].as_str().unwrap_or_default();
         page.wait_for_data(&by("past"), "now", now).await
@@ -93,7 +93,8 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         page.act(Action::Admin { store, request }).await?;
         page.wait_for_data(&by("goal"), "reached", "true").await?;
         let paused = page.pause().await?;
-        // The replay worker responds in order, so this waits until the page has saved the run.
+        // The replay worker handles requests in order, so these round trips ensure that the page
+        // has saved the run.
         for _ in 0..2 {
             page.replay(protocol::ReplayJob::Share { is_live: true })
                 .await??;

@@ -12,7 +12,7 @@ use cluster::{ExternalInput, Recording};
 use protocol::{Hashes, Run};
 use raftstore::audit;
 use tests::harness::{
-    ONE_REGION, Options, Page, SIMULATED, TIMEOUT, by, log_line, run_exclusive, run_parallel,
+    ONE_REGION, Options, Page, SIMULATED_DISKS, TIMEOUT, by, log_line, run_exclusive, run_parallel,
     target_dir, until,
 };
 use types::action::Action;
@@ -24,10 +24,11 @@ use types::time::VirtualTime;
 
 use crate::rows::press;
 
-/// Virtual time for which each seed runs in workers.
+/// How long the cluster runs in Web Workers for each seed, in virtual time.
 const RUN_DURATION: VirtualTime = VirtualTime::new(8_000_000);
 const SPEED_PERMILLE: u32 = 4_000;
-/// Maximum attempts per seed. A run is retried if a store responded late.
+/// Maximum attempts per seed. A run is retried if a store responded late, because that makes the
+/// run nondeterministic.
 const MAX_ATTEMPTS: u32 = 6;
 
 /// Converts the page's hashes for comparison with the result of a replay.
@@ -68,7 +69,12 @@ pub(crate) async fn wait_for_download(dir: &Path) -> Result<PathBuf> {
 }
 
 /// Clicks an entry in the cluster's menu, and returns the downloaded file.
-async fn download(page: &Page, entry: &str, dir: &Path, save_path: &Path) -> Result<Vec<u8>> {
+async fn download_from_menu(
+    page: &Page,
+    entry: &str,
+    dir: &Path,
+    save_path: &Path,
+) -> Result<Vec<u8>> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by(entry)).await?;
     let file = wait_for_download(dir).await?;
@@ -96,15 +102,15 @@ fn check_with_cli(subcommand: &str, file: &Path) -> Result<()> {
 
 /// Crashes a store, partitions the network, writes, and reloads the page.
 async fn run_fault_sequence(page: &Page) -> Result<()> {
-    let first = page.leader().await?.id;
+    let first = page.wait_for_leader().await?.id;
     page.put("one", "1").await?;
     page.crash(first).await?;
     page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-    page.leader().await?;
+    page.wait_for_leader().await?;
     page.put("two", "2").await?;
-    page.start(first).await?;
+    page.start_store(first).await?;
     page.wait_for_state(first, &ProcessStatus::Up).await?;
-    let leader = page.leader().await?.id;
+    let leader = page.wait_for_leader().await?.id;
     let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
     let others = stores
         .iter()
@@ -126,12 +132,12 @@ async fn run_fault_sequence(page: &Page) -> Result<()> {
     page.put_via("three", "3", new).await?;
     page.session.driver.refresh().await?;
     page.wait_until_open().await?;
-    page.leader().await?;
+    page.wait_for_leader().await?;
     page.put("four", "4").await?;
     page.act(Action::Heal).await?;
     page.wait_for_convergence().await?;
     page.put("five", "5").await?;
-    page.run(Run::Speed(500)).await?;
+    page.control_playback(Run::Speed(500)).await?;
     page.put("six", "6").await
 }
 
@@ -148,12 +154,12 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         page.open().await?;
         run_fault_sequence(&page).await?;
         page.pause().await?;
-        page.run(Run::Step).await?;
-        page.run(Run::Step).await?;
+        page.control_playback(Run::Step).await?;
+        page.control_playback(Run::Step).await?;
         let shown = page.hashes().await?;
 
         let path = target_dir("e2e")?.join(format!("{}.recording", fixture.file_stem()));
-        let bytes = download(&page, "menu-recording", dir.path(), &path).await?;
+        let bytes = download_from_menu(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
             page.hashes().await? == shown,
             "the download changed the cluster state"
@@ -174,7 +180,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         check_with_cli("replay", &path)?;
 
         let path = target_dir("e2e")?.join(format!("{}.disks", fixture.file_stem()));
-        let bytes = download(&page, "menu-disks", dir.path(), &path).await?;
+        let bytes = download_from_menu(&page, "menu-disks", dir.path(), &path).await?;
         let disks = types::export::decode(&bytes)?;
         let report = audit::check(&disks);
         ensure!(report.stores.len() == 5, "{} disks", report.stores.len());
@@ -189,10 +195,11 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
     .await
 }
 
-/// Runs a seed in workers for a fixed time, then pauses. Returns `None` if a store responded late.
-async fn run_live(page: &Page) -> Result<Option<Hashes>> {
+/// Runs the page's cluster for `RUN_DURATION`, pauses it, and returns its hashes. Returns `None` if
+/// a store responded late, which makes the run nondeterministic.
+async fn run_in_workers(page: &Page) -> Result<Option<Hashes>> {
     page.open().await?;
-    page.run(Run::Speed(SPEED_PERMILLE)).await?;
+    page.control_playback(Run::Speed(SPEED_PERMILLE)).await?;
     page.wait_for_frame("the run duration has elapsed", |frame| {
         (frame.now >= RUN_DURATION).then_some(())
     })
@@ -217,17 +224,17 @@ async fn run_live(page: &Page) -> Result<Option<Hashes>> {
 }
 
 #[tokio::test]
-async fn seed_matches_between_workers_and_native() -> Result<()> {
-    compare_live_with_native(40..41).await
+async fn worker_run_matches_native_run() -> Result<()> {
+    compare_workers_with_native(40..41).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more seeds"]
-async fn more_seeds_match_between_workers_and_native() -> Result<()> {
-    compare_live_with_native(41..45).await
+async fn worker_runs_match_native_runs_on_many_seeds() -> Result<()> {
+    compare_workers_with_native(41..45).await
 }
 
-async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
+async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
     run_exclusive(|fixture| async move {
         let network_faults = [
             ("loss_permille", 60),
@@ -247,11 +254,11 @@ async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
             }
             let mut live = None;
             for attempt in 0..MAX_ATTEMPTS {
-                let cluster = fixture.cluster(&format!("x{seed}-{attempt}"));
+                let cluster = fixture.cluster_name(&format!("x{seed}-{attempt}"));
                 let url = fixture
                     .server
                     .url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
-                live = run_live(&Page::new(session.clone(), &url)).await?;
+                live = run_in_workers(&Page::new(session.clone(), &url)).await?;
                 if live.is_some() {
                     break;
                 }
@@ -281,7 +288,7 @@ async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
 async fn recording_exports_while_cluster_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("one", "1").await?;
         let recording = Recording::decode(&page.recording().await?)?;
         let replayed = replay(&recording)?;
@@ -305,10 +312,10 @@ async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
         };
         let page = Page::new(
             fixture.browser(&options).await?,
-            &fixture.page_url(SIMULATED),
+            &fixture.page_url(SIMULATED_DISKS),
         );
         page.open().await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         for part in ["stage", "dock"] {
             for format in ["svg", "png"] {
                 page.click(&by("share-open")).await?;

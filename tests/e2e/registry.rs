@@ -1,12 +1,11 @@
-//! Runs the command registry's commands for voters, crashes, links, clocks, workloads and branches.
-//! Covers simulated and live clusters, an embed, and touch input. Each run is then replayed and
-//! exported as a scenario.
+//! Runs the commands for voters, crashes, links, clocks, workloads and branches through the search
+//! dialog: on real disks, in an embed, and with touch input.
 
 use anyhow::{Result, ensure};
 use app_logic::{
     commands::{
-        CHANGE_VOTERS, CLOCK, CONTINUE, CRASH_LATER, Command, ON_LINKS, START_WORKLOAD, STEP_BACK,
-        STOP_WORKLOAD,
+        CHANGE_VOTERS, CLOCK, CONTINUE, CRASH_LATER, Command, LINK_COMMANDS, START_WORKLOAD,
+        STEP_BACK, STOP_WORKLOAD,
     },
     state::links::Links,
 };
@@ -22,19 +21,22 @@ use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
 use crate::{
     rows::{find_follower, press, store_selector},
-    screens::resize,
+    screens::resize_window,
 };
 
-/// The commands, ordered so that each is enabled and none crashes the store.
+/// The crash, clock, link and workload commands, ordered so that each is enabled when its turn
+/// comes and none crashes `store`.
 fn ordered_commands(store: StoreId) -> Vec<Command> {
     let on_store = [CRASH_LATER.commands, CLOCK.commands].concat();
     let on_store = on_store.into_iter().map(|command| command.on(store));
-    let on_links = ON_LINKS.iter().map(|command| command.on(Links::Of(store)));
+    let on_links = LINK_COMMANDS
+        .iter()
+        .map(|command| command.on(Links::Of(store)));
     let workload = [START_WORKLOAD.command(), STOP_WORKLOAD.command()];
     on_store.chain(on_links).chain(workload).collect()
 }
 
-async fn count_actions(page: &Page) -> Result<usize> {
+async fn count_recorded_actions(page: &Page) -> Result<usize> {
     let recording = Recording::decode(&page.recording().await?)?;
     let inputs = recording
         .segments
@@ -51,7 +53,7 @@ pub(crate) async fn run_command(page: &Page, command: Command) -> Result<()> {
     page.click(&search_command(page, command).await?).await
 }
 
-/// Types a command into the open search, and returns its row.
+/// Types a command into the open search dialog, and returns the selector of its search result.
 async fn search_command(page: &Page, command: Command) -> Result<Selector> {
     let id = command.id();
     let query = match command.store() {
@@ -83,14 +85,15 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
     Ok(())
 }
 
+/// Waits until the recording has more than `before` actions.
 async fn wait_until_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
     until(format!("{} is recorded", command.id()), TIMEOUT, || async {
-        Ok((count_actions(page).await? > before).then_some(()))
+        Ok((count_recorded_actions(page).await? > before).then_some(()))
     })
     .await
 }
 
-/// Removes a follower with joint consensus. The command itself only starts the selection.
+/// Removes a follower with joint consensus, by deselecting it in the voter selection tool.
 async fn remove_follower(page: &Page) -> Result<()> {
     let store = find_follower(page).await?;
     run_command(page, CHANGE_VOTERS.command()).await?;
@@ -122,13 +125,15 @@ async fn branch_from_past(page: &Page) -> Result<()> {
     Ok(())
 }
 
+/// Runs every command, and checks that the recording can be exported as a scenario, replayed and
+/// branched.
 async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     page.put("key", "1").await?;
     remove_follower(page).await?;
     let store = find_follower(page).await?;
     page.pause().await?;
     for command in ordered_commands(store) {
-        let before = count_actions(page).await?;
+        let before = count_recorded_actions(page).await?;
         run_command(page, command).await?;
         wait_until_recorded(page, command, before).await?;
     }
@@ -147,12 +152,6 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     playback.seek(Goal::Time(playback.span().1))?;
     ensure!(playback.matches_recording(), "the replay diverged");
     branch_from_past(page).await
-}
-
-#[tokio::test]
-async fn commands_work_in_simulated_cluster() -> Result<()> {
-    run_parallel(|fixture| async move { check_all_commands(&fixture.page("").await?, false).await })
-        .await
 }
 
 #[tokio::test]
@@ -186,20 +185,20 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         let page = &fixture.page("").await?;
         let store = find_follower(page).await?;
         page.pause().await?;
-        resize(page, (390, 844)).await?;
+        resize_window(page, (390, 844)).await?;
         page.wait_for_data(&by("app"), "layout", "mobile").await?;
         let run_command = async |command| {
             tap(page, &by("search-open")).await?;
             tap(page, &search_command(page, command).await?).await
         };
-        let before = count_actions(page).await?;
+        let before = count_recorded_actions(page).await?;
         run_command(CHANGE_VOTERS.command()).await?;
         tap(page, &store_selector(store)).await?;
         tap(page, &by("voters-apply")).await?;
         wait_until_recorded(page, CHANGE_VOTERS.command(), before).await?;
         page.pause().await?;
         for command in ordered_commands(store) {
-            let before = count_actions(page).await?;
+            let before = count_recorded_actions(page).await?;
             run_command(command).await?;
             wait_until_recorded(page, command, before).await?;
         }
@@ -211,7 +210,7 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
             Ok(url.as_str().contains("cluster=branch-").then_some(()))
         })
         .await?;
-        resize(page, (1440, 900)).await
+        resize_window(page, (1440, 900)).await
     })
     .await
 }

@@ -1,18 +1,20 @@
-//! Tests of a release with two engines on one static server: the current one and the next one.
+//! Tests of a release that hosts two versions of the simulation engine on one static server: the
+//! current version and the next one.
 //!
 //! The next engine is compiled from the same sources with the feature `next-engine`, which changes
-//! its version and its random numbers. `cargo xtask test --all` builds it and makes the sites.
+//! its version and its random number sequence. `cargo xtask test --all` builds that engine and the
+//! test sites.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use cluster::{ENGINE_VERSION, Recording, sim::Simulation};
-use protocol::link::fragment;
+use protocol::link::encode_fragment;
 use serde_json::{Value, json};
 use simulator::golden::{self, Golden};
 use tests::harness::{
-    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED, SUB_PATH, Server, TIMEOUT, by,
+    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED_DISKS, SUB_PATH, Server, TIMEOUT, by,
     run_parallel, until,
 };
 use types::time::VirtualTime;
@@ -64,7 +66,7 @@ impl TestSite {
         Ok(driver.goto(self.url(path)).await?)
     }
 
-    /// Waits until this engine's page has opened from its own directory.
+    /// Waits until the page has loaded engine version `engine` from the directory `e<engine>/`.
     async fn wait_for_engine(&self, engine: u32) -> Result<()> {
         let script = "const { engine, phase } = document.documentElement.dataset;
             return location.href.startsWith(a[0]) && engine == a[1] && phase === 'open';";
@@ -85,10 +87,10 @@ impl TestSite {
     /// Creates a share link in the page at `path`. Returns the link and the hash of its run.
     async fn create_share_link(&self, path: &str, engine: u32) -> Result<(String, u64)> {
         let page = &self.page;
-        self.open(&format!("{path}?hooks=1{SIMULATED}"), engine)
+        self.open(&format!("{path}?hooks=1{SIMULATED_DISKS}"), engine)
             .await?;
         page.wait_until_open().await?;
-        page.crash(page.leader().await?.id).await?;
+        page.crash(page.wait_for_leader().await?.id).await?;
         page.pause().await?;
         let hash = page.hashes().await?.run;
         page.click(&by("share-open")).await?;
@@ -104,7 +106,7 @@ async fn wait_for_run_hash(page: &Page, hash: u64) -> Result<()> {
     page.wait_for_data(&by("run-hash"), "value", &hash).await
 }
 
-/// Checks that the engine notice whose `data-text` attribute is `text` names `engine`.
+/// Checks that the notice selected by `data-text="<text>"` mentions engine version `engine`.
 async fn assert_engine_notice(page: &Page, text: &str, engine: u32) -> Result<()> {
     let line = page.text(&by("engine-line").with("text", text)).await?;
     let name = format!("engine {engine}");
@@ -115,7 +117,7 @@ async fn assert_engine_notice(page: &Page, text: &str, engine: u32) -> Result<()
     Ok(())
 }
 
-/// The same recording, relabeled with another engine version.
+/// Returns a copy of `recording` that is labeled with engine version `engine`.
 fn with_engine_version(recording: &[u8], engine: u32) -> Result<Recording> {
     let mut recording = Recording::decode(recording)?;
     for segment in &mut recording.segments {
@@ -152,13 +154,13 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
         let files = [("golden", run.recording().to_vec()), ("claimed", relabeled)];
         let site = TestSite::new(&fixture, "both", hosting_with_files(files)).await?;
 
-        site.open(&format!("?recording=golden{SIMULATED}"), OLD_ENGINE)
+        site.open(&format!("?recording=golden{SIMULATED_DISKS}"), OLD_ENGINE)
             .await?;
         wait_for_run_hash(&site.page, hash).await?;
         assert_engine_notice(&site.page, "made", OLD_ENGINE).await?;
 
         // The next engine produces a different run from the same seed and inputs.
-        site.open(&format!("?recording=claimed{SIMULATED}"), NEW_ENGINE)
+        site.open(&format!("?recording=claimed{SIMULATED_DISKS}"), NEW_ENGINE)
             .await?;
         let notice = by("notice").with("notice", "NoRecording");
         let notice = site.page.text(&notice).await?;
@@ -199,7 +201,8 @@ async fn link_opens_in_original_engine() -> Result<()> {
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
-        site.open(&format!("?{SIMULATED}"), NEW_ENGINE).await?;
+        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE)
+            .await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
         site.page.eval_async::<Value>(DROP_FILE, &file).await?;
         site.wait_for_engine(OLD_ENGINE).await?;
@@ -215,7 +218,9 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let (page, script) = (&site.page, site.url("embed.js"));
-        let link = site.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
+        let link = site.url(&encode_fragment(
+            &Recording::decode(RECORDING)?.encode_link(),
+        ));
         let embeds = [
             (format!("link=\"{link}\""), OLD_ENGINE),
             ("recording=\"run.raftrec\"".to_owned(), OLD_ENGINE),
@@ -253,8 +258,9 @@ async fn removed_engine_is_reported() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "newest", Hosting::default()).await?;
         let page = &site.page;
-        let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED}{run}"), NEW_ENGINE).await?;
+        let run = encode_fragment(&Recording::decode(RECORDING)?.encode_link());
+        site.open(&format!("?{SIMULATED_DISKS}{run}"), NEW_ENGINE)
+            .await?;
         assert_engine_notice(page, "missing", OLD_ENGINE).await?;
 
         site.navigate(&format!("e{OLD_ENGINE}/{run}")).await?;
@@ -272,12 +278,12 @@ async fn removed_engine_is_reported() -> Result<()> {
 #[tokio::test]
 async fn single_engine_page_reports_required_engine() -> Result<()> {
     run_parallel(|fixture| async move {
-        let run = fragment(&with_engine_version(RECORDING, 300)?.encode_link());
+        let run = encode_fragment(&with_engine_version(RECORDING, 300)?.encode_link());
         let page = fixture.page(&run).await?;
         assert_engine_notice(&page, "missing", 300).await?;
         page.session.driver.goto("about:blank").await?;
 
-        let page = Page::new(page.session, &fixture.page_url(SIMULATED));
+        let page = Page::new(page.session, &fixture.page_url(SIMULATED_DISKS));
         page.open().await?;
         let file = [
             json!("run"),
@@ -285,7 +291,7 @@ async fn single_engine_page_reports_required_engine() -> Result<()> {
         ];
         page.eval_async::<Value>(DROP_FILE, &file).await?;
         assert_engine_notice(&page, "missing", 7).await?;
-        page.leader().await.map(drop)
+        page.wait_for_leader().await.map(drop)
     })
     .await
 }
@@ -325,7 +331,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         let read_key = async |path: &str, engine| {
             site.open(&format!("{path}{query}"), engine).await?;
             page.wait_until_open().await?;
-            page.leader().await?;
+            page.wait_for_leader().await?;
             page.get("key").await
         };
         let (old, new) = (format!("e{OLD_ENGINE}/"), format!("e{NEW_ENGINE}/"));
@@ -373,7 +379,7 @@ async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
         // Fill the offline cache now. `boot.js` would do so only after a delay.
         let cache_now = "await import(new URL('offline.start.js', location.href));";
         for engine in [NEW_ENGINE, OLD_ENGINE] {
-            site.open(&format!("e{engine}/?{SIMULATED}"), engine)
+            site.open(&format!("e{engine}/?{SIMULATED_DISKS}"), engine)
                 .await?;
             page.eval_async::<Value>(cache_now, &[]).await?;
             page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
@@ -391,10 +397,12 @@ async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
             is_down: true,
             ..Hosting::default()
         });
-        site.open(&format!("?{SIMULATED}"), NEW_ENGINE).await?;
+        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE)
+            .await?;
         // Only the old engine can replay this recording, so its workers must have been cached.
-        let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED}{run}"), OLD_ENGINE).await?;
+        let run = encode_fragment(&Recording::decode(RECORDING)?.encode_link());
+        site.open(&format!("?{SIMULATED_DISKS}{run}"), OLD_ENGINE)
+            .await?;
         wait_for_run_hash(page, last_hash(RECORDING)?).await
     })
     .await

@@ -30,7 +30,7 @@ async fn reopen_tab(page: &Page) -> Result<()> {
 async fn reopened_tab_restores_cluster() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("&latency_ms_max=30").await?;
-        let leader = page.leader().await?;
+        let leader = page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         let stores: Vec<StoreId> = page
             .wait_for_convergence()
@@ -80,11 +80,11 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         let store = after.stores.iter().find(|store| store.id == crashed);
         let status = &store.context("the store is missing")?.life;
         ensure!(*status == ProcessStatus::Crashed, "{crashed} is {status:?}");
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         ensure!(page.get("kept too").await?.as_deref() == Some("2"));
         page.act(types::action::Action::Heal).await?;
-        page.start(crashed).await?;
+        page.start_store(crashed).await?;
         page.wait_for_convergence().await.map(drop)
     })
     .await
@@ -94,7 +94,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
 async fn reset_creates_cluster_with_requested_size() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.put("old", "1").await?;
         let before = page.frame().await?;
         page.click(&by("cluster-menu")).await?;
@@ -112,7 +112,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
             before.now,
             fresh.now
         );
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(
             page.get("old").await?.is_none(),
             "an old key survived the reset"
@@ -124,7 +124,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
             page.frame().await?.stores.len() == 3,
             "the old cluster was restored"
         );
-        page.leader().await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("new").await?.as_deref() == Some("2"));
         Ok(())
     })
@@ -135,9 +135,9 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
 async fn cluster_reaches_requested_speed() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         for requested in [100, 4_000] {
-            page.run(Run::Speed(requested)).await?;
+            page.control_playback(Run::Speed(requested)).await?;
             let what = format!("the speed reaches {requested} permille");
             page.wait_for_frame(&what, |frame| {
                 let actual = frame.pace.actual_permille;
@@ -167,12 +167,12 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
         page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
-        let database = Database::new(&fixture.cluster("c"), lost);
+        let database = Database::new(&fixture.cluster_name("c"), lost);
         let _: Value = page
             .eval_async(DELETE_DATABASE, &[json!(database.name())])
             .await?;
         page.open().await?;
-        page.start(lost).await?;
+        page.start_store(lost).await?;
         let gone = Stop::CorruptRow {
             table: Table::Meta,
             reason: "the database was deleted".to_owned(),
@@ -208,14 +208,14 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
         for (store, script) in [(emptied, CLEAR_DATABASE), (deleted, DELETE_DATABASE)] {
             page.crash(store).await?;
             page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-            let database = Database::new(&fixture.cluster("c"), store);
+            let database = Database::new(&fixture.cluster_name("c"), store);
             let _: Value = page.eval_async(script, &[json!(database.name())]).await?;
         }
         // Injecting a disk fault must not recreate the deleted database.
         let (store, nth) = (deleted, 1);
         page.act(Action::CorruptRow { store, nth }).await?;
         for (store, reason) in [(emptied, "is empty"), (deleted, "was deleted")] {
-            page.start(store).await?;
+            page.start_store(store).await?;
             let stop = Stop::CorruptRow {
                 table: Table::Meta,
                 reason: format!("the database {reason}"),
@@ -240,7 +240,7 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
             .driver
             .goto(format!("{site}/favicon.svg"))
             .await?;
-        let cluster = fixture.cluster("c");
+        let cluster = fixture.cluster_name("c");
         let _: Value = page
             .eval_async(DELETE_DATABASE, &[json!(storage_name(&cluster))])
             .await?;

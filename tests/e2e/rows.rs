@@ -1,12 +1,14 @@
 //! Helpers for multi-region tests: finding leaders, operating the page, and reading store rows from
 //! IndexedDB.
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use serde_json::{Value, json};
-use tests::harness::{Database, Fixture, Page, SIMULATED, Selector, StoredRow, TIMEOUT, by, until};
+use tests::harness::{
+    Database, Fixture, Page, SIMULATED_DISKS, Selector, StoredRow, TIMEOUT, by, until,
+};
 use types::disk::{FieldValue, RowKey};
 use types::frame::{Frame, ProcessStatus, StoreFrame};
-use types::id::{PeerId, RegionId, StoreId};
+use types::id::{RegionId, StoreId};
 use types::raft::Role;
 use types::view::RowView;
 
@@ -15,8 +17,8 @@ pub(crate) const MULTI_REGION: &str = "&scheduler=on&replicas=3";
 /// The key at which the first region is split.
 pub(crate) const SPLIT_KEY: &str = "m";
 
-/// The leader of the shown region.
-pub(crate) fn leader(frame: &Frame) -> Option<StoreId> {
+/// Returns the running leader of the shown region that has the highest term, if any.
+pub(crate) fn find_leader(frame: &Frame) -> Option<StoreId> {
     let is_leader = |store: &&types::frame::StoreFrame| {
         store.peer.is_some() && store.role == Role::Leader && store.life == ProcessStatus::Up
     };
@@ -25,21 +27,21 @@ pub(crate) fn leader(frame: &Frame) -> Option<StoreId> {
 }
 
 pub(crate) async fn wait_for_leader(page: &Page) -> Result<StoreId> {
-    page.wait_for_frame("the shown region has a leader", leader)
+    page.wait_for_frame("the shown region has a leader", find_leader)
         .await
 }
 
-/// A store with a peer of the shown region that is not its leader.
+/// Waits until the shown region has a leader, and returns another store that has a peer of it.
 pub(crate) async fn find_follower(page: &Page) -> Result<StoreId> {
     page.wait_for_frame("the shown region has a follower", |frame| {
-        let first = leader(frame)?;
+        let first = find_leader(frame)?;
         let mut stores = frame.stores.iter().filter(|store| store.peer.is_some());
         stores.find(|store| store.id != first).map(|store| store.id)
     })
     .await
 }
 
-pub(crate) fn field<'a>(row: &'a StoredRow, name: &str) -> Option<&'a str> {
+pub(crate) fn field_value<'a>(row: &'a StoredRow, name: &str) -> Option<&'a str> {
     let has_name = |field: &&(String, String)| field.0 == name;
     row.fields
         .iter()
@@ -87,7 +89,7 @@ pub(crate) async fn read_rows(
     (fixture, page): TestEnv<'_>,
     store: StoreId,
 ) -> Result<Vec<StoredRow>> {
-    if page.url.contains(SIMULATED) {
+    if page.url.contains(SIMULATED_DISKS) {
         return Ok(page
             .rows(store)
             .await?
@@ -96,7 +98,9 @@ pub(crate) async fn read_rows(
             .map(to_stored_row)
             .collect());
     }
-    Database::new(&fixture.cluster("c"), store).rows(page).await
+    Database::new(&fixture.cluster_name("c"), store)
+        .rows(page)
+        .await
 }
 
 /// Waits until the disk of `store` has a row that matches `predicate`, and returns that row.
@@ -115,35 +119,16 @@ pub(crate) async fn wait_for_row(
     .await
 }
 
-/// Waits until the disk of `store` has the region with this range.
-pub(crate) async fn wait_for_region(
-    env: (&Fixture, &Page),
-    store: StoreId,
-    region: RegionId,
-    (start, end): (&str, &str),
-) -> Result<()> {
-    let what = format!("{region} from {start:?} to {end:?}");
-    wait_for_row(env, store, &what, |row| {
-        row.table == "region_local_state"
-            && row.key == json!([region.get()])
-            && field(row, "state") == Some("Normal")
-            && field(row, "region.start_key") == Some(start)
-            && field(row, "region.end_key") == Some(end)
-    })
-    .await
-    .map(drop)
-}
-
 /// Waits until the disk of a removed store has no data. A simulated cluster drops the disk, and a
 /// live one keeps an empty database.
 pub(crate) async fn wait_for_empty_disk(env: TestEnv<'_>, store: StoreId) -> Result<()> {
     let what = format!("the disk of {store} is empty");
     until(what, TIMEOUT, || async move {
-        if env.1.url.contains(SIMULATED) {
+        if env.1.url.contains(SIMULATED_DISKS) {
             return Ok(env.1.rows(store).await.is_err().then_some(()));
         }
         let rows = read_rows(env, store).await?;
-        let is_initial = |row: &StoredRow| field(row, "cycle") == Some("0");
+        let is_initial = |row: &StoredRow| field_value(row, "cycle") == Some("0");
         Ok((rows.len() == 1 && rows.iter().all(is_initial)).then_some(()))
     })
     .await
@@ -151,7 +136,7 @@ pub(crate) async fn wait_for_empty_disk(env: TestEnv<'_>, store: StoreId) -> Res
 
 pub(crate) async fn wait_for_key(env: (&Fixture, &Page), store: StoreId, key: &str) -> Result<()> {
     wait_for_row(env, store, &format!("the data of {key:?}"), |row| {
-        row.table == "data" && field(row, "key") == Some(key)
+        row.table == "data" && field_value(row, "key") == Some(key)
     })
     .await
     .map(drop)
@@ -194,12 +179,12 @@ pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
     .await
 }
 
-/// The fixture, which provides the cluster name, and the page.
+/// A test's fixture and page. Helpers use the fixture to look up the cluster name.
 pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 
 /// Waits for a leader of the shown region that has a running follower in the latest term. This
 /// excludes a stale leader behind a partition.
-pub(crate) async fn stable_leader(page: &Page) -> Result<StoreFrame> {
+pub(crate) async fn wait_for_stable_leader(page: &Page) -> Result<StoreFrame> {
     page.wait_for_frame("the region has a stable leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
         let newest = members().map(|store| store.term).max()?;
@@ -235,16 +220,9 @@ pub(crate) async fn store_without_peer(page: &Page) -> Result<StoreId> {
     .await
 }
 
-/// The peer of the shown region on a store.
-pub(crate) async fn peer_on(page: &Page, store: StoreId) -> Result<PeerId> {
-    let region = page.frame().await?.region;
-    let peer = region.peer_on(store).context("no peer there")?;
-    Ok(peer.id)
-}
-
 /// Reads a numeric field of a row.
 pub(crate) fn numeric_field(row: &StoredRow, name: &str) -> u64 {
-    let text = field(row, name).unwrap_or_default();
+    let text = field_value(row, name).unwrap_or_default();
     text.parse().unwrap_or_default()
 }
 
@@ -261,28 +239,6 @@ pub(crate) async fn wait_for_region_row(
         row.table == table && row.key == json!([region.get()]) && predicate(row)
     })
     .await
-}
-
-/// Waits until both the disk of `store` and the page show a term later than `term`. Until then, the
-/// page may still show the old leader. Returns the store's vote in that term.
-pub(crate) async fn wait_for_term_after(
-    env: TestEnv<'_>,
-    store: StoreId,
-    term: u64,
-) -> Result<PeerId> {
-    let what = format!("a term after {term}");
-    let row = wait_for_region_row(env, store, "raft_local_state", &what, |row| {
-        numeric_field(row, "hard_state.term") > term
-    })
-    .await?;
-    env.1
-        .wait_for_frame("the page shows the later term", |frame| {
-            let mut stores = frame.stores.iter();
-            let is_later = stores.any(|other| other.id == store && other.term.get() > term);
-            is_later.then_some(())
-        })
-        .await?;
-    Ok(PeerId::new(numeric_field(&row, "hard_state.vote")))
 }
 
 /// Waits until the log on the disk of `store` is truncated at `index` or later.
@@ -309,7 +265,7 @@ pub(crate) async fn wait_for_membership(
     let end = format!(" on {member}");
     let what = format!("a region with a peer on {member}: {expected}");
     wait_for_region_row(env, store, "region_local_state", &what, |row| {
-        let peers = field(row, "region.peers").unwrap_or_default();
+        let peers = field_value(row, "region.peers").unwrap_or_default();
         peers.split(", ").any(|peer| peer.ends_with(&end)) == expected
     })
     .await
@@ -329,7 +285,8 @@ pub(crate) async fn press(page: &Page, keys: &str) -> Result<()> {
     Ok(())
 }
 
-/// Selects a store with its digit key, because two clicks on one store would be a double click.
+/// Selects a store by pressing its number key. Clicking is avoided, because selecting the same
+/// store twice would count as a double click.
 pub(crate) async fn select_store(page: &Page, store: StoreId) -> Result<()> {
     press(page, &store.get().to_string()).await?;
     wait_for_selection(page, store).await

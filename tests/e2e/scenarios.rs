@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{Options, Page, SIMULATED, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Options, Page, SIMULATED_DISKS, TIMEOUT, by, run_parallel, until};
 use types::frame::ProcessStatus;
 
 use crate::recording::wait_for_download;
@@ -33,10 +33,10 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         };
         let page = Page::new(
             fixture.browser(&options).await?,
-            &fixture.page_url(SIMULATED),
+            &fixture.page_url(SIMULATED_DISKS),
         );
         page.open().await?;
-        let first = page.leader().await?.id;
+        let first = page.wait_for_leader().await?.id;
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         page.click(&by("share-open")).await?;
@@ -57,7 +57,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
             reason.contains("line 1") && reason.contains("crush"),
             "{reason}"
         );
-        // A long run can be canceled, and others still open afterward.
+        // A long-running scenario can be canceled, and another scenario still opens afterward.
         open_scenario(
             &page,
             "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]",
@@ -67,13 +67,13 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         open_scenario(&page, &text).await?;
         page.wait_for_data(&crashed, "life", "crashed").await?;
         page.click(&by("past-live")).await?;
-        page.leader().await.map(drop)
+        page.wait_for_leader().await.map(drop)
     })
     .await
 }
 
 #[tokio::test]
-async fn lesson_file_opens_in_own_cluster() -> Result<()> {
+async fn custom_lesson_file_opens_as_lesson() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");

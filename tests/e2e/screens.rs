@@ -15,7 +15,7 @@ use types::{
 use crate::{
     own_log::{DROP_LOG, FREE_TEXT_LOG, REPLACED_ENTRY_LOG},
     own_raft::wait_for_text,
-    rows::{press, stable_leader},
+    rows::{press, wait_for_stable_leader},
     scenarios::open_scenario,
 };
 
@@ -24,7 +24,7 @@ const ENTER: &str = "\u{e007}";
 
 /// Supported window sizes: a laptop, a large screen, a projector, an old screen, a laptop at 200%
 /// zoom, and a phone.
-const SIZES: [(u32, u32); 6] = [
+const WINDOW_SIZES: [(u32, u32); 6] = [
     (1440, 900),
     (1920, 1080),
     (1280, 720),
@@ -69,11 +69,12 @@ const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
 /// Query parameters for high latency, so that there is always an in-flight message to select.
 const SLOW_NETWORK: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
-pub(crate) async fn resize(page: &Page, size: (u32, u32)) -> Result<()> {
+pub(crate) async fn resize_window(page: &Page, size: (u32, u32)) -> Result<()> {
     emulate_viewport(page, size, true).await
 }
 
-/// Emulates a viewport size. Skipping the window resize is faster, but clicks can then miss.
+/// Emulates a viewport size. If `with_window` is false, the browser window keeps its size, which is
+/// faster but can make clicks miss.
 async fn emulate_viewport(
     page: &Page,
     (width, height): (u32, u32),
@@ -89,8 +90,8 @@ async fn emulate_viewport(
     Ok(())
 }
 
-/// Lists text layout issues. The stage adapts to a resize a frame later, so only issues that
-/// persist are reported.
+/// Returns the text layout issues on the page. Only persistent issues are reported, because the
+/// stage adapts to a resize one animation frame later.
 async fn find_layout_issues(page: &Page, min_font_px: u32) -> Result<Vec<String>> {
     let min_font_px = [json!(min_font_px)];
     let found: Vec<String> = page.eval(CHECK_LAYOUT, &min_font_px).await?;
@@ -107,7 +108,7 @@ async fn visit_all_states(
     page: &Page,
     mut visit: impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    page.leader().await?;
+    page.wait_for_leader().await?;
     page.put("apple", "red").await?;
     visit("start", "html").await?;
     visit_inspector_tabs(page, &mut visit).await?;
@@ -236,10 +237,10 @@ async fn visit_fault_states(
     press(page, "h").await?;
     visit_joint_consensus(page, visit).await?;
     // After the membership change, only three of the stores are voters.
-    let leader = stable_leader(page).await?.id;
+    let leader = wait_for_stable_leader(page).await?.id;
     page.crash(leader).await?;
     page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
-    stable_leader(page).await?;
+    wait_for_stable_leader(page).await?;
     visit("crash", ".stage").await
 }
 
@@ -294,8 +295,8 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
     inject_axe(page).await?;
     let mut issues: Vec<String> = page.eval_async(RUN_AXE, &[json!("html")]).await?;
     // The default size comes last and stays in effect.
-    for size in SIZES.into_iter().rev() {
-        emulate_viewport(page, size, size == SIZES[0]).await?;
+    for size in WINDOW_SIZES.into_iter().rev() {
+        emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
         let found = find_layout_issues(page, MIN_FONT_PX.0).await?;
         let (width, height) = size;
         issues.extend(
@@ -375,7 +376,7 @@ async fn check_text_fits(
             .map(|issue| format!("{width}x{height} {state}: {issue}"));
         issues.extend(labeled);
     }
-    resize(page, SIZES[0]).await
+    resize_window(page, WINDOW_SIZES[0]).await
 }
 
 fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
@@ -402,10 +403,16 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
         let mut visit = async |state: &str, selector: &str| -> Result<()> {
             let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
-            check_text_fits(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut issues).await
+            check_text_fits(
+                &page,
+                state,
+                &[WINDOW_SIZES[2], WINDOW_SIZES[4], WINDOW_SIZES[5]],
+                &mut issues,
+            )
+            .await
         };
         visit_all_states(&page, &mut visit).await?;
-        resize(&page, SIZES[5]).await?;
+        resize_window(&page, WINDOW_SIZES[5]).await?;
         for panel in ["timeline", "log", "inspect", "client", "events"] {
             page.click(&by(&format!("mobile-tab-{panel}"))).await?;
             let selector = if panel == "timeline" {
@@ -437,19 +444,19 @@ async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
 
 #[tokio::test]
 async fn chinese_text_fits_small_windows() -> Result<()> {
-    check_all_states_fit("zh", &[SIZES[3], SIZES[5]]).await
+    check_all_states_fit("zh", &[WINDOW_SIZES[3], WINDOW_SIZES[5]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn english_text_fits_desktop_windows() -> Result<()> {
-    check_all_states_fit("en", &[SIZES[0], SIZES[1], SIZES[3]]).await
+    check_all_states_fit("en", &[WINDOW_SIZES[0], WINDOW_SIZES[1], WINDOW_SIZES[3]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
-    check_all_states_fit("zh", &[SIZES[2], SIZES[4]]).await
+    check_all_states_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[4]]).await
 }
 
 /// Scenarios that produce the longest labels, which none of the built-in scenes show.
@@ -474,8 +481,9 @@ const SEEK_FORWARD: &str = "const lanes = document.getElementById('lanes');
     const clientX = from + (lanes.getBoundingClientRect().right - from) * a[0];
     lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX }));";
 
-/// Waits until the page has drawn a moment of a recording later than `after`, and returns its time.
-async fn wait_for_moment_after(page: &Page, after: u64) -> Result<u64> {
+/// Waits until the page has rendered a playback position later than `after`, and returns that
+/// position in microseconds.
+async fn wait_for_position_after(page: &Page, after: u64) -> Result<u64> {
     let script = "if (document.querySelector('.is-opening, .in-wait')) return 0;
         const bar = document.querySelector('[data-testid=past][data-moving=false]');
         return Number(bar?.dataset.now ?? 0);";
@@ -486,22 +494,22 @@ async fn wait_for_moment_after(page: &Page, after: u64) -> Result<u64> {
     .await
 }
 
-/// Checks the open scene at its key moment, halfway from there to its end, and at its end. Then
-/// closes the scene.
+/// Checks that the text of the open scene fits at three playback positions: where the scene opens,
+/// halfway from there to the end, and at the end. Then closes the scene.
 async fn check_scene_fits(
     page: &Page,
     scene: &str,
     sizes: &[(u32, u32)],
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
-    let mut now = wait_for_moment_after(page, 0).await?;
+    let mut now = wait_for_position_after(page, 0).await?;
     check_text_fits(page, scene, sizes, issues).await?;
     for fraction in [0.5, 1.0] {
         // Wait for the wide layout, because the previous check may have left the narrow one on
         // screen.
         page.find(&by("dock").inside("playhead")).await?;
         let _: Value = page.eval_async(SEEK_FORWARD, &[json!(fraction)]).await?;
-        now = wait_for_moment_after(page, now).await?;
+        now = wait_for_position_after(page, now).await?;
         check_text_fits(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
     }
     page.click(&by("past-live")).await?;
@@ -515,7 +523,7 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
     run_parallel(|fixture| async move {
         let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
-        resize(&page, SIZES[0]).await?;
+        resize_window(&page, WINDOW_SIZES[0]).await?;
         let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         for scene in SCENES {
@@ -525,7 +533,7 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
         }
         for (scene, file) in LONG_LABEL_SCENARIOS {
             open_scenario(&page, file).await?;
-            wait_for_moment_after(&page, 0).await?;
+            wait_for_position_after(&page, 0).await?;
             page.click(&by("dock-client")).await?;
             check_text_fits(&page, &format!("{scene}, client"), sizes, &mut issues).await?;
             page.click(&by("dock-timeline")).await?;
@@ -542,28 +550,29 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
 
 #[tokio::test]
 async fn scenes_fit_laptop_window_in_english() -> Result<()> {
-    check_all_scenes_fit("en", &[SIZES[0]]).await
+    check_all_scenes_fit("en", &[WINDOW_SIZES[0]]).await
 }
 
 #[tokio::test]
 async fn scenes_fit_laptop_window_in_chinese() -> Result<()> {
-    check_all_scenes_fit("zh", &[SIZES[0]]).await
+    check_all_scenes_fit("zh", &[WINDOW_SIZES[0]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn scenes_fit_small_windows_in_english() -> Result<()> {
-    check_all_scenes_fit("en", &[SIZES[2], SIZES[5]]).await
+    check_all_scenes_fit("en", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn scenes_fit_small_windows_in_chinese() -> Result<()> {
-    check_all_scenes_fit("zh", &[SIZES[2], SIZES[5]]).await
+    check_all_scenes_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
 }
 
-/// Lists the role bars and tick labels of the timeline that are in view, each with whether the
-/// screenshot `a[0]` has any pixel in its box that is much darker than the light background.
+/// Script that returns `[class, is painted]` for each visible role bar and tick label of the
+/// timeline. A shape counts as painted if its bounding box contains a dark pixel in the screenshot
+/// `a[0]`.
 const LIST_PAINTED_SHAPES: &str = "const image = new Image();
     image.src = `data:image/png;base64,${a[0]}`;
     await image.decode();
@@ -573,7 +582,7 @@ const LIST_PAINTED_SHAPES: &str = "const image = new Image();
     const view = lanes.getBoundingClientRect();
     return [...lanes.querySelectorAll('.ln-leader, .ln-follower, .ln-tick')].flatMap((shape) => {
         const box = shape.getBoundingClientRect();
-        // The margin excludes the line and the clock at the right edge.
+        // Skip the rightmost 30 pixels, which contain the current time marker and its label.
         const [left, right] = [Math.max(box.left, view.left), Math.min(box.right, view.right - 30)];
         if (right - left < 5) return [];
         const { data } = canvas.getImageData(left, box.top, right - left, box.height);
@@ -586,7 +595,7 @@ const LIST_PAINTED_SHAPES: &str = "const image = new Image();
 async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&theme=light").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         page.wait_for_frame("the bars are long enough", |frame| {
             (frame.now.get() > 2_000_000).then_some(())
         })

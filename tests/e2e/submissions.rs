@@ -26,7 +26,8 @@ const SOLVE_EXERCISE: &str = "
     const { detail } = await decided;
     return { link: await detail.link(), reached: detail.reached, time: detail.time };";
 
-/// Blocks the page after each message to a worker, as on a busy computer.
+/// Script that blocks the main thread for 50 ms after each message to a worker, to simulate a busy
+/// computer.
 const STALL_AFTER_POST: &str = "
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (...all) {
@@ -40,7 +41,7 @@ const CRASH_AND_SHARE_WHEN_READY: &str = "
     await target.ask('crash S1');
     return await target.ask('link');";
 
-/// Fills the fields `a[0]`, and drops the files `a[1]`.
+/// Script that fills the form fields in `a[0]` and drops the files in `a[1]` on the page.
 const FILL_FORM: &str = "
     for (const [id, text] of Object.entries(a[0])) document.getElementById(id).value = text;
     const dataTransfer = new DataTransfer();
@@ -114,19 +115,31 @@ async fn check_copy_and_open(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
-    const FILE: &str = include_str!("../../www/examples/week5.toml");
-    const CUT: &str = "partition S1 S2 | S3 S4 S5";
+    const EXERCISE_FILE: &str = include_str!("../../www/examples/week5.toml");
+    const PARTITION_COMMAND: &str = "partition S1 S2 | S3 S4 S5";
     run_parallel(|fixture| async move {
         let (_outer, page) =
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
         let file = fixture.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
-        let lines = [CUT, "pause", "step", "wait", "campaign S4", "play"];
+        let lines = [
+            PARTITION_COMMAND,
+            "pause",
+            "step",
+            "wait",
+            "campaign S4",
+            "play",
+        ];
         let ada = solve_exercise(&page, &element, &lines).await?;
         let bob = solve_exercise(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
-        // Eve has edited the element in her browser to allow more commands.
+        // Eve is a cheating student who has edited the element to allow more commands.
         let tampered = element.replace("scenario", "allow='pause partition campaign' scenario");
-        let eve = solve_exercise(&page, &tampered, &["pause S2", CUT, "campaign S4"]).await?;
+        let eve = solve_exercise(
+            &page,
+            &tampered,
+            &["pause S2", PARTITION_COMMAND, "campaign S4"],
+        )
+        .await?;
         ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
 
         open_checker(&fixture, &page, "hooks=1&lang=en").await?;
@@ -137,7 +150,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "Choose that file").await?;
         screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
-        fill_form(&page, json!({}), json!({ "week5.toml": FILE })).await?;
+        fill_form(&page, json!({}), json!({ "week5.toml": EXERCISE_FILE })).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         let rows = run_check(&page, TIMEOUT).await?;
         let verdicts = [
@@ -196,7 +209,7 @@ const DISK_FAULT_COMMANDS: [&str; 19] = [
 /// The checker simulates the cluster separately, and must produce exactly the same run as an
 /// embed's worker.
 #[tokio::test]
-async fn honest_links_pass_verification() -> Result<()> {
+async fn untampered_links_pass_verification() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_outer, page) =
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
@@ -273,7 +286,7 @@ const EXERCISE_PREFIX: &str = "settings = { scheduler = 'on' }
 
 /// Returns the CSV line for a run with a leader crash, a restart and five writes. Each `index`
 /// gives a different run.
-fn distinct_submission(index: u64) -> Result<String> {
+fn distinct_submission_line(index: u64) -> Result<String> {
     // Wait before the crash, because the simulator, unlike an embed, can lose a pending write.
     let delay_ms = 100 + index;
     let mut lines = format!("'run {delay_ms} ms', 'crash S1', 'leaders = 1', 'restart S1'");
@@ -291,7 +304,7 @@ const PANICKING_COMMANDS: &str = "'run 100 ms', 'inject missing_term_is_fatal in
 fn submission_line(index: u64, lines: &str) -> Result<String> {
     let scenario = Scenario::read("a run", &format!("{EXERCISE_PREFIX}, {lines}]"))?;
     let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?;
-    let fragment = protocol::link::fragment(&recording.encode_link());
+    let fragment = protocol::link::encode_fragment(&recording.encode_link());
     Ok(format!(
         "Student {index},https://course.example/{fragment}\n"
     ))
@@ -300,7 +313,7 @@ fn submission_line(index: u64, lines: &str) -> Result<String> {
 #[tokio::test]
 async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
     let count = 6;
-    let list = (1..=count).map(distinct_submission);
+    let list = (1..=count).map(distinct_submission_line);
     let list: String = [submission_line(0, PANICKING_COMMANDS)]
         .into_iter()
         .chain(list)

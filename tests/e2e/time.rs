@@ -1,4 +1,4 @@
-//! Tests of pausing and stepping, and that the page draws the actual state.
+//! Tests of pausing and stepping with real store workers, and of the painted messages.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ use types::time::VirtualTime;
 
 /// How long to check that nothing happens during a pause.
 const OBSERVATION_PERIOD: Duration = Duration::from_secs(2);
-/// How many events are stepped through.
+/// The number of single steps that the stepping test takes.
 const STEP_COUNT: u64 = 12;
 
 /// Fakes the page's visibility. Only the page's own scripts are affected.
@@ -24,8 +24,8 @@ const SET_VISIBILITY: &str = "
     Object.defineProperty(document, 'hidden', { configurable: true, get: () => !a[0] });
     document.dispatchEvent(new Event('visibilitychange'));";
 
-/// Pauses with messages in flight and a pending disk write. An in-page script retries with
-/// increasing delays after the writes, because driver commands would be too slow.
+/// Pauses with messages in flight and a pending disk write, retrying with varying delays. A script
+/// in the page submits the writes and pauses, because WebDriver commands would be too slow.
 async fn pause_while_busy(page: &Page) -> Result<Frame> {
     let put = |number| Action::Submit {
         command: Command::put(format!("busy-{number}"), "1"),
@@ -62,7 +62,7 @@ async fn pause_while_busy(page: &Page) -> Result<Frame> {
 async fn paused_stores_process_nothing() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let paused = pause_while_busy(&page).await?;
         let first = page.hashes().await?;
         ensure!(
@@ -91,10 +91,10 @@ async fn paused_stores_process_nothing() -> Result<()> {
 async fn step_delivers_exactly_one_event() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let mut before = pause_while_busy(&page).await?;
         for _ in 0..STEP_COUNT {
-            page.run(Run::Step).await?;
+            page.control_playback(Run::Step).await?;
             let what = format!("a step from {} was taken", before.event);
             let after = page.wait_for_frame(&what, |frame| {
                 (frame.event > before.event).then(|| frame.clone())
@@ -130,7 +130,7 @@ fn expected_dot(message: &MessageFrame) -> Dot {
     }
 }
 
-/// Waits until the drawn dots match the messages in the frame, and then checks once more.
+/// Waits until the drawn dots match the messages in `frame`, and checks that they stay unchanged.
 async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
     let mut expected: Vec<Dot> = frame.messages.iter().map(expected_dot).collect();
     expected.sort();
@@ -157,7 +157,7 @@ async fn drawn_messages_match_in_flight_messages() -> Result<()> {
     run_parallel(|fixture| async move {
         let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
         let page = fixture.live_page(network_faults).await?;
-        page.leader().await?;
+        page.wait_for_leader().await?;
         let mut kinds = BTreeSet::new();
         let mut duplicates = 0;
         for _ in 0..4 {
@@ -170,7 +170,7 @@ async fn drawn_messages_match_in_flight_messages() -> Result<()> {
                     .iter()
                     .filter(|message| message.duplicate)
                     .count();
-                page.run(Run::Step).await?;
+                page.control_playback(Run::Step).await?;
                 let event = frame.event;
                 frame = page
                     .wait_for_frame("a step was taken", |next| {
@@ -198,8 +198,8 @@ async fn drawn_messages_match_in_flight_messages() -> Result<()> {
 async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
-        page.leader().await?;
-        page.run(Run::Speed(10_000)).await?;
+        page.wait_for_leader().await?;
+        page.control_playback(Run::Speed(10_000)).await?;
         let idle_until = VirtualTime::new(15_000_000);
         let before = page.wait_for_frame("the cluster has been idle for 15 s", |frame| {
             (frame.now > idle_until).then_some(frame.now)

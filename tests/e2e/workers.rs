@@ -14,7 +14,7 @@ use types::id::StoreId;
 use types::store::Command;
 use types::time::US_PER_MS;
 
-/// How long the hook keeps a store busy, in milliseconds.
+/// How long `Hook::BusyLoop` blocks a store's worker, in milliseconds.
 const BUSY_LOOP_MS: u32 = 3_000;
 /// A shorter busy loop, for tests in which nothing else has to happen in the meantime.
 const SHORT_BUSY_LOOP_MS: u32 = 1_500;
@@ -62,8 +62,8 @@ async fn wait_until_unresponsive(page: &Page, store: StoreId) -> Result<()> {
         .map(drop)
 }
 
-/// Waits until the worker of a crashed store has ended. In Firefox, ending a nested worker blocks
-/// the worker that started it while the page's main thread is blocked.
+/// Waits until the worker of a crashed store has exited. Call this before blocking the main thread:
+/// in Firefox, a worker that is terminating a nested worker hangs while the main thread is blocked.
 async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
     let lock = format!("{}/{}", storage_name(cluster), store.get());
     let is_held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
@@ -72,7 +72,7 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
         Ok((!is_held).then_some(()))
     })
     .await?;
-    // The lock is released a moment before the worker ends.
+    // The lock is released shortly before the worker exits, so wait for a few more round trips.
     for _ in 0..10 {
         page.hashes().await?;
     }
@@ -83,7 +83,7 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
 async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("&election_ticks=5").await?;
-        let old = page.leader().await?;
+        let old = page.wait_for_leader().await?;
         page.put("before", "1").await?;
         let _: Value = page.eval(MEASURE_BLOCKED_TIME, &[]).await?;
         let store = old.id;
@@ -94,7 +94,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         })
         .await?;
         wait_until_unresponsive(&page, store).await?;
-        let new = page.leader().await?;
+        let new = page.wait_for_leader().await?;
         ensure!(
             new.id != store && new.term > old.term,
             "{} of {}",
@@ -139,8 +139,8 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
 async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
-        let store = page.leader().await?.id;
-        let cluster = fixture.cluster("c");
+        let store = page.wait_for_leader().await?.id;
+        let cluster = fixture.cluster_name("c");
         let database = Database::new(&cluster, store);
         let lock = format!("{}/{}", storage_name(&cluster), store.get());
         let holder: String = page
@@ -159,7 +159,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
         let started = Instant::now();
         wait_until_unresponsive(&page, store).await?;
         page.crash(store).await?;
-        page.start(store).await?;
+        page.start_store(store).await?;
         let marker_before: bool = page
             .eval_async(
                 READ_MARKER_AFTER_HANDOVER,
@@ -176,8 +176,8 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
             }
         ));
         page.wait_for_state(store, &ProcessStatus::Up).await?;
-        // This test needs a fixed duration: if the old worker still ran, it would have written by
-        // now.
+        // Sleep until the busy loop would have ended. If the old worker is still running, it will
+        // have written the marker row by then.
         let deadline = Duration::from_millis(u64::from(SHORT_BUSY_LOOP_MS) + 1_000);
         tokio::time::sleep(deadline.saturating_sub(started.elapsed())).await;
         let marker_after = database.has_hook_row(&page).await?;
@@ -199,12 +199,12 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         let page = fixture
             .live_page("&election_ticks=5&heartbeat_ticks=1")
             .await?;
-        let old = page.leader().await?;
+        let old = page.wait_for_leader().await?;
         page.put("before", "1").await?;
         page.pause().await?;
         page.crash(old.id).await?;
         page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
-        wait_for_worker_exit(&page, &fixture.cluster("c"), old.id).await?;
+        wait_for_worker_exit(&page, &fixture.cluster_name("c"), old.id).await?;
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
         let before: u64 = page
@@ -244,15 +244,15 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
             "the put was done {} us after the block",
             at - after
         );
-        let new = page.leader().await?;
+        let new = page.wait_for_leader().await?;
         ensure!(new.id != old.id && new.term > old.term, "{} leads", new.id);
         Ok(())
     })
     .await
 }
 
-/// Sends bytes that are not a request to a new worker of each role in `a[0]`. Returns the error
-/// that each one reports.
+/// Script that starts a worker for each role in `a[0]` and sends it an undecodable request. Returns
+/// the error that each worker reports.
 const SEND_GARBAGE: &str = "
     return await Promise.all(a[0].map((name) => new Promise((resolve) => {
         const worker = new Worker('./worker.js', { type: 'module', name });

@@ -12,7 +12,7 @@ const MAX_IN_FLIGHT: u32 = 8;
 /// Maximum pairs returned per scan.
 const SCAN_LIMIT: u32 = 200;
 
-/// Runs until `window.e2eWriter.stop` is set. Every key is written once.
+/// Script that writes unique keys in a loop until `window.e2eWriter.stop` is set.
 const WRITE_LOOP: &str = r"
     const writer = window.e2eWriter = { stop: false, pending: {}, count: 0, error: null, sent: 0 };
     writer.acknowledged = [];

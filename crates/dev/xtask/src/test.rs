@@ -27,12 +27,12 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "checks::",
     "clusters::duplicate_cluster_name",
     "course::",
-    "disks::twenty_crashes",
+    "disks::acknowledged_writes_survive_twenty",
     "element::embed_enforces_allow",
     "embed::malicious_url_values",
     "finder::",
     "forms::",
-    "submissions::honest_links",
+    "submissions::untampered_links",
     "submissions::many_different_runs",
     "message_commands::",
     "instructors::saved_scenario_becomes",
@@ -41,7 +41,6 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "links::",
     "first_visit::",
     "explanations::",
-    "network::",
     "own_log::uncheckable_log_suggests",
     "own_log::example_log_shows",
     "own_raft::cluster_pauses_while",
@@ -49,7 +48,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "own_raft_interactive::violation_stops_interactive",
     "own_tinykv::",
     "past::",
-    "recording::more_seeds_match",
+    "recording::worker_runs_match_native_runs_on_many",
     "regions::",
     "registry::",
     "releases::dropped_recording_opens",
@@ -61,13 +60,11 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "screens::chinese_text_fits",
     "screens::english_text_fits",
     "screens::scenes_fit",
-    "store_state::",
     "time::step_delivers_exactly",
     "time::drawn_messages_match",
     "trunk_serve::",
     "commands::",
     "browser_faults::invalid_url_shows",
-    "workloads::",
 ];
 
 /// Options of `test`.
@@ -142,7 +139,7 @@ impl Group {
     }
 }
 
-/// The result of a group or one of its stages.
+/// The result of a test group, or of one test command in it.
 #[derive(Default)]
 struct Outcome {
     results: Results,
@@ -184,7 +181,7 @@ impl TestSite {
         let trunk = Trunk::prepare(Profile::Quick, steps)?;
         let page = exec::report_dir("page/quick")?;
         trunk.build(&page, steps)?;
-        trunk.build_hooks(steps)?;
+        trunk.build_test_hooks(steps)?;
         let mut asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
             ("E2E_AXE", tools.program(AXE.program)?),
@@ -216,7 +213,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         Group::E2eChromium,
         Group::E2eFirefox,
     ];
-    // Do this before spawning threads, because packages cannot be installed concurrently.
+    // Install Go before spawning threads, because system packages cannot be installed concurrently.
     let go = match needs_go.iter().any(|group| groups.contains(group)) {
         true => go_tests::prepare(steps)?,
         false => None,
@@ -226,7 +223,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let ((), (go_outcome, environment)) = steps.run_concurrently(
         |steps| compile_native_tests(&groups, steps),
         |steps| {
-            // A name filter selects Rust tests only.
+            // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
             let go_outcome = is_wanted.then(|| (Group::Go, run_go_tests(go, steps)));
             (go_outcome, prepare_environment(options, &groups, go, steps))
@@ -260,7 +257,7 @@ fn compile_native_tests(groups: &BTreeSet<Group>, steps: &mut Steps) {
     if groups.contains(&Group::Native) {
         let mut command = workspace_test_command();
         command.args(["--no-run", "--tests"]);
-        drop(run_stage("compile", &mut command, steps));
+        drop(run_test_command("compile", &mut command, steps));
     }
 }
 
@@ -305,7 +302,7 @@ fn prepare_environment(
         }
     }
     // Compile the page first, because that can run in parallel with the native build. The later
-    // steps block on that build's lock on `target/debug`.
+    // steps must wait until the native build releases its lock on `target/debug`.
     if needs_page {
         page::compile_programs(Profile::Quick, steps)?;
     }
@@ -333,11 +330,12 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
     let mut command = workspace_test_command();
     go_tests::add_to_path(go, &mut command)?;
     if cfg!(unix) && exec::find_program("nice").is_some() {
-        // These tests use virtual time, so give the browsers CPU priority.
+        // Lower the priority of the native tests in favor of the browser tests. Native tests use
+        // virtual time, so running slowly does not affect their results.
         command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
     }
     command.args(["--no-fail-fast", "--"]);
-    run_stage("native", command.args(options.test_binary_args()), steps)
+    run_test_command("native", command.args(options.test_binary_args()), steps)
 }
 
 /// Runs the Go tests.
@@ -362,14 +360,14 @@ impl TestEnvironment {
             Group::Chromium | Group::Firefox => {
                 if options.all {
                     // This test writes the native hashes that the browser tests compare against.
-                    run_stage(
+                    run_test_command(
                         "fresh",
                         workspace_test_command().args(["--test", "fresh"]),
                         steps,
                     )?;
                 }
                 let mut command = self.wasm_test_command(group, "--package tests --tests")?;
-                run_stage(
+                run_test_command(
                     &group.name(),
                     command.args(options.test_binary_args()),
                     steps,
@@ -378,9 +376,13 @@ impl TestEnvironment {
             // Skip the ignored tests. They only add seeds, which the native run covers.
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
-                let mut outcome = run_stage("core", core.args(&options.rest), steps)?;
+                let mut outcome = run_test_command("core", core.args(&options.rest), steps)?;
                 let mut course = self.wasm_test_command(group, "-p scenario --test course")?;
-                outcome.merge(run_stage("course", course.args(&options.rest), steps)?);
+                outcome.merge(run_test_command(
+                    "course",
+                    course.args(&options.rest),
+                    steps,
+                )?);
                 Ok(outcome)
             }
             Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
@@ -424,7 +426,7 @@ impl TestEnvironment {
         if group == Group::E2eFirefox && options.rest.is_empty() {
             command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
-        run_stage(&group.name(), &mut command, steps)
+        run_test_command(&group.name(), &mut command, steps)
     }
 }
 
@@ -438,8 +440,9 @@ impl Test {
     }
 }
 
-/// The base command for all native tests, including the end-to-end suites. Cargo unifies features
-/// across the selected packages, so a different selection could rebuild the engine.
+/// Returns the base command for all native tests, including the end-to-end suites. It always
+/// selects the whole workspace, because a different selection could change the enabled features and
+/// trigger a rebuild.
 fn workspace_test_command() -> Command {
     let mut command = exec::cargo();
     command.args(["test", "--workspace"]);
@@ -451,14 +454,14 @@ pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
     let mut command = workspace_test_command();
     command.args(target);
     command
-        // Start all tests at once. The suite does its own scheduling.
+        // Start all tests at once, because the suite limits its own concurrency.
         .env("RUST_TEST_THREADS", "200")
         .env("E2E_DIST", page::dist_dir());
     command
 }
 
 /// Runs a test command and parses its results, even if it fails.
-fn run_stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
+fn run_test_command(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
     let log = exec::report_dir("logs")?.join(format!("{name}.log"));
     // Disable backtraces, so that the log ends with the failure message.
     command.env("RUST_BACKTRACE", "0");

@@ -1,0 +1,87 @@
+//! Tests of bug injection, the status chips of the checks, and the violation panel.
+
+use types::{action::Action, id::StoreId, store::Command};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by, store};
+
+/// Injects a bug through a store's menu, and runs until the store uses it. An empty `rule` removes
+/// the bug.
+async fn inject_bug(page: &mut Page, id: StoreId, rule: &str) {
+    page.fire(&store(id), "contextmenu").await;
+    page.fill(&by("menu-rules"), rule).await;
+    let name = (!rule.is_empty()).then(|| rule.to_owned());
+    page.wait_for_store(id, |store| store.rules_in_force == name)
+        .await;
+    assert_eq!(page.take_actions(), [Action::Rule { store: id, name }]);
+}
+
+/// Partitions a cluster of four stores into halves, then writes through the leader.
+async fn write_without_quorum(page: &mut Page, leader: StoreId) {
+    page.put("before", "1").await;
+    let followers = page.followers();
+    let groups = vec![vec![leader, followers[0]], followers[1..].to_vec()];
+    page.act(Action::Partition { groups }).await;
+    let (command, via) = (Command::put("half", "2"), Some(leader));
+    page.act(Action::Submit { command, via }).await;
+}
+
+#[wasm_bindgen_test]
+async fn violation_panel_shows_invariant_store_and_event() {
+    let mut page = Page::with_leader("scheduler=off&stores=4").await;
+    let leader = page.wait_for_leader().await;
+    inject_bug(&mut page, leader, "half_commits").await;
+    let badge = format!("{} {}", store(leader), by("bug-mark"));
+    assert_eq!(page.data(&badge, "rule"), "half_commits");
+    write_without_quorum(&mut page, leader).await;
+    let violation = page.run_until(|frame| frame.checks.broken).await;
+    for (field, expected) in [
+        ("invariant", "R6".to_owned()),
+        ("store", leader.to_string()),
+        ("event", violation.moment.event.to_string()),
+    ] {
+        let row = format!("{} [data-field='{field}']", by("verdict"));
+        assert_eq!(page.data(&row, "value"), expected);
+    }
+    assert_eq!(page.data(&by("check-invariants"), "state"), "broken");
+
+    page.click(&by("verdict-close")).await;
+    assert!(page.has(&by("inspector")) && !page.has(&by("verdict")));
+    page.click(&by("check-invariants")).await;
+    assert_eq!(page.data(&by("verdict"), "kind"), "invariant");
+}
+
+#[wasm_bindgen_test]
+async fn write_without_quorum_is_no_violation_after_bug_is_removed() {
+    let mut page = Page::with_leader("scheduler=off&stores=4").await;
+    let leader = page.wait_for_leader().await;
+    inject_bug(&mut page, leader, "half_commits").await;
+    inject_bug(&mut page, leader, "").await;
+    write_without_quorum(&mut page, leader).await;
+    page.run_ms(5_000).await;
+    assert!(page.frame().checks.checked > 100);
+    assert_eq!(page.data(&by("check-invariants"), "state"), "hold");
+    assert!(!page.has(&by("verdict")));
+}
+
+#[wasm_bindgen_test]
+async fn replica_ignoring_snapshot_is_reported_as_stalled() {
+    let mut page = Page::with_leader("scheduler=off").await;
+    let follower = page.followers()[0];
+    inject_bug(&mut page, follower, "snapshot_ignored").await;
+    page.act(Action::Crash { store: follower }).await;
+    page.put("one", "1").await;
+    page.put("two", "2").await;
+    // Compact the log, so that the follower can catch up only with a snapshot.
+    page.press("c").await;
+    page.run_ms(1_000).await;
+    page.act(Action::Start { store: follower }).await;
+    let chip = by("check-progress");
+    assert!(!page.has(&chip));
+
+    page.run_ms(10_000).await;
+    assert_eq!(page.data(&chip, "state"), "snapshot");
+    let title = page.find(&chip).get_attribute("title").unwrap_or_default();
+    let expected = format!("{} on {follower} has waited", page.frame().region.id);
+    assert!(title.contains(&expected), "{title}");
+}

@@ -1,0 +1,94 @@
+//! Tests of the symptom finder (*My test fails*): error messages, the catalog and bug demos.
+
+use app_logic::update::{Effect, Event};
+use js_sys::{Object, Reflect};
+use symptoms::Library;
+use types::action::Action;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by};
+
+const PANIC_LINE: &str =
+    "panic: [region 1] 2 unexpected raft log index: lastIndex 9 < appliedIndex 26";
+
+/// Answers the page's latest query, as the finder's worker would.
+async fn answer_query(page: &mut Page) {
+    let mut effects = page.take_effects().into_iter().rev();
+    let query = effects.find_map(|effect| match effect {
+        Effect::Finder(query) => Some(query),
+        _ => None,
+    });
+    let library = Library::read().expect("the catalog is valid");
+    let answer = library.answer(&query.expect("the page has sent a query"));
+    page.inject(Event::Finder(Ok(answer))).await;
+}
+
+/// Returns the CSS selector of a symptom in the list.
+fn symptom(id: &str) -> String {
+    format!("{}[data-symptom='{id}']", by("finder-symptom"))
+}
+
+#[wasm_bindgen_test]
+async fn error_message_finds_cause_and_injects_bug() {
+    let mut page = Page::with_leader("scheduler=off").await;
+    let store = page.wait_for_leader().await;
+    page.press("w").await;
+    page.fill(&by("finder-text"), PANIC_LINE).await;
+    answer_query(&mut page).await;
+    let found = page.data(&by("finder-found"), "symptom");
+    assert_eq!(found, "last-below-applied");
+    assert!(!page.has(&by("finder-details")), "a cause is preselected");
+
+    let cause = by("finder-cause") + "[data-cause='snapshot-keeps-log']";
+    page.click(&cause).await;
+    page.click(&by("finder-show")).await;
+    let bug = "snapshot_keeps_the_old_log";
+    assert_eq!(page.data(&by("guide"), "bug"), bug);
+    let name = Some(bug.to_owned());
+    assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
+
+    let isolate_step = by("guide-step") + "[data-step='cut-off']";
+    page.click(&isolate_step).await;
+    assert!(page.frame().cut.contains(&vec![store]));
+    page.take_actions();
+    page.click(&by("guide-remove")).await;
+    assert_eq!(page.take_actions(), [Action::Rule { store, name: None }]);
+}
+
+#[wasm_bindgen_test]
+async fn error_pasted_into_search_opens_finder() {
+    let mut page = Page::mount("").await;
+    page.click(&by("search-open")).await;
+    // Firefox does not let scripts put data into a real `ClipboardEvent`.
+    let get_data = Closure::<dyn Fn() -> String>::new(|| PANIC_LINE.to_owned());
+    let clipboard = Object::new();
+    Reflect::set(&clipboard, &"getData".into(), get_data.as_ref()).expect("a plain object");
+    let paste = web_sys::Event::new("paste").expect("the event is valid");
+    Reflect::set(&paste, &"clipboardData".into(), &clipboard).expect("events are extensible");
+    page.dispatch_event(&by("search-text"), &paste).await;
+    answer_query(&mut page).await;
+    let found = page.data(&by("finder-found"), "symptom");
+    assert_eq!(found, "last-below-applied");
+}
+
+#[wasm_bindgen_test]
+async fn unknown_symptom_offers_catalog_and_own_raft() {
+    let mut page = Page::mount("symptom=nothing works today&lang=zh").await;
+    answer_query(&mut page).await;
+    assert!(page.has(&by("finder-none")) && !page.has(&by("finder-symptom")));
+
+    let course = by("finder-course") + "[data-course='mit']";
+    page.click(&course).await;
+    answer_query(&mut page).await;
+    assert!(page.has(&symptom("no-leader")));
+    page.fill(&by("finder-tests"), "TestSpeed3A").await;
+    answer_query(&mut page).await;
+    assert_eq!(page.data(&by("finder-tests"), "value"), "TestSpeed3A");
+    assert!(!page.has(&symptom("no-leader")));
+    page.click(&symptom("too-slow")).await;
+    assert_eq!(page.data(&by("finder-found"), "symptom"), "too-slow");
+
+    page.click(&by("finder-own-raft")).await;
+    assert!(page.has(&by("own-raft-leave")));
+}

@@ -1,0 +1,64 @@
+//! Tests of the first minute of a visit: the welcome card, a new cluster, and the event list.
+
+use app_logic::update::Effect;
+use protocol::{Goal, ReplayJob, ToConductor};
+use types::action::Action;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by};
+
+#[wasm_bindgen_test]
+async fn welcome_suggests_crash_and_closes_on_first_action() {
+    let mut page = Page::with_leader("").await;
+    let leader = page.wait_for_leader().await;
+    page.set_state(|state| state.welcome = true).await;
+    assert_eq!(page.data(&by("welcome-step"), "step"), "crash");
+    page.click(&by("welcome-do")).await;
+    assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
+    assert!(!page.has(&by("welcome")));
+}
+
+#[wasm_bindgen_test]
+async fn smallest_and_largest_cluster_replicate_to_all_stores() {
+    for count in [3, 9] {
+        let mut page = Page::with_leader(&format!("scheduler=off&stores={count}")).await;
+        page.put("key", "1").await;
+        page.run_ms(500).await;
+        let last = page.data(&(by("store") + "[data-role='leader']"), "last");
+        let caught_up = format!("{}[data-applied='{last}']", by("store"));
+        assert_eq!(page.all(&caught_up).len(), count);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn repeated_campaigns_collapse_into_one_event_that_seeks_on_click() {
+    let mut page = Page::with_leader("scheduler=off").await;
+    let leader = page.wait_for_leader().await;
+    page.run_ms(500).await;
+    let mut majority = page.followers();
+    let isolated = majority.remove(0);
+    majority.push(leader);
+    let groups = vec![vec![isolated], majority];
+    page.act(Action::Partition { groups }).await;
+    page.run_ms(5_000).await;
+    page.click(&by("dock-events")).await;
+    let role_changes = by("fact") + "[data-fact='role-changed']";
+    let line = format!("{role_changes}[data-store='{}']", isolated.get());
+    let count: u64 = page.data(&line, "count").parse().expect("a number");
+    assert!(count >= 3, "{count}");
+
+    let time_button = format!("{line} {}", by("feed-moment"));
+    let expected_us = page.data(&time_button, "at");
+    page.click(&time_button).await;
+    let seek_us = page.take_effects().into_iter().find_map(|effect| {
+        if let Effect::Send(message) = effect
+            && let ToConductor::Replay { job, .. } = *message
+            && let ReplayJob::Go { to, .. } = job
+            && let Goal::Time(time) = to
+        {
+            return Some(time.get().to_string());
+        }
+        None
+    });
+    assert_eq!(seek_us, Some(expected_us));
+}

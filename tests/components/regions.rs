@@ -1,0 +1,160 @@
+//! Tests of the key space, and of the commands for regions and the scheduler.
+
+use types::{
+    action::Action,
+    frame::{Frame, ProcessStatus},
+    id::StoreId,
+    scheduler::OperatorRequest,
+};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by, store};
+
+/// Mounts the page, writes two keys, and runs until the scheduler knows the first region.
+async fn mount_with_keys(query: &str) -> Page {
+    let mut page = Page::with_leader(query).await;
+    page.put("apple", "1").await;
+    page.put("pear", "2").await;
+    page.run_ms(1_000).await;
+    page
+}
+
+/// Runs until the region has split, and both regions have a leader.
+async fn wait_for_split(page: &mut Page) {
+    page.run_until(|frame| {
+        let with_leader = frame.regions.iter().filter_map(|entry| entry.leader);
+        (with_leader.count() == 2).then_some(())
+    })
+    .await;
+}
+
+/// Asserts that the key space shows two regions split at `m`, each with its epoch and its leader.
+fn assert_key_space_shows_split(page: &Page) {
+    assert_eq!(page.all(&by("region")).len(), 2);
+    let frame = page.frame();
+    for (entry, (start, end)) in frame.regions.iter().zip([("", "m"), ("m", "")]) {
+        let segment = format!("{}[data-region='{}']", by("region"), entry.region.id.get());
+        let shown = ["start", "end", "epoch", "leader"].map(|name| page.data(&segment, name));
+        let epoch = entry.region.epoch.to_string();
+        let leader = entry.leader.expect("the region has a leader");
+        let leader = leader.get().to_string();
+        assert_eq!(shown, [start, end, epoch.as_str(), leader.as_str()]);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn split_form_adds_region_to_key_space() {
+    let mut page = mount_with_keys("replicas=3").await;
+    let (region, key) = (page.frame().region.id, Some("m".into()));
+    page.click(&by("region-menu")).await;
+    page.click(&by("menu-split")).await;
+    page.fill(&by("split-key"), "m").await;
+    page.click(&by("split-apply")).await;
+    let request = OperatorRequest::Split { region, key };
+    assert_eq!(page.take_actions(), [Action::Operator { request }]);
+    wait_for_split(&mut page).await;
+    assert_key_space_shows_split(&page);
+
+    page.click(&(by("region") + "[data-start='m']")).await;
+    assert_eq!(page.frame().region.start, "m".as_bytes());
+    page.press("f").await;
+    assert!(page.has(&by("presenter")));
+    assert_key_space_shows_split(&page);
+}
+
+#[wasm_bindgen_test]
+async fn key_space_appears_with_second_region() {
+    let mut page = mount_with_keys("").await;
+    assert!(!page.has(&by("ruler")) && !page.has(&by("scheduler")));
+    for key in ["s", "m", "Enter"] {
+        page.press(key).await;
+    }
+    wait_for_split(&mut page).await;
+    assert_key_space_shows_split(&page);
+    assert!(page.has(&by("scheduler")));
+}
+
+#[wasm_bindgen_test]
+async fn store_menu_adds_peer_that_catches_up() {
+    let mut page = mount_with_keys("replicas=3").await;
+    let leader = page.wait_for_leader().await;
+    let frame = page.frame();
+    let spare = frame.stores.iter().find(|other| other.peer.is_none());
+    let spare = spare.expect("two stores have no peer").id;
+    assert_eq!(page.data(&store(spare), "role"), "none");
+    page.fire(&store(spare), "contextmenu").await;
+    page.click(&by("menu-add-peer")).await;
+    let request = OperatorRequest::AddPeer {
+        region: frame.region.id,
+        store: spare,
+    };
+    assert_eq!(page.take_actions(), [Action::Operator { request }]);
+
+    page.run_ms(5_000).await;
+    assert_eq!(page.data(&store(spare), "role"), "follower");
+    let commit = page.data(&store(leader), "commit");
+    assert_eq!(page.data(&store(spare), "applied"), commit);
+}
+
+#[wasm_bindgen_test]
+async fn store_menu_transfers_leadership() {
+    let mut page = mount_with_keys("replicas=3").await;
+    let (region, to) = (page.frame().region.id, page.followers()[0]);
+    page.fire(&store(to), "contextmenu").await;
+    page.click(&by("menu-lead")).await;
+    let request = OperatorRequest::TransferLeader { region, to };
+    assert_eq!(page.take_actions(), [Action::Operator { request }]);
+    page.run_ms(2_000).await;
+    assert_eq!(page.data(&by("region"), "leader"), to.get().to_string());
+}
+
+#[wasm_bindgen_test]
+async fn inspector_shows_compacted_index_and_follower_progress() {
+    let mut page = mount_with_keys("replicas=3").await;
+    let leader = page.wait_for_leader().await;
+    let commit = page.data(&store(leader), "commit");
+    page.click(&by("region-menu")).await;
+    page.click(&by("menu-compact")).await;
+    page.run_ms(1_000).await;
+    for id in [page.followers()[0], leader] {
+        page.click(&store(id)).await;
+        page.click(&by("tab-log")).await;
+        assert_eq!(page.data(&by("log-truncated"), "index"), commit, "{id}");
+    }
+
+    page.click(&by("tab-raft")).await;
+    let last = page.data(&store(leader), "last");
+    let caught_up = format!("{}[data-match='{last}']", by("progress"));
+    assert_eq!(page.all(&caught_up).len(), 3);
+}
+
+#[wasm_bindgen_test]
+async fn rejected_scheduler_request_shows_reason() {
+    let mut page = mount_with_keys("replicas=3").await;
+    page.click(&by("region-menu")).await;
+    page.click(&by("menu-cancel")).await;
+    page.run_ms(1_000).await;
+    let text = page.text(&(by("notice") + "[data-notice='AdminFailed']"));
+    assert!(text.contains("no running operator"), "{text}");
+}
+
+#[wasm_bindgen_test]
+async fn split_is_disabled_while_scheduler_is_down() {
+    let mut page = mount_with_keys("replicas=3").await;
+    let disabled_split = by("menu-split") + "[aria-disabled='true']";
+    page.click(&by("do-scheduler-power")).await;
+    assert_eq!(page.data(&by("scheduler"), "life"), "crashed");
+    page.click(&by("region-menu")).await;
+    assert!(page.text(&disabled_split).contains("the scheduler is down"));
+    // Writes do not need the scheduler.
+    page.put("plum", "3").await;
+
+    page.click(&by("do-scheduler-power")).await;
+    let store = StoreId::SCHEDULER;
+    let expected = [Action::Crash { store }, Action::Start { store }];
+    assert_eq!(page.take_actions(), expected);
+    let is_up = |frame: &Frame| (frame.scheduler == Some(ProcessStatus::Up)).then_some(());
+    page.run_until(is_up).await;
+    page.click(&by("region-menu")).await;
+    assert!(page.has(&by("menu-split")) && !page.has(&disabled_split));
+}

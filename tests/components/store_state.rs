@@ -1,0 +1,89 @@
+//! Tests of how isolated and wiped stores are shown.
+
+use types::{
+    action::{Action, Identity},
+    frame::ProcessStatus,
+    id::StoreId,
+    raft::Role,
+    scheduler::OperatorRequest,
+};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by, store};
+
+/// Each store is rendered from its local state, even if that state is stale.
+#[wasm_bindgen_test]
+async fn isolated_leader_shows_no_new_region_and_no_replies() {
+    let mut page = Page::with_leader("stores=5").await;
+    page.put("a", "1").await;
+    page.run_ms(500).await;
+    let (isolated, others) = (page.wait_for_leader().await, page.followers());
+    page.click(&store(isolated)).await;
+    let groups = vec![vec![isolated], others.clone()];
+    page.act(Action::Partition { groups }).await;
+    page.run_until(|frame| {
+        let mut stores = frame.stores.iter();
+        stores.find(|store| store.id != isolated && store.role == Role::Leader)?;
+        Some(())
+    })
+    .await;
+    // Let the new leader report to the scheduler.
+    page.run_ms(500).await;
+
+    let (region, key) = (page.frame().region.id, Some("m".into()));
+    let request = OperatorRequest::Split { region, key };
+    page.act(Action::Operator { request }).await;
+    for id in others {
+        page.wait_for_store(id, |store| store.roles.len() == 2)
+            .await;
+    }
+    assert_eq!(page.all(&by("chip")).len(), 4 * 2 + 1);
+    let own_chips = format!("{} {}", store(isolated), by("chip"));
+    assert_eq!(page.all(&own_chips).len(), 1);
+    let inspector = page.text(&by("inspector"));
+    assert_eq!(inspector.matches("no reply for").count(), 4, "{inspector}");
+}
+
+#[wasm_bindgen_test]
+async fn shortcuts_isolate_two_stores_and_restart_one() {
+    let mut page = Page::with_leader("stores=5").await;
+    for key in ["4", "x", "5", "x", "k", "r"] {
+        page.press(key).await;
+    }
+    let restarted = StoreId::new(5);
+    page.wait_for_store(restarted, |store| store.life == ProcessStatus::Up)
+        .await;
+    assert_eq!(page.frame().stores[4].incarnation.get(), 2);
+    for stores in ["1 2 3", "4", "5"] {
+        let group = format!("{}[data-stores='{stores}']", by("island"));
+        assert!(page.has(&group), "{stores}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn wiped_store_keeps_position_and_shows_lost_vote() {
+    let mut page = Page::with_leader("stores=5&replicas=3").await;
+    let wiped = page.followers()[0];
+    let position = |page: &Page, id: StoreId| {
+        let style = page.find(&store(id)).get_attribute("style");
+        let style = style.expect("a store has a style");
+        let transform = style.split(';').find(|rule| rule.contains("translate"));
+        transform.expect("a store has a position").to_owned()
+    };
+    let ids = [1, 2, 3, 4, 5].map(StoreId::new);
+    let before = ids.map(|id| position(&page, id));
+
+    page.act(Action::Crash { store: wiped }).await;
+    page.act(Action::Wipe {
+        store: wiped,
+        identity: Identity::New,
+    })
+    .await;
+    let replacement = StoreId::new(6);
+    page.wait_for_store(replacement, |store| store.life == ProcessStatus::Up)
+        .await;
+    let ids = ids.map(|id| if id == wiped { replacement } else { id });
+    assert_eq!(ids.map(|id| position(&page, id)), before);
+    let lost_voter = page.data(&by("gone-voter"), "store");
+    assert_eq!(lost_voter, wiped.get().to_string());
+}
