@@ -27,10 +27,11 @@ fn run_with_reloads(seed: u64) -> (u64, u64) {
         if let Some(violation) = conductor.violation() {
             panic!("seed {seed}: {violation:?}");
         }
-        let counts = conductor.invariant_counts();
-        checked += counts.observations;
-        restarts += counts.restarts;
         if moment % 2 == 0 {
+            // The counters are cumulative, and a reload resets them.
+            let counts = conductor.invariant_counts();
+            checked += counts.observations;
+            restarts += counts.restarts;
             sim.reload();
             sim.conductor_mut().enable_invariant_checks();
         }

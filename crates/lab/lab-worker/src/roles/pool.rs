@@ -329,18 +329,30 @@ impl Inner {
     /// Removes a crashed worker and requeues its run. The crash is assumed to mean that the browser
     /// ran out of memory.
     fn on_worker_crashed(self: &Rc<Self>, id: u32) {
-        let state = &mut *self.state.borrow_mut();
-        let lost = state.workers.iter().position(|worker| worker.id == id);
-        if let Some(nth) = lost {
+        let remaining: Vec<u32> = {
+            let state = &mut *self.state.borrow_mut();
+            let Some(index) = state.workers.iter().position(|worker| worker.id == id) else {
+                return;
+            };
             state.is_memory_full = true;
-            let worker = state.workers.remove(nth);
-            match (worker.run, &mut state.search) {
+            match (state.workers.remove(index).run, &mut state.search) {
                 (Some(run), _) if run.request.include_lines => {
                     state.wanted = Some(run.request.schedule);
                 }
                 (Some(run), Some(search)) => search.requeue(run.request.schedule),
                 _ => {}
             }
+            state.workers.iter().map(|worker| worker.id).collect()
+        };
+        // A replacement would probably crash too, so only the remaining workers continue.
+        remaining.iter().for_each(|id| self.assign_run(*id));
+        (self.emit)(Event::Progress);
+        let is_page_waiting = {
+            let state = self.state.borrow();
+            state.wanted.is_some() || state.search.is_none()
+        };
+        if remaining.is_empty() && is_page_waiting {
+            (self.emit)(Event::NoWorker("out of memory".to_owned()));
         }
     }
 
