@@ -144,7 +144,7 @@ impl Conductor {
                 action,
             } => self.check_message_action((*id, *duplicate), *action)?,
             Action::Admin { store, request } => {
-                self.check_admin_command(*store, &request.command)?
+                self.check_admin_command(*store, &request.command)?;
             }
             Action::Submit { command, via } => {
                 check_command(command)?;
