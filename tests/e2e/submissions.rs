@@ -163,7 +163,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         ensure!(column(&rows, 1) == verdicts, "{rows:?}");
         let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
         ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
-        for (index, text) in [(0, "as Copy"), (1, "without leads(S1)"), (2, "pause S2")] {
+        for (index, text) in [(0, "as Copy"), (1, "satisfying leads(S1)"), (2, "pause S2")] {
             ensure!(rows[index][3].contains(text), "{rows:?}");
         }
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");

@@ -205,14 +205,8 @@ impl SavedCluster {
         }
         let rules = [
             (self.segment < MAX_SEGMENTS, "too many segments"),
-            (
-                self.now <= MAX_INSTANT,
-                "the clock is too far in the future",
-            ),
-            (
-                self.are_ids_valid(),
-                "invalid number of stores or invalid store IDs",
-            ),
+            (self.now <= MAX_INSTANT, "the clock is out of range"),
+            (self.are_ids_valid(), "invalid store IDs or store count"),
             (
                 clocks.into_iter().all(|clock| {
                     clock.rate().is_valid() && clock.max_timestamp_us() <= 2 * MAX_INSTANT.get()

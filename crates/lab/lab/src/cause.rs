@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn timeout_without_goroutine_dump_reports_unknown_location() {
         let detail = locale(Lang::En).translate(&Cause::Crash(Crash::Timeout(Vec::new())).detail());
-        assert!(detail.contains("unknown"), "{detail}");
+        assert!(detail.contains("Could not determine"), "{detail}");
     }
 
     #[test]
