@@ -5,7 +5,7 @@
 {
   const MESSAGE_PREFIX = "raft-playground/";
   const VERSION = "1 ";
-  // Attributes that reload the iframe. Keep in sync with app-logic/src/state/embed.rs.
+  // Changing these reloads the iframe. Keep in sync with app-logic/src/state/embed.rs.
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
@@ -150,7 +150,7 @@
         return this.#overflow((box) => box.offsetHeight !== heights.get(box));
       };
       if (excess() === null) return;
-      // Make decks that center slides redo their layout.
+      // Make the slide framework recenter the slide.
       dispatchEvent(new Event("resize"));
       style.height = `${Math.max(this.#height - excess(), MIN_HEIGHT)}px`;
       dispatchEvent(new Event("resize"));

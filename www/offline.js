@@ -37,7 +37,7 @@ async function cachedBuilds() {
 async function fetchManifest() {
   const signal = AbortSignal.timeout(NETWORK_TIMEOUT_MS);
   const response = await fetch("./files.json", { cache: "no-cache", signal });
-  // Rate limiting or a server error.
+  // Treat rate limiting and server errors as an outage.
   if (response.status >= 429) throw new Error(`the host returned ${response.status}`);
   if (!response.ok || response.headers.get("Cache-Control")?.includes("no-store")) return null;
   // Another site at this URL may have an unrelated files.json, or respond with its index page.

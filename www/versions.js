@@ -12,7 +12,7 @@ const QUERY = new URLSearchParams(location.search);
 const IS_EMBED = QUERY.get("embed") === "1";
 // Sizes in bytes of a chunk header, and of the prefix read to find the engine version.
 const [HEADER_BYTES, PREFIX_BYTES] = [26, 48];
-// The engine version whose database names have no version.
+// The engine that predates versioned database names.
 const UNNUMBERED_ENGINE = 13;
 // Name of the database and URL fragment used to pass a dropped file to another engine.
 const HANDOVER = "raft-playground-handover";
@@ -50,7 +50,7 @@ async function decodePrefix(fragment) {
 }
 
 /** The engine that made a recording or the fragment of a link. Throws if it is neither. */
-async function engineOf(run) {
+async function readEngineVersion(run) {
   const start = async () => new Uint8Array(await run.slice(0, PREFIX_BYTES).arrayBuffer());
   const bytes = await (run instanceof Blob ? start() : decodePrefix(run));
   let at = HEADER_BYTES;
@@ -90,7 +90,7 @@ async function withHandover(use) {
 }
 
 /** Opens a local file in another engine. */
-async function handOver(file, engine) {
+async function openFileInEngine(file, engine) {
   const url = engineUrl(engine);
   for (const name of ["hooks", "lang", "theme"]) {
     if (QUERY.has(name)) url.searchParams.set(name, QUERY.get(name));
@@ -122,7 +122,7 @@ async function receiveHandover() {
  */
 export async function forwardRun(run) {
   // Let the engine report the error for a corrupt run.
-  const engine = await engineOf(run).catch(() => null);
+  const engine = await readEngineVersion(run).catch(() => null);
   const isUserFile = run instanceof File;
   if (!engine || (isUserFile && IS_EMBED)) return;
   if (engine === ENGINE) return void showRunNotice();
@@ -132,7 +132,7 @@ export async function forwardRun(run) {
     // For a URL, let this engine report the mismatch. For a local file, leave the page as it is.
     return isUserFile ? never() : undefined;
   }
-  if (isUserFile) await handOver(run, engine).catch(() => showBanner("drop-there", engine));
+  if (isUserFile) await openFileInEngine(run, engine).catch(() => showBanner("drop-there", engine));
   else location.replace(engineUrl(engine) + location.search + location.hash);
   return never();
 }

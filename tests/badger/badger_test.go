@@ -1,4 +1,4 @@
-// Package compare runs the same operations on Badger and on the kit's in-memory replacement.
+// Package compare runs the same operations on Badger and on raftkit's in-memory replacement.
 package compare
 
 import (

@@ -26,7 +26,8 @@ const SEEK_COUNT: u64 = 40;
 const SAMPLE_WINDOW: Duration = Duration::from_secs(6);
 /// How long the client writes before memory is measured again.
 const WRITE_DURATION: Duration = Duration::from_secs(300);
-/// Measurement time for a hidden page, where an idle cluster is suspended after ten seconds.
+/// How long CPU usage is measured on a hidden page. It exceeds the ten seconds after which an idle
+/// cluster is suspended.
 const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
 /// Time to wait after a first visit until the page has been cached for offline use.
 const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
@@ -57,7 +58,7 @@ const RESTART_STORE: &str = "
     return performance.now() - started;";
 
 /// Script that starts counting animation frames in `window.frames_drawn`.
-const COUNT_FRAMES: &str = "
+const START_FRAME_COUNTER: &str = "
     window.frames_drawn = 0;
     const next = () => { window.frames_drawn += 1; requestAnimationFrame(next); };
     requestAnimationFrame(next);";
@@ -73,11 +74,11 @@ const START_WRITES: &str = "
     };
     await next();";
 
-/// Script that returns the number of animation frames since [`COUNT_FRAMES`] ran.
+/// Script that returns the number of animation frames since [`START_FRAME_COUNTER`] ran.
 const GET_FRAME_COUNT: &str = "return window.frames_drawn ?? 0";
 
 /// Script that seeks to each target in `a[0]` and returns the milliseconds that each seek took.
-const TIME_SEEKS: &str = "
+const MEASURE_SEEKS: &str = "
     const times = [];
     for (const to of a[0]) {
         const started = performance.now();
@@ -89,7 +90,7 @@ const TIME_SEEKS: &str = "
 
 /// Script that generates a log file of `a[0]` megabytes and drops it on the page. The log mixes
 /// free text with JSON state lines. Returns the milliseconds until it is fully checked.
-const TIME_LOG_CHECK: &str = "
+const MEASURE_LOG_CHECK: &str = "
     const parts = [];
     for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
         const term = nth / 9 + 1;
@@ -131,7 +132,7 @@ const GET_LONG_TASKS: &str = "
 
 /// Script that sets `window.opened` to a promise of the milliseconds from choosing a saved run
 /// until its timeline is rendered.
-const TIME_RUN_LOAD: &str = "
+const MEASURE_RUN_LOAD: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
         const isDrawn = () => document.querySelector('[data-testid=lane]');
@@ -141,7 +142,7 @@ const TIME_RUN_LOAD: &str = "
 
 /// Script that zooms the timeline out to 2 pixels per second and clicks it at each offset in
 /// `a[0]`, given in seconds before the end. Returns the milliseconds that each seek took.
-const TIME_TIMELINE_SEEKS: &str = "
+const MEASURE_TIMELINE_SEEKS: &str = "
     for (let nth = 0; nth < 15; nth++) {
         document.querySelector('[data-testid=timeline-smaller]').click();
         await new Promise(requestAnimationFrame);
@@ -320,7 +321,7 @@ async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measure
     let idle = PageCost::sample(page, session).await?;
     // Count frames in a second sample, because `requestAnimationFrame` forces rendering and would
     // inflate the idle cost.
-    page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
+    page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
     let five = PageCost::sample(page, session).await?;
     let longest = long.iter().copied().fold(0.0, f64::max);
     Ok(vec![
@@ -355,7 +356,7 @@ async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
         ("random seek", far.collect()),
         ("one step back", back.collect()),
     ] {
-        let times = page.eval_async(TIME_SEEKS, &[json!(targets)]).await?;
+        let times = page.eval_async(MEASURE_SEEKS, &[json!(targets)]).await?;
         figures.push(Measurement::ms(name, percentile_95(times)));
     }
     Ok(figures)
@@ -399,7 +400,7 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
         let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
         let page = open_cluster(&fixture, &browser, 9).await?;
-        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
         let nine = PageCost::sample(&page, session).await?;
         let mut figures = vec![
             per_second("layouts, paused", cost.layouts),
@@ -410,7 +411,7 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
         ];
         let page = open_cluster(&fixture, &browser, 5).await?;
         for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
-            let read = page.eval_async(TIME_LOG_CHECK, &[json!(size)]).await?;
+            let read = page.eval_async(MEASURE_LOG_CHECK, &[json!(size)]).await?;
             figures.push(Measurement::ms(name, read));
         }
         save_measurements(&fixture, "-rest", &figures)
@@ -423,7 +424,7 @@ const MEMORY_SAMPLES: u64 = 20;
 /// Number of consecutive garbage collections. Some objects are freed only after their referrers.
 const GC_PASSES: usize = 3;
 
-async fn mean_memory(session: &Session) -> f64 {
+async fn measure_mean_memory(session: &Session) -> f64 {
     let mut sum = 0.0;
     for _ in 0..MEMORY_SAMPLES {
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -433,7 +434,7 @@ async fn mean_memory(session: &Session) -> f64 {
 }
 
 /// Returns the memory retained after garbage collection, in MB. Growth indicates a leak.
-async fn retained_memory(session: &Session) -> Result<f64> {
+async fn measure_retained_memory(session: &Session) -> Result<f64> {
     let mut min = f64::MAX;
     for _ in 0..GC_PASSES {
         session.collect_garbage().await?;
@@ -457,15 +458,15 @@ async fn measure_ten_minute_workload() -> Result<()> {
         let started = Instant::now();
         let until = |seconds| Duration::from_secs(seconds).saturating_sub(started.elapsed());
         tokio::time::sleep(until(110)).await;
-        let early = mean_memory(session).await;
-        let early_retained = retained_memory(session).await?;
-        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
+        let early = measure_mean_memory(session).await;
+        let early_retained = measure_retained_memory(session).await?;
+        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
         let frames = PageCost::sample(&page, session).await?.frames;
         tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
-        let late = mean_memory(session).await;
+        let late = measure_mean_memory(session).await;
         let frame = page.frame().await?;
         let done = frame.load.done as f64;
-        let late_retained = retained_memory(session).await?;
+        let late_retained = measure_retained_memory(session).await?;
         let figures = [
             Measurement::new("workload, writes in ten minutes", done, "more is better"),
             Measurement::new("workload, memory after two minutes", early, "MB"),
@@ -487,7 +488,7 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
-        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
         tokio::time::sleep(SAMPLE_WINDOW).await;
         let frames: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
         let name = "frames, during student tests";
@@ -536,7 +537,7 @@ async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     );
     page.open().await?;
     page.find(&by("own-file")).await?;
-    page.eval_async::<Value>(TIME_RUN_LOAD, &[]).await?;
+    page.eval_async::<Value>(MEASURE_RUN_LOAD, &[]).await?;
     choose_file(&page, file).await?;
     let opened = page.eval_async("return await window.opened;", &[]).await?;
     Ok((page, opened))
@@ -548,7 +549,7 @@ async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
     let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
     Ok(percentile_95(
-        page.eval_async(TIME_TIMELINE_SEEKS, &[json!(moments)])
+        page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments)])
             .await?,
     ))
 }
@@ -564,7 +565,7 @@ async fn measure_long_student_run_playback() -> Result<()> {
         let any_moment = measure_timeline_seeks(&page, 60).await?;
         page.click(&by("speed-1000")).await?;
         page.click(&by("transport-play")).await?;
-        page.eval_async::<Value>(COUNT_FRAMES, &[]).await?;
+        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
         let frames = PageCost::sample(&page, &page.session).await?.frames;
         let memory = page.session.page_memory().unwrap_or_default();
         page.click(&by("transport-play")).await?;

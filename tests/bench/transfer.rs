@@ -14,7 +14,7 @@ use crate::{Measurement, save_measurements};
 const VALUE_BYTES: u64 = 16 << 10;
 /// Cluster settings as query parameters. The network latency is minimal, because it applies to each
 /// snapshot chunk and would otherwise dominate the measurement.
-const SETTINGS: &str = "&scheduler=on&replicas=3&latency_ms_min=1&latency_ms_max=1";
+const CLUSTER_PARAMS: &str = "&scheduler=on&replicas=3&latency_ms_min=1&latency_ms_max=1";
 /// Number of concurrent writes. It is kept low because each frame includes the values of the latest
 /// operations.
 const CONCURRENT_WRITES: u64 = 32;
@@ -112,8 +112,8 @@ async fn add_peer_and_wait(
 }
 
 /// Writes `values` values to a region, then adds a peer and measures its snapshot transfer.
-async fn time_snapshot_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
-    let page = fixture.live_page(SETTINGS).await?;
+async fn measure_snapshot_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
+    let page = fixture.live_page(CLUSTER_PARAMS).await?;
     fill_region(&page, values).await?;
     let stores = page.frame().await?.stores;
     let spare = stores.iter().find(|store| store.peer.is_none());
@@ -130,7 +130,7 @@ async fn time_snapshot_transfer(fixture: &Fixture, values: u64) -> Result<Transf
 async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
     run_exclusive(|fixture| async move {
         let values = (16 << 20) / VALUE_BYTES;
-        let stats = time_snapshot_transfer(&fixture, values).await?;
+        let stats = measure_snapshot_transfer(&fixture, values).await?;
         let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
             Measurement::ms("16 MB snapshot, transfer time", stats.ms),

@@ -3,12 +3,12 @@
 use types::{action::Action, id::StoreId, store::Command};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
-/// Injects a bug through a store's menu, and runs until the store uses it. An empty `rule` removes
-/// the bug.
+/// Injects a bug through a store's menu, and runs until the bug is active on that store. An empty
+/// `rule` removes the bug.
 async fn inject_bug(page: &mut Page, id: StoreId, rule: &str) {
-    page.fire(&store(id), "contextmenu").await;
+    page.fire_event(&store_selector(id), "contextmenu").await;
     page.fill(&by("menu-rules"), rule).await;
     let name = (!rule.is_empty()).then(|| rule.to_owned());
     page.wait_for_store(id, |store| store.rules_in_force == name)
@@ -31,8 +31,8 @@ async fn violation_panel_shows_invariant_store_and_event() {
     let mut page = Page::with_leader("scheduler=off&stores=4").await;
     let leader = page.wait_for_leader().await;
     inject_bug(&mut page, leader, "half_commits").await;
-    let badge = format!("{} {}", store(leader), by("bug-mark"));
-    assert_eq!(page.data(&badge, "rule"), "half_commits");
+    let badge = format!("{} {}", store_selector(leader), by("bug-mark"));
+    assert_eq!(page.data_attr(&badge, "rule"), "half_commits");
     write_without_quorum(&mut page, leader).await;
     let violation = page.run_until(|frame| frame.checks.broken).await;
     for (field, expected) in [
@@ -41,18 +41,18 @@ async fn violation_panel_shows_invariant_store_and_event() {
         ("event", violation.moment.event.to_string()),
     ] {
         let row = format!("{} [data-field='{field}']", by("verdict"));
-        assert_eq!(page.data(&row, "value"), expected);
+        assert_eq!(page.data_attr(&row, "value"), expected);
     }
-    assert_eq!(page.data(&by("check-invariants"), "state"), "broken");
+    assert_eq!(page.data_attr(&by("check-invariants"), "state"), "broken");
 
     page.click(&by("verdict-close")).await;
-    assert!(page.has(&by("inspector")) && !page.has(&by("verdict")));
+    assert!(page.has_element(&by("inspector")) && !page.has_element(&by("verdict")));
     page.click(&by("check-invariants")).await;
-    assert_eq!(page.data(&by("verdict"), "kind"), "invariant");
+    assert_eq!(page.data_attr(&by("verdict"), "kind"), "invariant");
 }
 
 #[wasm_bindgen_test]
-async fn write_without_quorum_is_no_violation_after_bug_is_removed() {
+async fn removed_bug_causes_no_violation_on_write_without_quorum() {
     let mut page = Page::with_leader("scheduler=off&stores=4").await;
     let leader = page.wait_for_leader().await;
     inject_bug(&mut page, leader, "half_commits").await;
@@ -60,8 +60,8 @@ async fn write_without_quorum_is_no_violation_after_bug_is_removed() {
     write_without_quorum(&mut page, leader).await;
     page.run_ms(5_000).await;
     assert!(page.frame().checks.checked > 100);
-    assert_eq!(page.data(&by("check-invariants"), "state"), "hold");
-    assert!(!page.has(&by("verdict")));
+    assert_eq!(page.data_attr(&by("check-invariants"), "state"), "hold");
+    assert!(!page.has_element(&by("verdict")));
 }
 
 #[wasm_bindgen_test]
@@ -77,10 +77,10 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() {
     page.run_ms(1_000).await;
     page.act(Action::Start { store: follower }).await;
     let chip = by("check-progress");
-    assert!(!page.has(&chip));
+    assert!(!page.has_element(&chip));
 
     page.run_ms(10_000).await;
-    assert_eq!(page.data(&chip, "state"), "snapshot");
+    assert_eq!(page.data_attr(&chip, "state"), "snapshot");
     let title = page.find(&chip).get_attribute("title").unwrap_or_default();
     let expected = format!("{} on {follower} has waited", page.frame().region.id);
     assert!(title.contains(&expected), "{title}");

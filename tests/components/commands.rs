@@ -14,10 +14,10 @@ use types::{
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::Input::{Button, Key, Menu};
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 /// A store that starts without a replica.
-const SPARE: StoreId = StoreId::new(4);
+const SPARE_STORE: StoreId = StoreId::new(4);
 /// The ID of the first store that is added to a cluster of five.
 const NEW_STORE: StoreId = StoreId::new(6);
 /// Enough virtual time for followers and the scheduler to catch up, in milliseconds.
@@ -42,7 +42,12 @@ async fn mount_cluster() -> (Page, StoreId, StoreId) {
 }
 
 /// Runs `command` on the store `id`, and returns the actions that the page sent.
-async fn run_on_store(page: &mut Page, id: StoreId, command: &str, input: Input) -> Vec<Action> {
+async fn run_store_command(
+    page: &mut Page,
+    id: StoreId,
+    command: &str,
+    input: Input,
+) -> Vec<Action> {
     match input {
         Button => {
             let (tab, prefix) = match command {
@@ -50,12 +55,12 @@ async fn run_on_store(page: &mut Page, id: StoreId, command: &str, input: Input)
                 "lead" | "campaign" | "snapshot" | "add-peer" | "remove-peer" => ("tab-raft", "do"),
                 _ => ("tab-store", "do"),
             };
-            page.click(&store(id)).await;
+            page.click(&store_selector(id)).await;
             page.click(&by(tab)).await;
             page.click(&by(&format!("{prefix}-{command}"))).await;
         }
         Menu => {
-            page.fire(&store(id), "contextmenu").await;
+            page.fire_event(&store_selector(id), "contextmenu").await;
             page.click(&by(&format!("menu-{command}"))).await;
         }
         Key(key) => {
@@ -67,7 +72,7 @@ async fn run_on_store(page: &mut Page, id: StoreId, command: &str, input: Input)
 }
 
 /// Runs a command that targets no store, and returns the actions that the page sent.
-async fn run_global(page: &mut Page, command: &str, input: Input) -> Vec<Action> {
+async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec<Action> {
     match input {
         Button => page.click(&by(&format!("do-{command}"))).await,
         Menu => {
@@ -121,12 +126,12 @@ fn other_stores(excluded: StoreId) -> impl Iterator<Item = StoreId> {
     (1..=5).map(StoreId::new).filter(move |id| *id != excluded)
 }
 
-fn isolating_partition(id: StoreId) -> Action {
+fn isolation_action(id: StoreId) -> Action {
     let groups = vec![other_stores(id).collect(), vec![id]];
     Action::Partition { groups }
 }
 
-fn outgoing_block(id: StoreId) -> Action {
+fn block_outgoing_action(id: StoreId) -> Action {
     let ways = other_stores(id).map(|to| (id, to)).collect();
     Action::Block { ways }
 }
@@ -135,10 +140,10 @@ fn outgoing_block(id: StoreId) -> Action {
 async fn leader_can_be_crashed_and_started() {
     for (crash, start) in [(Button, Button), (Menu, Menu), (Key("k"), Key("r"))] {
         let (mut page, leader, follower) = mount_cluster().await;
-        let sent = run_on_store(&mut page, leader, "crash", crash).await;
+        let sent = run_store_command(&mut page, leader, "crash", crash).await;
         assert_eq!(sent, [Action::Crash { store: leader }], "{crash:?}");
         wait_for_new_term(&mut page, follower).await;
-        let sent = run_on_store(&mut page, leader, "start", start).await;
+        let sent = run_store_command(&mut page, leader, "start", start).await;
         assert_eq!(sent, [Action::Start { store: leader }], "{start:?}");
         wait_for_status(&mut page, leader, ProcessStatus::Up).await;
     }
@@ -148,10 +153,10 @@ async fn leader_can_be_crashed_and_started() {
 async fn leader_can_be_paused_and_resumed() {
     for input in [Button, Menu, Key("z")] {
         let (mut page, leader, follower) = mount_cluster().await;
-        let sent = run_on_store(&mut page, leader, "pause", input).await;
+        let sent = run_store_command(&mut page, leader, "pause", input).await;
         assert_eq!(sent, [Action::Pause { store: leader }], "{input:?}");
         wait_for_new_term(&mut page, follower).await;
-        let sent = run_on_store(&mut page, leader, "pause", input).await;
+        let sent = run_store_command(&mut page, leader, "pause", input).await;
         assert_eq!(sent, [Action::Resume { store: leader }], "{input:?}");
         wait_for_status(&mut page, leader, ProcessStatus::Up).await;
     }
@@ -161,7 +166,7 @@ async fn leader_can_be_paused_and_resumed() {
 async fn slow_clock_command_toggles_clock_rate() {
     let (mut page, _, id) = mount_cluster().await;
     for (input, rate) in [(Button, ClockRate::HALF), (Menu, ClockRate::NORMAL)] {
-        let sent = run_on_store(&mut page, id, "slow-clock", input).await;
+        let sent = run_store_command(&mut page, id, "slow-clock", input).await;
         assert_eq!(sent, [Action::Drift { store: id, rate }]);
         page.wait_for_store(id, |store| store.clock_rate == rate)
             .await;
@@ -171,28 +176,31 @@ async fn slow_clock_command_toggles_clock_rate() {
 #[wasm_bindgen_test]
 async fn scheduled_crash_is_shown_before_and_after_it_occurs() {
     let (mut page, _, id) = mount_cluster().await;
-    let sent = run_on_store(&mut page, id, "crash-before-vote", Menu).await;
+    let sent = run_store_command(&mut page, id, "crash-before-vote", Menu).await;
     let moment = Some(CrashMoment::BeforeVote);
     assert_eq!(sent, [Action::CrashAt { store: id, moment }]);
     page.wait_for_store(id, |store| store.crashes_at == moment)
         .await;
-    assert!(page.text(&store(id)).contains("crashes on vote"));
+    assert!(page.text(&store_selector(id)).contains("crashes on vote"));
 
-    run_on_store(&mut page, id, "campaign", Menu).await;
+    run_store_command(&mut page, id, "campaign", Menu).await;
     wait_for_status(&mut page, id, ProcessStatus::Crashed).await;
-    assert!(page.has("[data-notice='Crashed']"));
+    assert!(page.has_element("[data-notice='Crashed']"));
     page.click(&by("dock-events")).await;
-    assert!(page.has("[data-fact='crashed']"));
+    assert!(page.has_element("[data-fact='crashed']"));
 }
 
 #[wasm_bindgen_test]
 async fn leader_can_be_isolated_and_network_healed() {
     for (isolate, heal) in [(Button, Button), (Menu, Menu), (Key("x"), Key("h"))] {
         let (mut page, leader, follower) = mount_cluster().await;
-        let sent = run_on_store(&mut page, leader, "isolate", isolate).await;
-        assert_eq!(sent, [isolating_partition(leader)], "{isolate:?}");
+        let sent = run_store_command(&mut page, leader, "isolate", isolate).await;
+        assert_eq!(sent, [isolation_action(leader)], "{isolate:?}");
         wait_for_new_term(&mut page, follower).await;
-        assert_eq!(run_global(&mut page, "heal", heal).await, [Action::Heal]);
+        assert_eq!(
+            run_global_command(&mut page, "heal", heal).await,
+            [Action::Heal]
+        );
         page.wait_for_store(leader, |store| store.role == Role::Follower)
             .await;
     }
@@ -206,16 +214,20 @@ async fn partition_tool_separates_selected_store() {
         (Key("p"), None),
     ] {
         let (mut page, leader, _) = mount_cluster().await;
-        run_global(&mut page, "partition", input).await;
+        run_global_command(&mut page, "partition", input).await;
         page.press(&leader.get().to_string()).await;
-        assert_eq!(page.data(&store(leader), "far"), "true", "{input:?}");
+        assert_eq!(
+            page.data_attr(&store_selector(leader), "far"),
+            "true",
+            "{input:?}"
+        );
         match button {
             Some(button) => page.click(&by(button)).await,
             None => page.press("Enter").await,
         }
         let expected = match button {
-            Some("partition-one-way") => outgoing_block(leader),
-            _ => isolating_partition(leader),
+            Some("partition-one-way") => block_outgoing_action(leader),
+            _ => isolation_action(leader),
         };
         assert_eq!(page.take_actions(), [expected]);
     }
@@ -225,12 +237,15 @@ async fn partition_tool_separates_selected_store() {
 async fn outgoing_or_incoming_messages_can_be_dropped() {
     for input in [Button, Menu] {
         let (mut page, leader, follower) = mount_cluster().await;
-        let sent = run_on_store(&mut page, leader, "mute", input).await;
-        assert_eq!(sent, [outgoing_block(leader)], "{input:?}");
+        let sent = run_store_command(&mut page, leader, "mute", input).await;
+        assert_eq!(sent, [block_outgoing_action(leader)], "{input:?}");
         wait_for_new_term(&mut page, follower).await;
-        assert_eq!(run_global(&mut page, "heal", input).await, [Action::Heal]);
+        assert_eq!(
+            run_global_command(&mut page, "heal", input).await,
+            [Action::Heal]
+        );
 
-        let sent = run_on_store(&mut page, leader, "deafen", input).await;
+        let sent = run_store_command(&mut page, leader, "deafen", input).await;
         let ways = other_stores(leader).map(|from| (from, leader)).collect();
         assert_eq!(sent, [Action::Block { ways }], "{input:?}");
     }
@@ -240,7 +255,7 @@ async fn outgoing_or_incoming_messages_can_be_dropped() {
 async fn campaign_command_starts_election() {
     for input in [Button, Menu, Key("e")] {
         let (mut page, leader, follower) = mount_cluster().await;
-        let sent = run_on_store(&mut page, follower, "campaign", input).await;
+        let sent = run_store_command(&mut page, follower, "campaign", input).await;
         let expected = admin_action(&page, follower, AdminCommand::Campaign);
         assert_eq!(sent, [expected], "{input:?}");
         wait_for_new_term(&mut page, leader).await;
@@ -252,11 +267,11 @@ async fn leadership_can_be_transferred() {
     for input in [Button, Menu, Key("t")] {
         let (mut page, _, to) = mount_cluster().await;
         let region = page.frame().region.id;
-        let sent = run_on_store(&mut page, to, "lead", input).await;
+        let sent = run_store_command(&mut page, to, "lead", input).await;
         let request = OperatorRequest::TransferLeader { region, to };
         assert_eq!(sent, [operator_action(request)], "{input:?}");
         wait_for_admin_success(&mut page).await;
-        assert_eq!(page.data(&store(to), "role"), "leader");
+        assert_eq!(page.data_attr(&store_selector(to), "role"), "leader");
     }
 }
 
@@ -266,7 +281,7 @@ async fn manual_snapshot_replaces_log_of_follower() {
         let (mut page, leader, follower) = mount_cluster().await;
         let frame = page.frame();
         let to = frame.region.peer_on(follower).expect("a member").id;
-        let sent = run_on_store(&mut page, follower, "snapshot", input).await;
+        let sent = run_store_command(&mut page, follower, "snapshot", input).await;
         let expected = admin_action(&page, leader, AdminCommand::SendSnapshot { to });
         assert_eq!(sent, [expected], "{input:?}");
         let commit = frame.stores.iter().map(|store| store.commit).max();
@@ -280,7 +295,7 @@ async fn compact_command_truncates_log_of_follower() {
     for input in [Button, Menu, Key("c")] {
         let (mut page, leader, follower) = mount_cluster().await;
         let commit = page.frame().stores.iter().map(|store| store.commit).max();
-        let sent = run_global(&mut page, "compact", input).await;
+        let sent = run_global_command(&mut page, "compact", input).await;
         let expected = admin_action(&page, leader, AdminCommand::CompactLog { keep: 0 });
         assert_eq!(sent, [expected], "{input:?}");
         page.wait_for_store(follower, |store| Some(store.truncated.index) >= commit)
@@ -292,14 +307,22 @@ async fn compact_command_truncates_log_of_follower() {
 async fn peer_can_be_added_and_removed() {
     for input in [Button, Menu] {
         let (mut page, ..) = mount_cluster().await;
-        run_on_store(&mut page, SPARE, "add-peer", input).await;
+        run_store_command(&mut page, SPARE_STORE, "add-peer", input).await;
         wait_for_admin_success(&mut page).await;
-        assert_eq!(page.data(&store(SPARE), "role"), "follower", "{input:?}");
+        assert_eq!(
+            page.data_attr(&store_selector(SPARE_STORE), "role"),
+            "follower",
+            "{input:?}"
+        );
 
-        run_on_store(&mut page, SPARE, "remove-peer", input).await;
-        page.wait_for_store(SPARE, |store| store.peer.is_none())
+        run_store_command(&mut page, SPARE_STORE, "remove-peer", input).await;
+        page.wait_for_store(SPARE_STORE, |store| store.peer.is_none())
             .await;
-        assert_eq!(page.data(&store(SPARE), "role"), "none", "{input:?}");
+        assert_eq!(
+            page.data_attr(&store_selector(SPARE_STORE), "role"),
+            "none",
+            "{input:?}"
+        );
     }
 }
 
@@ -307,17 +330,17 @@ async fn peer_can_be_added_and_removed() {
 async fn voter_change_pauses_in_joint_consensus() {
     let (mut page, _, removed) = mount_cluster().await;
     page.press("j").await;
-    for id in [removed, SPARE] {
+    for id in [removed, SPARE_STORE] {
         page.press(&id.get().to_string()).await;
     }
     page.click(&by("voters-apply")).await;
     page.run_until(|frame| (!frame.pace.running).then_some(()))
         .await;
     let has_voter = |set: &str, id: StoreId| {
-        page.has(&format!("[data-set='{set}'][data-store='{}']", id.get()))
+        page.has_element(&format!("[data-set='{set}'][data-store='{}']", id.get()))
     };
     assert!(has_voter("joint-old", removed) && !has_voter("joint-new", removed));
-    assert!(has_voter("joint-new", SPARE) && !has_voter("joint-old", SPARE));
+    assert!(has_voter("joint-new", SPARE_STORE) && !has_voter("joint-old", SPARE_STORE));
 
     page.wait_for_store(removed, |store| store.peer.is_none())
         .await;
@@ -331,13 +354,13 @@ async fn region_is_split_at_entered_key() {
     for input in [Button, Menu, Key("s")] {
         let (mut page, ..) = mount_cluster().await;
         let (region, key) = (page.frame().region.id, Some("m".into()));
-        run_global(&mut page, "split", input).await;
+        run_global_command(&mut page, "split", input).await;
         page.fill(&by("split-key"), "m").await;
         page.click(&by("split-apply")).await;
         let request = OperatorRequest::Split { region, key };
         assert_eq!(page.take_actions(), [operator_action(request)]);
         wait_for_admin_success(&mut page).await;
-        assert_eq!(page.all(&by("region")).len(), 2);
+        assert_eq!(page.find_all(&by("region")).len(), 2);
     }
 }
 
@@ -352,18 +375,18 @@ async fn added_store_stays_empty_until_balancing_is_enabled() {
             page.act(operator_action(split)).await;
             wait_for_admin_success(&mut page).await;
         }
-        let sent = run_global(&mut page, "add-store", add).await;
+        let sent = run_global_command(&mut page, "add-store", add).await;
         assert_eq!(sent, [Action::AddStore], "{add:?}");
         page.run_ms(1_500).await;
-        assert_eq!(page.data(&store(NEW_STORE), "life"), "up");
-        assert!(!page.has(&format!("{} .chips > *", store(NEW_STORE))));
+        assert_eq!(page.data_attr(&store_selector(NEW_STORE), "life"), "up");
+        assert!(!page.has_element(&format!("{} .chips > *", store_selector(NEW_STORE))));
 
-        run_global(&mut page, "balance", balance).await;
-        assert_eq!(page.data(&by("scheduler"), "balance"), "true");
+        run_global_command(&mut page, "balance", balance).await;
+        assert_eq!(page.data_attr(&by("scheduler"), "balance"), "true");
         page.wait_for_store(NEW_STORE, |store| store.regions > 0)
             .await;
-        run_global(&mut page, "balance", balance).await;
-        assert_eq!(page.data(&by("scheduler"), "balance"), "false");
+        run_global_command(&mut page, "balance", balance).await;
+        assert_eq!(page.data_attr(&by("scheduler"), "balance"), "false");
     }
 }
 
@@ -371,17 +394,17 @@ async fn added_store_stays_empty_until_balancing_is_enabled() {
 async fn wiped_store_is_replaced_after_confirmation() {
     for input in [Button, Menu] {
         let (mut page, ..) = mount_cluster().await;
-        page.act(Action::Crash { store: SPARE }).await;
-        let sent = run_on_store(&mut page, SPARE, "wipe", input).await;
+        page.act(Action::Crash { store: SPARE_STORE }).await;
+        let sent = run_store_command(&mut page, SPARE_STORE, "wipe", input).await;
         assert!(sent.is_empty(), "{sent:?}");
         page.click(&by("confirm-yes")).await;
         let wipe = Action::Wipe {
-            store: SPARE,
+            store: SPARE_STORE,
             identity: Identity::New,
         };
         assert_eq!(page.take_actions(), [wipe]);
         wait_for_status(&mut page, NEW_STORE, ProcessStatus::Up).await;
-        assert!(!page.has(&store(SPARE)));
+        assert!(!page.has_element(&store_selector(SPARE_STORE)));
     }
 }
 
@@ -390,24 +413,28 @@ async fn drained_store_can_be_reused_or_removed() {
     for input in [Button, Menu] {
         let mut page = Page::with_leader("stores=4&replicas=3").await;
         page.run_ms(CATCH_UP_MS).await;
-        run_global(&mut page, "repair", Menu).await;
+        run_global_command(&mut page, "repair", Menu).await;
         let reused = page.followers()[0];
-        run_on_store(&mut page, reused, "empty", input).await;
+        run_store_command(&mut page, reused, "empty", input).await;
         page.wait_for_store(reused, |store| store.regions == 0)
             .await;
         page.run_ms(CATCH_UP_MS).await;
-        run_on_store(&mut page, reused, "reuse", input).await;
+        run_store_command(&mut page, reused, "reuse", input).await;
 
         // The reused store is the only one to which this replica can move.
-        run_on_store(&mut page, SPARE, "empty", input).await;
-        page.wait_for_store(SPARE, |store| store.regions == 0).await;
+        run_store_command(&mut page, SPARE_STORE, "empty", input).await;
+        page.wait_for_store(SPARE_STORE, |store| store.regions == 0)
+            .await;
         page.run_ms(CATCH_UP_MS).await;
         assert!(page.frame().region.peer_on(reused).is_some(), "{input:?}");
 
-        run_on_store(&mut page, SPARE, "remove-store", input).await;
+        run_store_command(&mut page, SPARE_STORE, "remove-store", input).await;
         page.click(&by("confirm-yes")).await;
-        assert_eq!(page.take_actions(), [Action::RemoveStore { store: SPARE }]);
-        assert!(!page.has(&store(SPARE)));
+        assert_eq!(
+            page.take_actions(),
+            [Action::RemoveStore { store: SPARE_STORE }]
+        );
+        assert!(!page.has_element(&store_selector(SPARE_STORE)));
     }
 }
 
@@ -418,7 +445,7 @@ async fn cluster_is_reset_after_confirmation() {
         if matches!(input, Button) {
             page.click(&by("settings-open")).await;
         }
-        run_global(&mut page, "reset", input).await;
+        run_global_command(&mut page, "reset", input).await;
         assert!(!page.frame().operations.is_empty(), "{input:?}");
         page.click(&by("confirm-yes")).await;
         assert!(page.frame().operations.is_empty(), "{input:?}");
@@ -429,17 +456,21 @@ async fn cluster_is_reset_after_confirmation() {
 async fn isolated_scheduler_defers_requests_without_blocking_writes() {
     for input in [Button, Menu] {
         let (mut page, ..) = mount_cluster().await;
-        run_global(&mut page, "cut-scheduler", input).await;
-        assert_eq!(page.data(&by("scheduler"), "cut"), "true", "{input:?}");
-        run_on_store(&mut page, SPARE, "add-peer", input).await;
+        run_global_command(&mut page, "cut-scheduler", input).await;
+        assert_eq!(page.data_attr(&by("scheduler"), "cut"), "true", "{input:?}");
+        run_store_command(&mut page, SPARE_STORE, "add-peer", input).await;
         // A connected scheduler would receive ten region heartbeats in this time.
         page.run_ms(1_000).await;
         page.put("apple", "2").await;
-        assert_eq!(page.data(&store(SPARE), "role"), "none");
+        assert_eq!(page.data_attr(&store_selector(SPARE_STORE), "role"), "none");
 
-        run_global(&mut page, "cut-scheduler", input).await;
-        assert_eq!(page.data(&by("scheduler"), "cut"), "false", "{input:?}");
-        page.wait_for_store(SPARE, |store| store.peer.is_some())
+        run_global_command(&mut page, "cut-scheduler", input).await;
+        assert_eq!(
+            page.data_attr(&by("scheduler"), "cut"),
+            "false",
+            "{input:?}"
+        );
+        page.wait_for_store(SPARE_STORE, |store| store.peer.is_some())
             .await;
     }
 }

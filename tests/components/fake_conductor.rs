@@ -56,7 +56,7 @@ impl FakeConductor {
                 let result = self.sim.act(action);
                 return Some(FromConductor::Acted { id, result });
             }
-            // The inspector's Store tab also renders without hashes.
+            // Ignore hash queries, because the inspector's Store tab can render without hashes.
             ToConductor::Query {
                 query: Query::Hashes,
                 ..
@@ -72,7 +72,8 @@ impl FakeConductor {
         None
     }
 
-    /// Advances virtual time by `ms` milliseconds, but stops at the event of [`Run::Until`].
+    /// Advances virtual time by `ms` milliseconds, but stops early if a [`Run::Until`] condition is
+    /// met.
     pub(crate) fn run_ms(&mut self, ms: u64) {
         let end = self.sim.conductor().now().plus(ms * 1_000);
         while self.sim.advance(end) {

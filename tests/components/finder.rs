@@ -21,30 +21,33 @@ async fn answer_query(page: &mut Page) {
     });
     let library = Library::read().expect("the catalog is valid");
     let answer = library.answer(&query.expect("the page has sent a query"));
-    page.inject(Event::Finder(Ok(answer))).await;
+    page.inject_event(Event::Finder(Ok(answer))).await;
 }
 
 /// Returns the CSS selector of a symptom in the list.
-fn symptom(id: &str) -> String {
+fn symptom_selector(id: &str) -> String {
     format!("{}[data-symptom='{id}']", by("finder-symptom"))
 }
 
 #[wasm_bindgen_test]
-async fn error_message_finds_cause_and_injects_bug() {
+async fn user_finds_cause_by_error_message_and_injects_bug() {
     let mut page = Page::with_leader("scheduler=off").await;
     let store = page.wait_for_leader().await;
     page.press("w").await;
     page.fill(&by("finder-text"), PANIC_LINE).await;
     answer_query(&mut page).await;
-    let found = page.data(&by("finder-found"), "symptom");
+    let found = page.data_attr(&by("finder-found"), "symptom");
     assert_eq!(found, "last-below-applied");
-    assert!(!page.has(&by("finder-details")), "a cause is preselected");
+    assert!(
+        !page.has_element(&by("finder-details")),
+        "a cause is preselected"
+    );
 
     let cause = by("finder-cause") + "[data-cause='snapshot-keeps-log']";
     page.click(&cause).await;
     page.click(&by("finder-show")).await;
     let bug = "snapshot_keeps_the_old_log";
-    assert_eq!(page.data(&by("guide"), "bug"), bug);
+    assert_eq!(page.data_attr(&by("guide"), "bug"), bug);
     let name = Some(bug.to_owned());
     assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
 
@@ -68,27 +71,27 @@ async fn error_pasted_into_search_opens_finder() {
     Reflect::set(&paste, &"clipboardData".into(), &clipboard).expect("events are extensible");
     page.dispatch_event(&by("search-text"), &paste).await;
     answer_query(&mut page).await;
-    let found = page.data(&by("finder-found"), "symptom");
+    let found = page.data_attr(&by("finder-found"), "symptom");
     assert_eq!(found, "last-below-applied");
 }
 
 #[wasm_bindgen_test]
-async fn unknown_symptom_offers_catalog_and_own_raft() {
+async fn unknown_symptom_suggests_catalog_and_running_own_raft() {
     let mut page = Page::mount("symptom=nothing works today&lang=zh").await;
     answer_query(&mut page).await;
-    assert!(page.has(&by("finder-none")) && !page.has(&by("finder-symptom")));
+    assert!(page.has_element(&by("finder-none")) && !page.has_element(&by("finder-symptom")));
 
     let course = by("finder-course") + "[data-course='mit']";
     page.click(&course).await;
     answer_query(&mut page).await;
-    assert!(page.has(&symptom("no-leader")));
+    assert!(page.has_element(&symptom_selector("no-leader")));
     page.fill(&by("finder-tests"), "TestSpeed3A").await;
     answer_query(&mut page).await;
-    assert_eq!(page.data(&by("finder-tests"), "value"), "TestSpeed3A");
-    assert!(!page.has(&symptom("no-leader")));
-    page.click(&symptom("too-slow")).await;
-    assert_eq!(page.data(&by("finder-found"), "symptom"), "too-slow");
+    assert_eq!(page.data_attr(&by("finder-tests"), "value"), "TestSpeed3A");
+    assert!(!page.has_element(&symptom_selector("no-leader")));
+    page.click(&symptom_selector("too-slow")).await;
+    assert_eq!(page.data_attr(&by("finder-found"), "symptom"), "too-slow");
 
     page.click(&by("finder-own-raft")).await;
-    assert!(page.has(&by("own-raft-leave")));
+    assert!(page.has_element(&by("own-raft-leave")));
 }

@@ -8,14 +8,14 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::{Page, by};
 
 #[wasm_bindgen_test]
-async fn welcome_suggests_crash_and_closes_on_first_action() {
+async fn welcome_card_suggests_crash_and_closes_on_first_action() {
     let mut page = Page::with_leader("").await;
     let leader = page.wait_for_leader().await;
     page.set_state(|state| state.welcome = true).await;
-    assert_eq!(page.data(&by("welcome-step"), "step"), "crash");
+    assert_eq!(page.data_attr(&by("welcome-step"), "step"), "crash");
     page.click(&by("welcome-do")).await;
     assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
-    assert!(!page.has(&by("welcome")));
+    assert!(!page.has_element(&by("welcome")));
 }
 
 #[wasm_bindgen_test]
@@ -24,9 +24,9 @@ async fn smallest_and_largest_cluster_replicate_to_all_stores() {
         let mut page = Page::with_leader(&format!("scheduler=off&stores={count}")).await;
         page.put("key", "1").await;
         page.run_ms(500).await;
-        let last = page.data(&(by("store") + "[data-role='leader']"), "last");
+        let last = page.data_attr(&(by("store") + "[data-role='leader']"), "last");
         let caught_up = format!("{}[data-applied='{last}']", by("store"));
-        assert_eq!(page.all(&caught_up).len(), count);
+        assert_eq!(page.find_all(&caught_up).len(), count);
     }
 }
 
@@ -44,11 +44,11 @@ async fn repeated_campaigns_collapse_into_one_event_that_seeks_on_click() {
     page.click(&by("dock-events")).await;
     let role_changes = by("fact") + "[data-fact='role-changed']";
     let line = format!("{role_changes}[data-store='{}']", isolated.get());
-    let count: u64 = page.data(&line, "count").parse().expect("a number");
+    let count: u64 = page.data_attr(&line, "count").parse().expect("a number");
     assert!(count >= 3, "{count}");
 
     let time_button = format!("{line} {}", by("feed-moment"));
-    let expected_us = page.data(&time_button, "at");
+    let expected_us = page.data_attr(&time_button, "at");
     page.click(&time_button).await;
     let seek_us = page.take_effects().into_iter().find_map(|effect| {
         if let Effect::Send(message) = effect

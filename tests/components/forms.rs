@@ -3,7 +3,7 @@
 use types::{action::Action, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 #[wasm_bindgen_test]
 async fn bug_dropdown_follows_selected_store() {
@@ -12,15 +12,15 @@ async fn bug_dropdown_follows_selected_store() {
     let [first, second] = [1, 2].map(StoreId::new);
     let inject = |name: Option<String>| Action::Rule { store: first, name };
     let dropdown = by("inspector-rules");
-    page.click(&store(first)).await;
+    page.click(&store_selector(first)).await;
     page.click(&by("tab-store")).await;
     page.fill(&dropdown, BUG).await;
     assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
 
-    page.click(&store(second)).await;
-    assert_eq!(page.value(&dropdown), "");
-    page.click(&store(first)).await;
-    assert_eq!(page.value(&dropdown), BUG);
+    page.click(&store_selector(second)).await;
+    assert_eq!(page.input_value(&dropdown), "");
+    page.click(&store_selector(first)).await;
+    assert_eq!(page.input_value(&dropdown), BUG);
 
     page.fill(&dropdown, "").await;
     assert_eq!(page.take_actions(), [inject(None)]);
@@ -31,23 +31,23 @@ async fn new_cluster_form_reflects_preset_and_store_count() {
     let mut page = Page::mount("stores=5&preset=mit6824&scheduler=off").await;
     page.click(&by("cluster-menu")).await;
     page.click(&by("menu-new-cluster")).await;
-    assert_eq!(page.data(&by("presets"), "value"), "mit6824");
-    assert_eq!(page.value(&by("field-replicas")), "5");
+    assert_eq!(page.data_attr(&by("presets"), "value"), "mit6824");
+    assert_eq!(page.input_value(&by("field-replicas")), "5");
 
     for (preset, stores) in [("tinykv", "7"), ("mit6824", "3")] {
         page.click(&by(&format!("preset-{preset}"))).await;
         page.click(&by(&format!("stores-{stores}"))).await;
-        assert_eq!(page.data(&by("presets"), "value"), preset);
-        assert_eq!(page.value(&by("field-replicas")), stores);
+        assert_eq!(page.data_attr(&by("presets"), "value"), preset);
+        assert_eq!(page.input_value(&by("field-replicas")), stores);
     }
 }
 
 #[wasm_bindgen_test]
 async fn form_warns_about_settings_that_prevent_election() {
     let mut page = Page::mount("stores=3&loss_permille=1000").await;
-    assert!(page.has(&by("banner-no-leader")));
+    assert!(page.has_element(&by("banner-no-leader")));
     page.click(&by("banner-change")).await;
-    assert!(page.has(&by("dialog-warning")));
+    assert!(page.has_element(&by("dialog-warning")));
     page.fill(&by("field-loss_permille"), "0").await;
-    assert!(!page.has(&by("dialog-warning")));
+    assert!(!page.has_element(&by("dialog-warning")));
 }

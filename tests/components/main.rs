@@ -1,6 +1,6 @@
 //! Component tests. They mount the Yew views in a browser, send DOM events, and check the DOM and
-//! the emitted actions. The cluster is simulated in the test and advances only when the test says
-//! so, which makes every run the same.
+//! the emitted actions. The cluster is simulated in the test and advances only when the test drives
+//! it, which makes the tests deterministic.
 //!
 //! Run them with `cargo test --target wasm32-unknown-unknown -p tests --test components`.
 

@@ -31,7 +31,7 @@ fn message_action(id: OutputId, action: MessageAction) -> Action {
 }
 
 #[wasm_bindgen_test]
-async fn drop_removes_only_selected_message() {
+async fn drop_button_removes_only_selected_message() {
     let (mut page, id) = open_message_menu().await;
     let mut others = page.frame().messages.clone();
     others.retain(|message| message.id != id);
@@ -54,8 +54,8 @@ async fn held_message_can_be_released_but_not_delayed() {
     let (mut page, id) = open_message_menu().await;
     page.click(&by("menu-hold")).await;
     let select = Msg::Message(MessageMsg::Select((id, false)));
-    page.inject(Event::Msg(select)).await;
-    assert!(page.has(&(by("menu-delay") + "[aria-disabled='true']")));
+    page.inject_event(Event::Msg(select)).await;
+    assert!(page.has_element(&(by("menu-delay") + "[aria-disabled='true']")));
     page.click(&by("menu-release")).await;
     let expected = [MessageAction::Hold, MessageAction::Release];
     let expected = expected.map(|action| message_action(id, action));

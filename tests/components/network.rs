@@ -3,14 +3,14 @@
 use types::{action::Action, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 /// Separates `minority` from the other stores with the partition tool.
 async fn partition_stores(page: &mut Page, minority: &[StoreId]) {
     page.click(&by("do-partition")).await;
     for id in minority {
-        page.click(&store(*id)).await;
-        assert_eq!(page.data(&store(*id), "far"), "true");
+        page.click(&store_selector(*id)).await;
+        assert_eq!(page.data_attr(&store_selector(*id), "far"), "true");
     }
     page.click(&by("partition-apply")).await;
 }
@@ -23,30 +23,36 @@ async fn partition_tool_separates_selected_stores_until_healed() {
     partition_stores(&mut page, &minority).await;
     let groups = vec![majority, minority];
     assert_eq!(page.take_actions(), [Action::Partition { groups }]);
-    assert!(page.has(&by("partition")));
+    assert!(page.has_element(&by("partition")));
 
     page.click(&by("heal")).await;
     assert_eq!(page.take_actions(), [Action::Heal]);
-    assert!(!page.has(&by("partition")));
+    assert!(!page.has_element(&by("partition")));
 }
 
 #[wasm_bindgen_test]
-async fn etcd_preset_keeps_term_of_isolated_store() {
+async fn isolated_store_keeps_its_term_with_etcd_preset() {
     let mut page = Page::with_leader("scheduler=off&preset=etcd").await;
     assert_eq!(page.text(&by("preset")), "etcd");
     let leader = page.wait_for_leader().await;
-    let term = page.data(&store(leader), "term");
+    let term = page.data_attr(&store_selector(leader), "term");
     page.run_ms(500).await;
     let isolated = page.followers()[0];
     partition_stores(&mut page, &[isolated]).await;
     page.run_ms(3_000).await;
-    assert_eq!(page.data(&store(isolated), "role"), "pre-candidate");
-    assert_eq!(page.data(&store(isolated), "term"), term);
+    assert_eq!(
+        page.data_attr(&store_selector(isolated), "role"),
+        "pre-candidate"
+    );
+    assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);
 
     page.click(&by("heal")).await;
     page.run_ms(1_000).await;
-    assert_eq!(page.data(&store(isolated), "role"), "follower");
-    assert_eq!(page.data(&store(isolated), "term"), term);
+    assert_eq!(
+        page.data_attr(&store_selector(isolated), "role"),
+        "follower"
+    );
+    assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);
     assert_eq!(page.wait_for_leader().await, leader);
 }
 
@@ -69,7 +75,7 @@ async fn link_menu_changes_latency_in_both_directions() {
         plan: None,
     };
     assert_eq!(page.take_actions(), [reset(1, 2), reset(2, 1)]);
-    assert!(!page.has(&by("link-own")));
+    assert!(!page.has_element(&by("link-own")));
 }
 
 #[wasm_bindgen_test]

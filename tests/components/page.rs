@@ -46,14 +46,14 @@ pub(crate) fn by(id: &str) -> String {
 }
 
 /// Returns the CSS selector of a store on the stage.
-pub(crate) fn store(id: StoreId) -> String {
+pub(crate) fn store_selector(id: StoreId) -> String {
     format!("[data-testid='store'][data-store='{}']", id.get())
 }
 
 /// The state that the test and the mounted component share.
 struct Model {
     state: State,
-    /// The messages that the views have emitted, and that the state has not handled yet.
+    /// Messages that the views have emitted and that are waiting to be applied to the state.
     emitted: VecDeque<Msg>,
 }
 
@@ -68,8 +68,8 @@ impl PartialEq for RootProps {
     }
 }
 
-/// Renders the views as `App` does, but without workers, timers or global listeners. Its message is
-/// a function to call after the next render.
+/// Renders the views as `App` does, but without workers, timers or global listeners. The
+/// component's Yew message is a callback to run after the next render.
 struct Root {
     on_rendered: Option<Function>,
 }
@@ -138,7 +138,7 @@ impl Page {
         let model = Rc::new(RefCell::new(Model { state, emitted }));
         let document = web_sys::window().and_then(|window| window.document());
         let document = document.expect("the test runs in a window");
-        // A test that panics does not unmount its page.
+        // Remove the previous test's page, which is still mounted if that test panicked.
         if let Some(previous) = document.get_element_by_id("app") {
             previous.remove();
         }
@@ -172,13 +172,13 @@ impl Page {
         page
     }
 
-    fn dispatch(&mut self, event: PageEvent) {
+    fn update_state(&mut self, event: PageEvent) {
         let effects = self.model.borrow_mut().state.update(event, self.real_ms);
         self.run_effects(effects);
     }
 
     fn receive(&mut self, message: FromConductor) {
-        self.dispatch(PageEvent::Conductor(Box::new(message)));
+        self.update_state(PageEvent::Conductor(Box::new(message)));
     }
 
     fn run_effects(&mut self, effects: Vec<Effect>) {
@@ -228,7 +228,7 @@ impl Page {
     async fn settle(&mut self) {
         let emitted = std::mem::take(&mut self.model.borrow_mut().emitted);
         for msg in emitted {
-            self.dispatch(PageEvent::Msg(msg));
+            self.update_state(PageEvent::Msg(msg));
         }
         self.deliver_frame();
         let handle = self.handle.as_ref().expect("the page is mounted");
@@ -236,9 +236,9 @@ impl Page {
         JsFuture::from(rendered).await.expect("the page renders");
     }
 
-    /// Passes an event to the state as the platform would, such as a worker's response.
-    pub(crate) async fn inject(&mut self, event: PageEvent) {
-        self.dispatch(event);
+    /// Applies an external event, such as a worker's response, to the application state.
+    pub(crate) async fn inject_event(&mut self, event: PageEvent) {
+        self.update_state(event);
         self.settle().await;
     }
 
@@ -345,19 +345,19 @@ impl Page {
 /// Methods that inspect the DOM and send events to it. Those that take a CSS selector panic if they
 /// need an element and none matches.
 impl Page {
-    pub(crate) fn all(&self, selector: &str) -> Vec<Element> {
+    pub(crate) fn find_all(&self, selector: &str) -> Vec<Element> {
         let nodes = self.root.query_selector_all(selector);
         let nodes = nodes.expect("the selector is valid");
         let nodes = (0..nodes.length()).filter_map(|index| nodes.get(index));
         nodes.map(JsCast::unchecked_into).collect()
     }
 
-    pub(crate) fn has(&self, selector: &str) -> bool {
-        !self.all(selector).is_empty()
+    pub(crate) fn has_element(&self, selector: &str) -> bool {
+        !self.find_all(selector).is_empty()
     }
 
     pub(crate) fn find(&self, selector: &str) -> Element {
-        let found = self.all(selector).into_iter().next();
+        let found = self.find_all(selector).into_iter().next();
         found.unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
@@ -366,20 +366,20 @@ impl Page {
     }
 
     /// Returns the attribute `data-{name}`, or an empty string if it is not set.
-    pub(crate) fn data(&self, selector: &str, name: &str) -> String {
+    pub(crate) fn data_attr(&self, selector: &str, name: &str) -> String {
         let value = self.find(selector).get_attribute(&format!("data-{name}"));
         value.unwrap_or_default()
     }
 
     /// Returns the current value of an input, a text area or a select.
-    pub(crate) fn value(&self, selector: &str) -> String {
+    pub(crate) fn input_value(&self, selector: &str) -> String {
         let value = Reflect::get(&self.find(selector), &"value".into());
         let value = value.ok().and_then(|value| value.as_string());
         value.expect("the element has a value")
     }
 
     /// Sends a bubbling event. The browser's default action runs too, so a click submits a form.
-    pub(crate) async fn fire(&mut self, selector: &str, kind: &str) {
+    pub(crate) async fn fire_event(&mut self, selector: &str, kind: &str) {
         let init = MouseEventInit::new();
         init.set_bubbles(true);
         init.set_cancelable(true);
@@ -402,7 +402,7 @@ impl Page {
             .find(selector)
             .matches(":disabled, [aria-disabled='true']");
         assert_eq!(disabled, Ok(false), "{selector} is disabled");
-        self.fire(selector, "click").await;
+        self.fire_event(selector, "click").await;
     }
 
     /// Sets the value of an input, a text area or a select, as a user would.
@@ -411,7 +411,7 @@ impl Page {
         for kind in ["input", "change"] {
             let field: HtmlElement = self.find(selector).unchecked_into();
             Reflect::set(&field, &"value".into(), &value.into()).expect("the value is writable");
-            self.fire(selector, kind).await;
+            self.fire_event(selector, kind).await;
         }
     }
 

@@ -8,7 +8,7 @@ use types::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 /// Mounts the page, writes two keys, and runs until the scheduler knows the first region.
 async fn mount_with_keys(query: &str) -> Page {
@@ -30,11 +30,11 @@ async fn wait_for_split(page: &mut Page) {
 
 /// Asserts that the key space shows two regions split at `m`, each with its epoch and its leader.
 fn assert_key_space_shows_split(page: &Page) {
-    assert_eq!(page.all(&by("region")).len(), 2);
+    assert_eq!(page.find_all(&by("region")).len(), 2);
     let frame = page.frame();
     for (entry, (start, end)) in frame.regions.iter().zip([("", "m"), ("m", "")]) {
         let segment = format!("{}[data-region='{}']", by("region"), entry.region.id.get());
-        let shown = ["start", "end", "epoch", "leader"].map(|name| page.data(&segment, name));
+        let shown = ["start", "end", "epoch", "leader"].map(|name| page.data_attr(&segment, name));
         let epoch = entry.region.epoch.to_string();
         let leader = entry.leader.expect("the region has a leader");
         let leader = leader.get().to_string();
@@ -58,20 +58,20 @@ async fn split_form_adds_region_to_key_space() {
     page.click(&(by("region") + "[data-start='m']")).await;
     assert_eq!(page.frame().region.start, "m".as_bytes());
     page.press("f").await;
-    assert!(page.has(&by("presenter")));
+    assert!(page.has_element(&by("presenter")));
     assert_key_space_shows_split(&page);
 }
 
 #[wasm_bindgen_test]
 async fn key_space_appears_with_second_region() {
     let mut page = mount_with_keys("").await;
-    assert!(!page.has(&by("ruler")) && !page.has(&by("scheduler")));
+    assert!(!page.has_element(&by("ruler")) && !page.has_element(&by("scheduler")));
     for key in ["s", "m", "Enter"] {
         page.press(key).await;
     }
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);
-    assert!(page.has(&by("scheduler")));
+    assert!(page.has_element(&by("scheduler")));
 }
 
 #[wasm_bindgen_test]
@@ -81,8 +81,8 @@ async fn store_menu_adds_peer_that_catches_up() {
     let frame = page.frame();
     let spare = frame.stores.iter().find(|other| other.peer.is_none());
     let spare = spare.expect("two stores have no peer").id;
-    assert_eq!(page.data(&store(spare), "role"), "none");
-    page.fire(&store(spare), "contextmenu").await;
+    assert_eq!(page.data_attr(&store_selector(spare), "role"), "none");
+    page.fire_event(&store_selector(spare), "contextmenu").await;
     page.click(&by("menu-add-peer")).await;
     let request = OperatorRequest::AddPeer {
         region: frame.region.id,
@@ -91,41 +91,48 @@ async fn store_menu_adds_peer_that_catches_up() {
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
 
     page.run_ms(5_000).await;
-    assert_eq!(page.data(&store(spare), "role"), "follower");
-    let commit = page.data(&store(leader), "commit");
-    assert_eq!(page.data(&store(spare), "applied"), commit);
+    assert_eq!(page.data_attr(&store_selector(spare), "role"), "follower");
+    let commit = page.data_attr(&store_selector(leader), "commit");
+    assert_eq!(page.data_attr(&store_selector(spare), "applied"), commit);
 }
 
 #[wasm_bindgen_test]
 async fn store_menu_transfers_leadership() {
     let mut page = mount_with_keys("replicas=3").await;
     let (region, to) = (page.frame().region.id, page.followers()[0]);
-    page.fire(&store(to), "contextmenu").await;
+    page.fire_event(&store_selector(to), "contextmenu").await;
     page.click(&by("menu-lead")).await;
     let request = OperatorRequest::TransferLeader { region, to };
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
     page.run_ms(2_000).await;
-    assert_eq!(page.data(&by("region"), "leader"), to.get().to_string());
+    assert_eq!(
+        page.data_attr(&by("region"), "leader"),
+        to.get().to_string()
+    );
 }
 
 #[wasm_bindgen_test]
 async fn inspector_shows_compacted_index_and_follower_progress() {
     let mut page = mount_with_keys("replicas=3").await;
     let leader = page.wait_for_leader().await;
-    let commit = page.data(&store(leader), "commit");
+    let commit = page.data_attr(&store_selector(leader), "commit");
     page.click(&by("region-menu")).await;
     page.click(&by("menu-compact")).await;
     page.run_ms(1_000).await;
     for id in [page.followers()[0], leader] {
-        page.click(&store(id)).await;
+        page.click(&store_selector(id)).await;
         page.click(&by("tab-log")).await;
-        assert_eq!(page.data(&by("log-truncated"), "index"), commit, "{id}");
+        assert_eq!(
+            page.data_attr(&by("log-truncated"), "index"),
+            commit,
+            "{id}"
+        );
     }
 
     page.click(&by("tab-raft")).await;
-    let last = page.data(&store(leader), "last");
+    let last = page.data_attr(&store_selector(leader), "last");
     let caught_up = format!("{}[data-match='{last}']", by("progress"));
-    assert_eq!(page.all(&caught_up).len(), 3);
+    assert_eq!(page.find_all(&caught_up).len(), 3);
 }
 
 #[wasm_bindgen_test]
@@ -143,7 +150,7 @@ async fn split_is_disabled_while_scheduler_is_down() {
     let mut page = mount_with_keys("replicas=3").await;
     let disabled_split = by("menu-split") + "[aria-disabled='true']";
     page.click(&by("do-scheduler-power")).await;
-    assert_eq!(page.data(&by("scheduler"), "life"), "crashed");
+    assert_eq!(page.data_attr(&by("scheduler"), "life"), "crashed");
     page.click(&by("region-menu")).await;
     assert!(page.text(&disabled_split).contains("the scheduler is down"));
     // Writes do not need the scheduler.
@@ -156,5 +163,5 @@ async fn split_is_disabled_while_scheduler_is_down() {
     let is_up = |frame: &Frame| (frame.scheduler == Some(ProcessStatus::Up)).then_some(());
     page.run_until(is_up).await;
     page.click(&by("region-menu")).await;
-    assert!(page.has(&by("menu-split")) && !page.has(&disabled_split));
+    assert!(page.has_element(&by("menu-split")) && !page.has_element(&disabled_split));
 }

@@ -9,16 +9,16 @@ use types::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 /// Each store is rendered from its local state, even if that state is stale.
 #[wasm_bindgen_test]
-async fn isolated_leader_shows_no_new_region_and_no_replies() {
+async fn isolated_leader_is_rendered_from_its_stale_state() {
     let mut page = Page::with_leader("stores=5").await;
     page.put("a", "1").await;
     page.run_ms(500).await;
     let (isolated, others) = (page.wait_for_leader().await, page.followers());
-    page.click(&store(isolated)).await;
+    page.click(&store_selector(isolated)).await;
     let groups = vec![vec![isolated], others.clone()];
     page.act(Action::Partition { groups }).await;
     page.run_until(|frame| {
@@ -37,9 +37,9 @@ async fn isolated_leader_shows_no_new_region_and_no_replies() {
         page.wait_for_store(id, |store| store.roles.len() == 2)
             .await;
     }
-    assert_eq!(page.all(&by("chip")).len(), 4 * 2 + 1);
-    let own_chips = format!("{} {}", store(isolated), by("chip"));
-    assert_eq!(page.all(&own_chips).len(), 1);
+    assert_eq!(page.find_all(&by("chip")).len(), 4 * 2 + 1);
+    let own_chips = format!("{} {}", store_selector(isolated), by("chip"));
+    assert_eq!(page.find_all(&own_chips).len(), 1);
     let inspector = page.text(&by("inspector"));
     assert_eq!(inspector.matches("no reply for").count(), 4, "{inspector}");
 }
@@ -56,7 +56,7 @@ async fn shortcuts_isolate_two_stores_and_restart_one() {
     assert_eq!(page.frame().stores[4].incarnation.get(), 2);
     for stores in ["1 2 3", "4", "5"] {
         let group = format!("{}[data-stores='{stores}']", by("island"));
-        assert!(page.has(&group), "{stores}");
+        assert!(page.has_element(&group), "{stores}");
     }
 }
 
@@ -65,7 +65,7 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() {
     let mut page = Page::with_leader("stores=5&replicas=3").await;
     let wiped = page.followers()[0];
     let position = |page: &Page, id: StoreId| {
-        let style = page.find(&store(id)).get_attribute("style");
+        let style = page.find(&store_selector(id)).get_attribute("style");
         let style = style.expect("a store has a style");
         let transform = style.split(';').find(|rule| rule.contains("translate"));
         transform.expect("a store has a position").to_owned()
@@ -84,6 +84,6 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() {
         .await;
     let ids = ids.map(|id| if id == wiped { replacement } else { id });
     assert_eq!(ids.map(|id| position(&page, id)), before);
-    let lost_voter = page.data(&by("gone-voter"), "store");
+    let lost_voter = page.data_attr(&by("gone-voter"), "store");
     assert_eq!(lost_voter, wiped.get().to_string());
 }

@@ -3,7 +3,7 @@
 use types::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store};
+use crate::page::{Page, by, store_selector};
 
 async fn click_in_workload_dialog(page: &mut Page, button: &str) {
     page.click(&by("cluster-menu")).await;
@@ -28,13 +28,13 @@ async fn workload_survives_election_and_can_be_stopped() {
     wait_for_operations(&mut page, 20).await;
     page.act(Action::Crash { store: crashed }).await;
     wait_for_operations(&mut page, 40).await;
-    assert!(page.has(&by("load-graph")));
+    assert!(page.has_element(&by("load-graph")));
 
     click_in_workload_dialog(&mut page, "do-stop-workload").await;
     assert_eq!(page.take_actions(), [Action::Workload(None)]);
     assert!(page.frame().load.running.is_none());
     let leader = page.wait_for_leader().await;
-    page.click(&store(leader)).await;
+    page.click(&store_selector(leader)).await;
     page.click(&by("tab-data")).await;
     assert!(page.text(&by("pair")).starts_with("k0"));
 }

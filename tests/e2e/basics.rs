@@ -28,7 +28,7 @@ async fn wait_for_newest_operation(page: &Page, kind: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn elects_leader_and_reads_back_put() -> Result<()> {
+async fn cluster_elects_leader_and_serves_put_and_get() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         let leader = page.wait_for_leader().await?;

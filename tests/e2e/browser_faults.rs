@@ -251,7 +251,7 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
 }
 
 #[tokio::test]
-async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
+async fn conductor_panic_is_reported_and_preserves_disks() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;

@@ -15,7 +15,8 @@ const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
 /// Maximum layouts and style recalculations per second on a paused page.
 const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
 
-/// Waits until the stage is drawn. Returns the paths that the page had fetched by then.
+/// Script that waits until the stage is drawn, and returns the paths that the page had fetched by
+/// then.
 const WAIT_FOR_STAGE: &str = "
     while (!document.getElementById('stage')) {
         if (performance.now() > 30000) throw new Error('the stage was not drawn');

@@ -16,7 +16,7 @@ use types::workload::Workload;
 /// An injected bug must be reported within this time.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Injects the `half_commits` bug, and waits until the store uses it.
+/// Injects the `half_commits` bug, and waits until it is active on the store.
 async fn inject_half_commits_bug(page: &Page, store: StoreId) -> Result<()> {
     let name = Some("half_commits".to_owned());
     page.act(Action::Rule { store, name }).await?;
@@ -168,18 +168,18 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         page.start_store(leader.id).await?;
         page.wait_for_convergence().await?;
         page.pause().await?;
-        let early = page.hashes().await?;
+        let early = page.state_hashes().await?;
         page.play().await?;
         page.put("key", "2").await?;
         page.pause().await?;
-        let late = page.hashes().await?;
+        let late = page.state_hashes().await?;
         page.play().await?;
         for hashes in [&late, &early] {
             let moment = ReplayMoment {
                 event: hashes.event,
                 now: Some(hashes.now),
             };
-            let replayed = page.replay(ReplayJob::Replay(moment)).await??;
+            let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
             let found = replayed.hashes.as_ref();
             ensure!(found == Some(hashes), "{replayed:?}, live {hashes:?}");
             let frame = replayed.frame.context("the replay returned no frame")?;
@@ -189,7 +189,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
             event: types::event::EventId { segment: 9, seq: 9 },
             now: None,
         };
-        let result = page.replay(ReplayJob::Replay(unknown)).await?;
+        let result = page.run_replay_job(ReplayJob::Replay(unknown)).await?;
         let event = unknown.event;
         ensure!(
             result == Err(ReplayError::NoSuchEvent { event }),
@@ -222,19 +222,19 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
                 .await?;
                 page.stop_replay_worker().await?;
             }
-            let result = page.replay_result(&job).await?;
+            let result = page.wait_for_replay_result(&job).await?;
             ensure!(
                 matches!(result, Err(ReplayError::Ended { .. })),
                 "{result:?}"
             );
             page.put("key", "2").await?;
             page.pause().await?;
-            let hashes = page.hashes().await?;
+            let hashes = page.state_hashes().await?;
             let moment = ReplayMoment {
                 event: hashes.event,
                 now: Some(hashes.now),
             };
-            let replayed = page.replay(ReplayJob::Replay(moment)).await??;
+            let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
             let found = replayed.hashes.as_ref();
             ensure!(found == Some(&hashes), "{replayed:?}, live {hashes:?}");
             let checks = page.frame().await?.checks;

@@ -40,7 +40,7 @@ async fn create_branch(page: &Page) -> Result<String> {
 }
 
 #[tokio::test]
-async fn branching_tabs_get_separate_clusters() -> Result<()> {
+async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
     run_parallel(|fixture| async move {
         let first = fixture.live_page("&scenario=election").await?;
         let driver = &first.session.driver;
@@ -117,7 +117,7 @@ const WRITE_NEWER_SEGMENT: &str = "
     await new Promise((resolve) => { transaction.oncomplete = resolve; });
     database.close();";
 
-/// Returns the segment number that is saved in the cluster database `a[0]`.
+/// Script that returns the segment number that is saved in the cluster database `a[0]`.
 const READ_SAVED_SEGMENT: &str = "
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
@@ -149,7 +149,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
     .await
 }
 
-/// Makes every write in a worker fail as if browser storage were full.
+/// Script that makes every write in a worker fail as if browser storage were full.
 pub(crate) const SIMULATE_FULL_STORAGE: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
@@ -189,7 +189,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         ensure!(text.contains("storage is full"), "banner: {text:?}");
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
-        let disks = page.disks().await?;
+        let disks = page.disk_images().await?;
         ensure!(disks.iter().all(|(_, disk)| !disk.rows.is_empty()));
         let recording = Recording::decode(&page.recording().await?)?;
         ensure!(recording.segments.len() == 2, "the recording is incomplete");

@@ -63,7 +63,7 @@ async fn draw_partition_around(page: &Page, store: StoreId) -> Result<()> {
 }
 
 #[tokio::test]
-async fn drawn_line_isolates_leader() -> Result<()> {
+async fn drawing_partition_line_isolates_leader() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         let leader = page.wait_for_leader().await?.id;

@@ -62,7 +62,8 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
     page.wait_for_data(&by("inspector"), "store", &store.get().to_string())
         .await?;
     page.click(&by("tab-storage")).await?;
-    // List and rows are read in one call, because the page may render between two calls.
+    // Read the list and its rows in a single script call, because the page may render between two
+    // calls.
     let script = "
         const list = document.querySelector('[data-testid=row-list]');
         if (!list) return [0, []];
@@ -221,7 +222,7 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
 
 /// Maximum number of polls for an open transaction. After that, the store is crashed even if it is
 /// idle.
-const MAX_POLLS: usize = 10;
+const MAX_TRANSACTION_POLLS: usize = 10;
 
 /// Crashes one store, if possible during a transaction. Returns the store and that transaction.
 async fn crash_one_store(
@@ -242,7 +243,7 @@ async fn crash_one_store(
         }
         polls.set(polls.get() + 1);
         let chosen = eligible.swap_remove(round % eligible.len());
-        Ok((chosen.writing.is_some() || polls.get() > MAX_POLLS).then_some(chosen.id))
+        Ok((chosen.writing.is_some() || polls.get() > MAX_TRANSACTION_POLLS).then_some(chosen.id))
     });
     let victim = victim.await?;
     page.crash(victim).await?;
@@ -345,7 +346,7 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
             ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
         }
         page.pause().await?;
-        let disks = page.disks().await?;
+        let disks = page.disk_images().await?;
         let file = target_dir("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
         std::fs::write(&file, types::export::encode(&disks))?;
         let writes = acknowledged.into_iter().map(|key| Acknowledged {

@@ -11,7 +11,7 @@ use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_p
 /// Number of embeds on one page.
 const EMBED_COUNT: usize = 10;
 
-/// Polls the state until a store other than `a[0]` is the leader.
+/// Script that polls the state until a store other than `a[0]` is the leader.
 const WAIT_FOR_NEW_LEADER: &str = "
     const cluster = document.querySelector('raft-playground');
     for (;;) {
@@ -23,7 +23,8 @@ const WAIT_FOR_NEW_LEADER: &str = "
 /// Script that sends the command `a[0]` to the embed and returns the response.
 const SEND_COMMAND: &str = "return await document.querySelector('raft-playground').ask(a[0]);";
 
-/// Replaces the embed with one that has the attributes `a[0]`, and records its goal events.
+/// Script that replaces the embed with one that has the attributes `a[0]`, and records its goal
+/// events.
 const REPLACE_EMBED: &str = "
     const cluster = document.createElement('raft-playground');
     for (const [name, value] of Object.entries(a[0])) cluster.setAttribute(name, value);
@@ -35,13 +36,13 @@ const REPLACE_EMBED: &str = "
 
 /// Script that runs the cluster for 3 s or until the goal is reached or missed, and returns the
 /// recorded goal outcomes.
-const WATCH_GOAL: &str = "
+const RUN_UNTIL_GOAL_OUTCOME: &str = "
     const cluster = document.querySelector('raft-playground');
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
     if (!window.goals.length) await Promise.race([cluster.ask('run 3000 ms'), decided]);
     return window.goals;";
 
-/// Sends each command in `a[0]` and returns the errors.
+/// Script that sends each command in `a[0]` and returns the errors.
 const COLLECT_ERRORS: &str = "
     const cluster = document.querySelector('raft-playground');
     const send = (line) => cluster.ask(line).then(() => null, String);
@@ -66,7 +67,7 @@ const FLOOD_IFRAME: &str = "
     send(frame);
     await new Promise((resolve) => setTimeout(resolve, 1200));";
 
-/// Records when each embed is ready, in milliseconds since navigation.
+/// Script that records when each embed is ready, in milliseconds since navigation.
 const RECORD_READY_TIMES: &str = "<script>
     window.ready = [];
     addEventListener('ready', () => ready.push(performance.now()), true);
@@ -216,7 +217,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let link = send("link").await?;
         let goal = "up(S5); leaders = 1";
         replace(json!({ "link": link, "goal": goal, "hooks": 1 })).await?;
-        let reached: Vec<bool> = page.eval_async(WATCH_GOAL, &[]).await?;
+        let reached: Vec<bool> = page.eval_async(RUN_UNTIL_GOAL_OUTCOME, &[]).await?;
         ensure!(reached.is_empty(), "the goal was decided: {reached:?}");
         let state = send("state").await?;
         ensure!(state["stores"][4]["runs"] == false, "{state}");
@@ -231,7 +232,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let link = send("link").await?;
         let hashes = async || {
             page.session.driver.enter_frame(0).await?;
-            let hashes = page.hashes().await;
+            let hashes = page.state_hashes().await;
             page.session.driver.enter_default_frame().await?;
             hashes
         };
@@ -248,9 +249,13 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("state").await?;
         page.session.driver.enter_frame(0).await?;
         let live = page.frame().await?;
-        page.replay(ReplayJob::Scene(scene.to_owned())).await??;
+        page.run_replay_job(ReplayJob::Scene(scene.to_owned()))
+            .await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
-        let replayed = page.replay(ReplayJob::Go { to, region }).await??.frame;
+        let replayed = page
+            .run_replay_job(ReplayJob::Go { to, region })
+            .await??
+            .frame;
         page.session.driver.enter_default_frame().await?;
         ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
         for line in ["speed 1", "play", "leads(S5)"] {

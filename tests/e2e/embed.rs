@@ -38,7 +38,7 @@ async fn open_embed(page: &Page) -> Result<()> {
     page.wait_until_open().await
 }
 
-async fn cluster_name(page: &Page) -> Result<String> {
+async fn read_cluster_name(page: &Page) -> Result<String> {
     page.eval("return document.documentElement.dataset.cluster", &[])
         .await
 }
@@ -65,7 +65,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
             .await?;
         let new_leader = page.wait_for_leader().await?;
         ensure!(new_leader.id != leader.id && new_leader.term > leader.term);
-        let name = cluster_name(&page).await?;
+        let name = read_cluster_name(&page).await?;
         for store in (1..=3).map(StoreId::new).filter(|id| *id != leader.id) {
             let database = Database::new(&name, store);
             let (database, page) = (&database, &page);
@@ -92,7 +92,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
 }
 
 #[tokio::test]
-async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
+async fn embed_works_in_second_tab_and_restores_state() -> Result<()> {
     run_parallel(|fixture| async move {
         let outer = serve_course_page(&fixture).await?;
         let session = fixture.browser(&Options::default()).await?;
@@ -100,7 +100,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         open_embed(&page).await?;
         page.wait_for_leader().await?;
         page.put("apple", "1").await?;
-        let first = cluster_name(&page).await?;
+        let first = read_cluster_name(&page).await?;
         // Open a second tab with the same course page.
         let driver = &page.session.driver;
         let first_tab = driver.window().await?;
@@ -108,7 +108,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         driver.switch_to_window(second_tab).await?;
         open_embed(&page).await?;
         page.wait_for_leader().await?;
-        let second = cluster_name(&page).await?;
+        let second = read_cluster_name(&page).await?;
         ensure!(first != second, "both tabs use cluster {first}");
         ensure!(page.get("apple").await?.is_none(), "the tabs share disks");
         driver.close_window().await?;
@@ -116,7 +116,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
         open_embed(&page).await?;
         page.wait_for_leader().await?;
         ensure!(
-            cluster_name(&page).await? == first,
+            read_cluster_name(&page).await? == first,
             "wrong cluster restored"
         );
         ensure!(page.get("apple").await?.as_deref() == Some("1"));

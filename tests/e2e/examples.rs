@@ -18,7 +18,8 @@ const ARROW_LEFT: &str = "\u{e012}";
 /// Placeholder for the playground URL in the built examples.
 const PLACEHOLDER_URL: &str = "https://your.host/playground/";
 
-/// Waits until the cluster of the element `a[0]` is ready, and returns its number of stores.
+/// Script that waits until the cluster of the element `a[0]` is ready, and returns its number of
+/// stores.
 const COUNT_STORES: &str = "
     await customElements.whenDefined('raft-playground');
     return (await document.querySelector(a[0]).ask('state')).stores.length;";
@@ -135,14 +136,17 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
 }
 
 #[tokio::test]
-async fn notebook_example_matches_manual_and_runs() -> Result<()> {
+async fn notebook_example_matches_guide_and_runs() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
     let code = lines.concat().replace("../", PLACEHOLDER_URL);
     let (_, code) = code
         .split_once("from IPython")
         .context("the cell has no IPython import")?;
-    ensure!(crate::instructors::MANUAL.contains(code), "{code}");
+    ensure!(
+        crate::instructors::INSTRUCTOR_GUIDE.contains(code),
+        "{code}"
+    );
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;

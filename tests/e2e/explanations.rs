@@ -12,7 +12,7 @@ use types::{
 use crate::rows::{press, select_store};
 
 /// Waits until the explanation panel contains every string in `expected`.
-async fn wait_for_reasons(page: &Page, expected: &[&str]) -> Result<()> {
+async fn wait_for_explanation(page: &Page, expected: &[&str]) -> Result<()> {
     let what = format!("the reasons contain {expected:?}");
     until(what, TIMEOUT, || async {
         let text = page.text(&by("why-reasons")).await.unwrap_or_default();
@@ -31,7 +31,7 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         page.click(&by("dock-client")).await?;
         page.click(&by("why-operation")).await?;
         let name = leader.to_string();
-        wait_for_reasons(
+        wait_for_explanation(
             &page,
             &["sent put color = red", &name, "entry is committed."],
         )
@@ -53,13 +53,13 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         page.wait_for_frame("the leader has an uncommitted entry", has_entry)
             .await?;
         page.click(&by("why-operation")).await?;
-        wait_for_reasons(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
+        wait_for_explanation(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
     })
     .await
 }
 
 #[tokio::test]
-async fn vote_and_disabled_command_are_explained_by_crash() -> Result<()> {
+async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let first = page.wait_for_leader().await?.id;
@@ -72,13 +72,13 @@ async fn vote_and_disabled_command_are_explained_by_crash() -> Result<()> {
         page.click(&by("tab-raft")).await?;
         page.click(&by("why-vote")).await?;
         let crash = format!("You crashed {first}");
-        wait_for_reasons(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
+        wait_for_explanation(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
         page.click(&by("why-close")).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), &format!("pause {first}"))
             .await?;
         page.click(&by("search-hit").with("hit", "pause")).await?;
-        wait_for_reasons(&page, &[&crash]).await
+        wait_for_explanation(&page, &[&crash]).await
     })
     .await
 }

@@ -7,6 +7,7 @@ use types::id::StoreId;
 
 use crate::rows::press;
 
+/// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 
@@ -19,7 +20,7 @@ async fn wait_until_hidden(page: &Page, id: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn welcome_shows_only_on_first_visit() -> Result<()> {
+async fn welcome_card_appears_only_on_first_visit() -> Result<()> {
     run_parallel(|fixture| async move {
         let with_hooks = fixture.page("").await?;
         ensure!(!with_hooks.is_visible(&by("welcome")).await?);

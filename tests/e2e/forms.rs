@@ -5,6 +5,7 @@ use tests::harness::{Page, Selector, run_parallel};
 
 use crate::rows::{MULTI_REGION, press, wait_for_leader};
 
+/// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
 
 /// Selects an option in a dropdown, like a user.
@@ -19,9 +20,10 @@ pub(crate) async fn select_option(page: &Page, list: &Selector, value: &str) -> 
     Ok(())
 }
 
-/// The keys are sent without a delay, so they may arrive before the form's input has the focus.
+/// The keystrokes are sent without a delay, so they may arrive before the form's input has the
+/// focus.
 #[tokio::test]
-async fn split_uses_quickly_typed_key() -> Result<()> {
+async fn split_form_keeps_text_typed_before_it_has_focus() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;

@@ -10,8 +10,8 @@ use types::id::StoreId;
 use crate::registry;
 use crate::rows::{
     MULTI_REGION, SPLIT_KEY, TestEnv, field_value, numeric_field, running_members, show_region,
-    split_region, store_without_peer, wait_for_key, wait_for_membership, wait_for_region_row,
-    wait_for_stable_leader, wait_for_truncation,
+    split_region, store_without_peer, wait_for_key_on_disk, wait_for_membership,
+    wait_for_region_row, wait_for_stable_leader, wait_for_truncation,
 };
 
 /// Moves the shown region's peer from store `from` to store `to`, by running the command from the
@@ -97,7 +97,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         let target = store_without_peer(&page).await?;
         move_peer(&page, crashed, target).await?;
         wait_for_membership(ctx, leader, crashed, false).await?;
-        wait_for_key(ctx, target, "zebra").await?;
+        wait_for_key_on_disk(ctx, target, "zebra").await?;
         page.start_store(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Up).await?;
         wait_for_region_row(ctx, crashed, "region_local_state", "a tombstone", |row| {

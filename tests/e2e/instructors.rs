@@ -11,16 +11,16 @@ use tests::harness::{
 
 use crate::{recording::wait_for_download, rows::press, scenarios::open_scenario, screens};
 
-pub(crate) const MANUAL: &str = include_str!("../../docs/guide/instructors.md");
-const PLAYGROUND_URL: &str = "https://your.host/playground/";
-const COURSE_URL: &str = "https://your.course/";
+pub(crate) const INSTRUCTOR_GUIDE: &str = include_str!("../../docs/guide/instructors.md");
+const PLACEHOLDER_PLAYGROUND_URL: &str = "https://your.host/playground/";
+const PLACEHOLDER_COURSE_URL: &str = "https://your.course/";
 
 /// WebDriver codes of the keys that a presentation remote sends.
 const PAGE_DOWN: &str = "\u{e00f}";
 const PAGE_UP: &str = "\u{e00e}";
 
 /// A lesson file that has only English text.
-const LESSON: &str = r#"
+const ENGLISH_ONLY_LESSON: &str = r#"
 [lesson]
 title = "Mine"
 idea = "A cluster starts."
@@ -32,14 +32,14 @@ alone = "Crash a store."
 text = "Only in English."
 "#;
 
-/// Returns the manual's code blocks that are tagged with `language`, in order.
-fn manual_snippets(language: &str) -> Vec<&'static str> {
-    let blocks = MANUAL.split("```").skip(1).step_by(2);
+/// Returns the guide's code blocks that are tagged with `language`, in order.
+fn guide_snippets(language: &str) -> Vec<&'static str> {
+    let blocks = INSTRUCTOR_GUIDE.split("```").skip(1).step_by(2);
     let code = |block: &'static str| block.strip_prefix(language)?.strip_prefix('\n');
     blocks.filter_map(code).collect()
 }
 
-/// Serves `html` as the course page, along with the manual's example files and the `extra` files.
+/// Serves `html` as the course page, along with the guide's example files and the `extra` files.
 async fn serve_course_page(
     fixture: &Fixture,
     html: &str,
@@ -47,13 +47,13 @@ async fn serve_course_page(
     cors: bool,
 ) -> Result<Server> {
     let html = format!("<!doctype html><title>Course</title>{html}");
-    let html = html.replace(PLAYGROUND_URL, &fixture.server.url("/"));
+    let html = html.replace(PLACEHOLDER_PLAYGROUND_URL, &fixture.server.url("/"));
     let mut files = vec![("course.html", html.as_str())];
     files.push((
         "lost-write.toml",
         include_str!("../../www/examples/lost-write.toml"),
     ));
-    for file in manual_snippets("toml") {
+    for file in guide_snippets("toml") {
         let named = file
             .strip_prefix("# ")
             .and_then(|file| file.split_once('\n'));
@@ -75,13 +75,13 @@ async fn open_url(fixture: &Fixture, url: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// Returns the `nth` URL in the manual, counting from 0.
+/// Returns the `nth` URL in the guide, counting from 0.
 pub(crate) fn snippet_url(fixture: &Fixture, nth: usize) -> String {
-    let url = manual_snippets("text")[nth].trim();
-    url.replace(PLAYGROUND_URL, &fixture.server.url("/"))
+    let url = guide_snippets("text")[nth].trim();
+    url.replace(PLACEHOLDER_PLAYGROUND_URL, &fixture.server.url("/"))
 }
 
-/// Opens the `nth` URL in the manual, with the placeholder course URL replaced by that of `course`.
+/// Opens the `nth` URL in the guide, with the placeholder course URL replaced by that of `course`.
 async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Result<Page> {
     let url = snippet_url(fixture, nth);
     // Use a cluster name unique to this test, and simulated disks so that one worker is enough.
@@ -91,7 +91,7 @@ async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Res
     );
     open_url(
         fixture,
-        &(url.replace(COURSE_URL, &course.url("/")) + query.as_str()),
+        &(url.replace(PLACEHOLDER_COURSE_URL, &course.url("/")) + query.as_str()),
     )
     .await
 }
@@ -130,19 +130,19 @@ async fn enter_embed(page: &Page) -> Result<()> {
 }
 
 #[test]
-fn example_files_match_manual() {
+fn example_files_match_instructor_guide() {
     for file in [
         include_str!("../../www/examples/week5.toml"),
         include_str!("../../www/examples/lecture.toml"),
     ] {
-        assert!(MANUAL.contains(file), "{file}");
+        assert!(INSTRUCTOR_GUIDE.contains(file), "{file}");
     }
 }
 
 #[tokio::test]
 async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
     run_parallel(|fixture| async move {
-        let site = serve_course_page(&fixture, manual_snippets("html")[0], &[], false).await?;
+        let site = serve_course_page(&fixture, guide_snippets("html")[0], &[], false).await?;
         let page = open_snippet_url(&fixture, 0, &site).await?;
         page.find(&by("scene")).await?;
         press(&page, "f").await?;
@@ -159,7 +159,7 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = serve_course_page(
             &fixture,
-            manual_snippets("html")[1],
+            guide_snippets("html")[1],
             &[("grades.toml", "")],
             false,
         )
@@ -197,14 +197,14 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
 #[tokio::test]
 async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
     run_parallel(|fixture| async move {
-        let stuck = format!("{LESSON}setup = [\n'restart S1']");
+        let stuck = format!("{ENGLISH_ONLY_LESSON}setup = [\n'restart S1']");
         let files = [
-            ("lesson.toml", LESSON),
+            ("lesson.toml", ENGLISH_ONLY_LESSON),
             ("stuck.toml", &stuck),
             ("word.toml", "title = 'a'\n\ngoal = 'leeds(S1)'"),
             ("run.toml", "before = [\n'crash S1',\n'crash S1']"),
         ];
-        let html = format!("<script src=\"{PLAYGROUND_URL}embed.js\"></script>");
+        let html = format!("<script src=\"{PLACEHOLDER_PLAYGROUND_URL}embed.js\"></script>");
         let site = serve_course_page(&fixture, &html, &files, false).await?;
         let page = open_url(&fixture, &site.url("/course.html")).await?;
         let (step, notice) = ("[data-testid=lesson-step]", "[data-testid=notice]");
@@ -298,7 +298,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
 }
 
 #[tokio::test]
-async fn remote_control_navigates_playlist() -> Result<()> {
+async fn presentation_remote_navigates_playlist() -> Result<()> {
     const CURRENT_CHAPTER: &str = "[data-testid=chapter][aria-current=true]";
     const GET_CHAPTER: &str = "
         const busy = document.querySelector('[data-testid=presenter]').ariaBusy;

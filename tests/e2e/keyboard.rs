@@ -5,6 +5,7 @@ use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 use crate::rows::press;
 
+/// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 const TAB: &str = "\u{e004}";
@@ -29,7 +30,7 @@ async fn focus_element(page: &Page, id: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
+async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;

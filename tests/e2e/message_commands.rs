@@ -1,4 +1,4 @@
-//! Tests of selecting a message that the painter has drawn.
+//! Tests of selecting an in-flight message in the cluster diagram.
 
 use anyhow::Result;
 use protocol::Run;

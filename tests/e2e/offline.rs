@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 use tests::harness::{Hosting, Options, Page, SUB_PATH, Server, TIMEOUT, run_parallel, until};
 
 /// Script that fills the offline cache immediately. `boot.js` would do so only after a delay.
-const CACHE_NOW: &str = "
+const FILL_CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
-/// Waits until the deployed build is cached.
+/// Script that waits until the deployed build is cached.
 pub(crate) const WAIT_FOR_CACHE: &str = "
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
@@ -39,8 +39,9 @@ const CREATE_BUILD: &str = "
     list.files['boot.js'] = await hash(script);
     return { page, script, list: JSON.stringify(list) };";
 
-/// Speeds up a script's timers by 100 times, because `boot.js` caches the page only after a delay.
-const FAST_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
+/// Script that makes the timers of `boot.js` fire 100 times sooner, because it caches the page only
+/// after a delay.
+const SPEED_UP_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
 
 /// Script that returns the build names that `CREATE_BUILD` added to the page and to `boot.js`. Both
 /// are empty for the original build.
@@ -86,8 +87,8 @@ fn cacheable_hosting() -> Hosting {
     }
 }
 
-/// Reloads the page and returns the builds of the page and of its script. The driver's reload
-/// command would bypass the service worker in Firefox.
+/// Reloads the page and returns the names of the builds that the HTML and `boot.js` came from. The
+/// driver's reload command would bypass the service worker in Firefox.
 async fn reload_page(page: &Page) -> Result<[String; 2]> {
     let reload = "window.isOld = true; location.reload(); return null;";
     page.eval::<Value>(reload, &[]).await?;
@@ -137,7 +138,7 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
         // the page.
         let file = server.url(&format!("{SUB_PATH}offline.js"));
         page.session.driver.goto(file.as_str()).await?;
-        let fast = [json!("fast"), json!(FAST_TIMERS)];
+        let fast = [json!("fast"), json!(SPEED_UP_TIMERS)];
         let fast: Build = page.eval_async(CREATE_BUILD, &fast).await?;
         server.reconfigure(fast.to_hosting(true));
 
@@ -163,7 +164,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         let page = Page::new(session, &server.url(SUB_PATH));
         page.session.driver.goto(page.url.as_str()).await?;
         page.wait_for_phase("open").await?;
-        page.eval_async::<Value>(CACHE_NOW, &[]).await?;
+        page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         let second: Build = page
             .eval_async(CREATE_BUILD, &[json!("second"), json!("")])
@@ -179,7 +180,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
 
         server.reconfigure(second.to_hosting(true));
         wait_for_build(&page, "second").await?;
-        page.eval_async::<Value>(CACHE_NOW, &[]).await?;
+        page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         ensure!(reload_offline(&page, &server).await? == ["second", "second"]);
 

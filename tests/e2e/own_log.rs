@@ -7,7 +7,7 @@ use tests::harness::{by, run_parallel};
 
 use crate::{own_raft::wait_for_text, rows::press, screens::audit_page};
 
-/// Drops a file with the text `a[0]` on the page.
+/// Script that drops a file with the text `a[0]` on the page.
 pub(crate) const DROP_LOG: &str = "
     const data = new DataTransfer();
     data.items.add(new File([a[0]], 'raft.log'));

@@ -6,8 +6,8 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use tests::harness::{
-    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, repo_root, run_kit,
-    run_parallel, until,
+    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, repo_root,
+    run_parallel, run_raftkit, until,
 };
 use tokio::process::Command;
 use types::frame::Frame;
@@ -22,7 +22,7 @@ const DOUBLE_VOTE_BUG: (&str, &str) = (
 /// The source line that must be reported for `DOUBLE_VOTE_BUG`.
 const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
-const EXPECTED_CARDS: [(&str, &str); 8] = [
+const EXPECTED_FAILURE_CARDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
     ("Deadlock", "rf.mu.Lock() // never unlocked"),
@@ -41,7 +41,7 @@ const EXPECTED_CARDS: [(&str, &str); 8] = [
 /// Timeout for compiling the lab and running its tests until one exposes the bug.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Drops a file with the name `a[0]` and the bytes `a[1]` on the page.
+/// Script that drops a file with the name `a[0]` and the bytes `a[1]` on the page.
 pub(crate) const DROP_FILE: &str = "
     const data = new DataTransfer();
     data.items.add(new File([new Uint8Array(a[1])], a[0]));
@@ -189,7 +189,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
 }
 
 #[tokio::test]
-async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
+async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         copy_dir(&repo_root().join("tests/lab"), dir.path())?;
@@ -197,18 +197,18 @@ async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
             let from = dir.path().join("mutex").join(file);
             std::fs::copy(from, dir.path().join("failures").join(file))?;
         }
-        let program = run_kit(dir.path(), "./failures").await?;
+        let program = run_raftkit(dir.path(), "./failures").await?;
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         let read_cards = "return [...document.querySelectorAll('[data-testid=own-bug]')]
             .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
         let cards = until("every failure has a card", SEARCH_TIMEOUT, || async {
             let cards: Vec<String> = page.eval_async(read_cards, &[]).await?;
-            Ok((cards.len() >= EXPECTED_CARDS.len()).then_some(cards))
+            Ok((cards.len() >= EXPECTED_FAILURE_CARDS.len()).then_some(cards))
         })
         .await?;
         stop_search(&page).await?;
-        for (title, line) in EXPECTED_CARDS {
+        for (title, line) in EXPECTED_FAILURE_CARDS {
             let is_match = |card: &String| card.starts_with(title) && card.contains(line);
             ensure!(cards.iter().any(is_match), "{title}, {line}: {cards:#?}");
         }

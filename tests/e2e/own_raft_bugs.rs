@@ -73,7 +73,7 @@ const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
     line: "rf.votedFor = args.CandidateId",
 };
 
-const NO_STEP_DOWN: Mistake = Mistake {
+const NO_STEP_DOWN_ON_HIGHER_TERM: Mistake = Mistake {
     file: RAFT_FILE,
     test_filter: "3A",
     runs: 6,
@@ -257,7 +257,7 @@ async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
             ENTRY_APPLIED_TWICE,
             VOTE_NOT_PERSISTED,
             VOTE_FOR_OUTDATED_LOG,
-            NO_STEP_DOWN,
+            NO_STEP_DOWN_ON_HIGHER_TERM,
             STALE_APPEND_TRUNCATES_LOG,
             DOUBLE_VOTE,
             SENT_ENTRIES_MUTATED,

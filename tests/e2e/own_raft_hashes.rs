@@ -12,13 +12,13 @@ use tokio::process::Command;
 use types::codec;
 
 /// Timeout for running all schedules. Fifty of them take a minute on a busy machine.
-const LONG_TIMEOUT: Duration = Duration::from_secs(240);
+const ALL_SCHEDULES_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// The URL path of the program on the page's host.
 const PROGRAM_PATH: &str = "/own.wasm";
 
-/// Runs the requests `a[1]` against the program `a[0]` in a worker, and collects the responses in
-/// `window.responses`.
+/// Script that runs the requests `a[1]` against the program `a[0]` in a worker, and collects the
+/// responses in `window.responses`.
 const RUN_SCHEDULES: &str = "
     const module = await WebAssembly.compile(await (await fetch(a[0])).arrayBuffer());
     const worker = new Worker('./worker.js', { type: 'module', name: 'runner' });
@@ -72,13 +72,13 @@ async fn run_in_node(program: &Path, count: usize) -> Result<Vec<RunSummary>> {
 }
 
 #[tokio::test]
-async fn runs_match_between_browser_and_node() -> Result<()> {
+async fn student_runs_match_between_browser_and_node() -> Result<()> {
     compare_browser_with_node(3).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more schedules"]
-async fn fifty_runs_match_between_browser_and_node() -> Result<()> {
+async fn fifty_student_runs_match_between_browser_and_node() -> Result<()> {
     compare_browser_with_node(50).await
 }
 
@@ -108,7 +108,7 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
         let requests: Vec<Vec<u8>> = runs.iter().map(encode_request).collect();
         page.eval_async::<Value>(RUN_SCHEDULES, &[json!(PROGRAM_PATH), json!(requests)])
             .await?;
-        let results = until("all runs have finished", LONG_TIMEOUT, || async {
+        let results = until("all runs have finished", ALL_SCHEDULES_TIMEOUT, || async {
             let read_results = "return window.responses.length === a[0] ? window.responses : null;";
             page.eval_async::<Option<Vec<Vec<u8>>>>(read_results, &[json!(count)])
                 .await

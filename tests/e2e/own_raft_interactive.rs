@@ -28,9 +28,9 @@ use crate::{
     screens::audit_page,
 };
 
-const LAUNCHER: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
+const NODE_LAUNCHER_SCRIPT: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
 /// An `(old, new)` source patch that stops a leader from stepping down when it sees a newer term.
-const NO_STEP_DOWN: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
+const NO_STEP_DOWN_ON_HIGHER_TERM: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
 /// The lab test to run. `TEST_INDEX` is its position in the test list.
 const TEST_NAME: &str = "TestFailAgree3B";
 const TEST_INDEX: u16 = 4;
@@ -51,7 +51,13 @@ impl LabWorker {
     async fn spawn(program: &Path) -> Result<Self> {
         let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
         let mut command = Command::new("node");
-        command.args(["--input-type=module", "--eval", LAUNCHER, "--", &page]);
+        command.args([
+            "--input-type=module",
+            "--eval",
+            NODE_LAUNCHER_SCRIPT,
+            "--",
+            &page,
+        ]);
         command.arg(program).arg("trace").kill_on_drop(true);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = command.spawn().context("failed to run node")?;
@@ -88,7 +94,7 @@ impl LabWorker {
         }
     }
 
-    async fn replay(&mut self, message: ToConductor) -> Result<ReplayResult> {
+    async fn request_replay(&mut self, message: ToConductor) -> Result<ReplayResult> {
         match self.call(message).await? {
             FromConductor::Replay { result, .. } => Ok(result?),
             other => bail!("{other:?}"),
@@ -108,7 +114,9 @@ impl LabWorker {
             to: Goal::Time(VirtualTime::new(ms * 1_000)),
             region: RegionId::new(1),
         };
-        let result = self.replay(ToConductor::Replay { id: 1, job }).await?;
+        let result = self
+            .request_replay(ToConductor::Replay { id: 1, job })
+            .await?;
         let violated = result.violation.map(|violation| violation.invariant);
         Ok((*result.frame.context("no frame")?, violated))
     }
@@ -147,7 +155,9 @@ fn put_action(text: &'static str) -> Action {
 /// Isolates the leader, then crashes and restarts its successor. Returns the observed frames.
 async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     let run = FIVE_SERVERS;
-    worker.replay(ToConductor::Watch { id: 1, run }).await?;
+    worker
+        .request_replay(ToConductor::Watch { id: 1, run })
+        .await?;
     let (initial, _) = worker.seek(1_500).await?;
     let first = find_leader(&initial)?;
     worker
@@ -207,7 +217,9 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
         entry: 0,
         schedule: Some((TEST_INDEX, 1)),
     };
-    let opened = worker.replay(ToConductor::Watch { id: 1, run }).await?;
+    let opened = worker
+        .request_replay(ToConductor::Watch { id: 1, run })
+        .await?;
     let shown = opened.frame.context("no frame")?;
     let store = find_leader(&shown)?;
     worker.send_action(Action::Crash { store }).await??;
@@ -217,7 +229,7 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
         "the run diverged before the crash"
     );
     // The lab test has already isolated one of its three servers, which blocks four one-way links.
-    // It injects no more faults.
+    // After the user's action, the lab test injects no more faults.
     ensure!(shown.blocked.len() == 4, "{:?}", shown.blocked);
     worker.seek(1_500).await?;
     worker.send_action(Action::Heal).await??;
@@ -337,10 +349,12 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
 async fn violation_stops_interactive_servers() -> Result<()> {
     run_parallel(|_| async {
         let dir = tempfile::tempdir()?;
-        let program = build_lab(dir.path(), Some(NO_STEP_DOWN)).await?;
+        let program = build_lab(dir.path(), Some(NO_STEP_DOWN_ON_HIGHER_TERM)).await?;
         let mut worker = LabWorker::spawn(&program).await?;
         let run = FIVE_SERVERS;
-        worker.replay(ToConductor::Watch { id: 1, run }).await?;
+        worker
+            .request_replay(ToConductor::Watch { id: 1, run })
+            .await?;
         let (initial, _) = worker.seek(1_500).await?;
         let first = find_leader(&initial)?;
         worker

@@ -12,12 +12,13 @@ use types::{codec, time::VirtualTime};
 
 use crate::{own_raft::wait_for_text, screens::audit_page};
 
-/// Clicks the lesson's source line that contains `a[0]`.
+/// Script that clicks the lesson's source line that contains `a[0]`.
 const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
     lines.find((line) => line.textContent.includes(a[0])).click();
     return null;";
 
-/// Sends the bytes `a[0]` to the trace worker and returns the FNV-1a hash of its response.
+/// Script that sends the bytes `a[0]` to the trace worker and returns the FNV-1a hash of its
+/// response.
 const HASH_WORKER_RESPONSE: &str = "
     const worker = new Worker('worker.js', { type: 'module', name: 'trace' });
     const answered = new Promise((resolve) => { worker.onmessage = resolve; });

@@ -14,7 +14,7 @@ use crate::{
 /// Number of schedules to run. The two course tests each run once on the course's network, and one
 /// of them runs again with delays. The fourth schedule runs the test that `raftkit` adds, which
 /// starts once both course tests have passed.
-const SCHEDULES: &str = "4";
+const SCHEDULE_COUNT: &str = "4";
 
 /// Covers both `check-raft` and manual commands in one test, so that the program is built only
 /// once.
@@ -43,7 +43,14 @@ async fn build_and_check_tinykv(program: &Path) -> Result<()> {
     ensure!(output.status.success(), "{stderr}");
     let mut check = Command::new(tools);
     check.arg("check-raft").arg(program);
-    check.args(["--schedules", SCHEDULES, "--runner", &page, "--jobs", "1"]);
+    check.args([
+        "--schedules",
+        SCHEDULE_COUNT,
+        "--runner",
+        &page,
+        "--jobs",
+        "1",
+    ]);
     let output = check.output().await.context("failed to run check-raft")?;
     let stdout = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.code() == Some(0), "{stdout}");

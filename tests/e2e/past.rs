@@ -20,6 +20,7 @@ use crate::{
     rows::{SPLIT_KEY, press, select_store, wait_for_stable_leader},
 };
 
+/// WebDriver code of the End key.
 const END_KEY: &str = "\u{e010}";
 /// The contents of the stage, the log and the inspector, and the run hash.
 type ViewState = BTreeMap<String, String>;
@@ -90,7 +91,7 @@ async fn record_view_states(
         }
         page.wait_for_data(&by("event"), "value", &event.to_string())
             .await?;
-        // The inspector queries the store's worker, so it lags slightly.
+        // Wait for the inspector, which lags because it queries the store's worker.
         let caught_up = until("the inspector has caught up", TIMEOUT, || async {
             let (frame, shown) = (page.frame().await?, read_view_state(page).await?);
             let store = frame.stores.iter().find(|store| store.id == watched);
@@ -135,7 +136,7 @@ async fn replay_matches_live_view() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "slow: more replay positions"]
-async fn replay_matches_live_view_at_100_events() -> Result<()> {
+async fn replay_matches_live_view_for_100_events() -> Result<()> {
     compare_replay_with_live(20).await
 }
 
@@ -319,7 +320,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
             .await?;
         teacher.wait_for_leader().await?;
         teacher.pause().await?;
-        let end = teacher.hashes().await?;
+        let end = teacher.state_hashes().await?;
         let recording = teacher.recording().await?;
         let student = fixture.page("&stores=3").await?;
         student.wait_for_leader().await?;
@@ -378,7 +379,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
             .await?;
         teacher.wait_for_leader().await?;
         teacher.pause().await?;
-        let moment = teacher.hashes().await?;
+        let moment = teacher.state_hashes().await?;
         teacher.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
         let link = until("the share link is shown", TIMEOUT, || async {
@@ -439,7 +440,7 @@ async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
 }
 
 #[tokio::test]
-async fn run_until_new_leader_works_forward_and_backward() -> Result<()> {
+async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3").await?;
         let first = page.wait_for_leader().await?;
@@ -468,7 +469,7 @@ async fn run_until_new_leader_works_forward_and_backward() -> Result<()> {
 }
 
 #[tokio::test]
-async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
+async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let first = page.wait_for_leader().await?.id;

@@ -7,19 +7,19 @@ use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminReques
 
 use crate::{lessons::wait_for_lesson_step, rows::press};
 
-async fn reload(page: &Page) -> Result<()> {
+async fn reload_page(page: &Page) -> Result<()> {
     page.session.driver.refresh().await?;
     page.wait_until_open().await
 }
 
 /// The data attributes of all stores on the stage.
-async fn store_attributes(page: &Page) -> Result<Vec<Value>> {
+async fn read_store_attributes(page: &Page) -> Result<Vec<Value>> {
     page.datasets(&by("store")).await
 }
 
-async fn wait_for_stores(page: &Page, expected: &[Value]) -> Result<()> {
+async fn wait_for_store_attributes(page: &Page, expected: &[Value]) -> Result<()> {
     until("the stores are restored", TIMEOUT, || async {
-        Ok((store_attributes(page).await? == expected).then_some(()))
+        Ok((read_store_attributes(page).await? == expected).then_some(()))
     })
     .await
 }
@@ -33,10 +33,10 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
         page.find(&by("joint")).await?;
         page.pause().await?;
         page.click(&by("tab-log")).await?;
-        let before = store_attributes(&page).await?;
+        let before = read_store_attributes(&page).await?;
         for _ in 0..2 {
-            reload(&page).await?;
-            wait_for_stores(&page, &before).await?;
+            reload_page(&page).await?;
+            wait_for_store_attributes(&page, &before).await?;
             page.find(&by("joint")).await?;
             page.find(&by("log-list")).await?;
             ensure!(!page.frame().await?.pace.running);
@@ -55,7 +55,7 @@ async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
         wait_for_lesson_step(&page, 0).await?;
         page.click(&by("lesson-do")).await?;
         wait_for_lesson_step(&page, 1).await?;
-        reload(&page).await?;
+        reload_page(&page).await?;
         wait_for_lesson_step(&page, 1).await?;
 
         let page = Page::new(page.session.clone(), &fixture.page_url("&disks=simulated"));
@@ -66,7 +66,7 @@ async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
         page.click(&by("past-back")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let before: Vec<Value> = page.datasets(&by("past")).await?;
-        reload(&page).await?;
+        reload_page(&page).await?;
         let now = before[0]["now"].as_str().unwrap_or_default();
         page.wait_for_data(&by("past"), "now", now).await
     })
@@ -96,13 +96,13 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         // The replay worker handles requests in order, so these round trips ensure that the page
         // has saved the run.
         for _ in 0..2 {
-            page.replay(protocol::ReplayJob::Share { is_live: true })
+            page.run_replay_job(protocol::ReplayJob::Share { is_live: true })
                 .await??;
         }
-        let before = store_attributes(&page).await?;
-        reload(&page).await?;
+        let before = read_store_attributes(&page).await?;
+        reload_page(&page).await?;
         page.find(&by("hand-in")).await?;
-        wait_for_stores(&page, &before).await?;
+        wait_for_store_attributes(&page, &before).await?;
         let after = page.frame().await?;
         ensure!((after.run_hash, after.now) == (paused.run_hash, paused.now));
         ensure!(!after.pace.running);

@@ -156,12 +156,12 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         page.pause().await?;
         page.control_playback(Run::Step).await?;
         page.control_playback(Run::Step).await?;
-        let shown = page.hashes().await?;
+        let shown = page.state_hashes().await?;
 
         let path = target_dir("e2e")?.join(format!("{}.recording", fixture.file_stem()));
         let bytes = download_from_menu(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
-            page.hashes().await? == shown,
+            page.state_hashes().await? == shown,
             "the download changed the cluster state"
         );
         let recording = Recording::decode(&bytes)?;
@@ -205,7 +205,7 @@ async fn run_in_workers(page: &Page) -> Result<Option<Hashes>> {
     })
     .await?;
     page.pause().await?;
-    let hashes = page.hashes().await?;
+    let hashes = page.state_hashes().await?;
     let recording = Recording::decode(&page.recording().await?)?;
     let [segment] = recording.segments.as_slice() else {
         bail!("more than one segment")
@@ -285,7 +285,7 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn recording_exports_while_cluster_runs() -> Result<()> {
+async fn recording_can_be_exported_while_cluster_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;
@@ -303,7 +303,7 @@ async fn recording_exports_while_cluster_runs() -> Result<()> {
 }
 
 #[tokio::test]
-async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
+async fn cluster_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let options = Options {

@@ -1,11 +1,11 @@
-//! Runs the commands for voters, crashes, links, clocks, workloads and branches through the search
-//! dialog: on real disks, in an embed, and with touch input.
+//! Tests the commands for voters, crashes, network links, clocks, workloads and branches by running
+//! them from the search dialog. Covers a cluster on real disks, an embed, and touch input.
 
 use anyhow::{Result, ensure};
 use app_logic::{
     commands::{
-        CHANGE_VOTERS, CLOCK, CONTINUE, CRASH_LATER, Command, LINK_COMMANDS, START_WORKLOAD,
-        STEP_BACK, STOP_WORKLOAD,
+        CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, SCHEDULED_CRASHES,
+        START_WORKLOAD, STEP_BACK, STOP_WORKLOAD,
     },
     state::links::Links,
 };
@@ -26,8 +26,8 @@ use crate::{
 
 /// The crash, clock, link and workload commands, ordered so that each is enabled when its turn
 /// comes and none crashes `store`.
-fn ordered_commands(store: StoreId) -> Vec<Command> {
-    let on_store = [CRASH_LATER.commands, CLOCK.commands].concat();
+fn commands_in_runnable_order(store: StoreId) -> Vec<Command> {
+    let on_store = [SCHEDULED_CRASHES.commands, CLOCK.commands].concat();
     let on_store = on_store.into_iter().map(|command| command.on(store));
     let on_links = LINK_COMMANDS
         .iter()
@@ -86,7 +86,7 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
 }
 
 /// Waits until the recording has more than `before` actions.
-async fn wait_until_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
+async fn wait_until_command_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
     until(format!("{} is recorded", command.id()), TIMEOUT, || async {
         Ok((count_recorded_actions(page).await? > before).then_some(()))
     })
@@ -114,7 +114,7 @@ async fn branch_from_past(page: &Page) -> Result<()> {
     page.pause().await?;
     run_command(page, STEP_BACK.command()).await?;
     page.wait_for_data(&by("past"), "moving", "false").await?;
-    run_command(page, CONTINUE.command()).await?;
+    run_command(page, CONTINUE_FROM_PAST.command()).await?;
     until("the page has left the replay", TIMEOUT, || async {
         Ok((!page.is_visible(&by("past")).await?).then_some(()))
     })
@@ -132,10 +132,10 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     remove_follower(page).await?;
     let store = find_follower(page).await?;
     page.pause().await?;
-    for command in ordered_commands(store) {
+    for command in commands_in_runnable_order(store) {
         let before = count_recorded_actions(page).await?;
         run_command(page, command).await?;
-        wait_until_recorded(page, command, before).await?;
+        wait_until_command_recorded(page, command, before).await?;
     }
     page.play().await?;
     page.put("key", "2").await?;
@@ -166,7 +166,7 @@ async fn commands_work_in_live_cluster() -> Result<()> {
 async fn commands_work_in_embed_with_allow_list() -> Result<()> {
     run_parallel(|fixture| async move {
         let all = [
-            ordered_commands(StoreId::new(1)),
+            commands_in_runnable_order(StoreId::new(1)),
             vec![CHANGE_VOTERS.command()],
         ]
         .concat();
@@ -195,16 +195,16 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         run_command(CHANGE_VOTERS.command()).await?;
         tap(page, &store_selector(store)).await?;
         tap(page, &by("voters-apply")).await?;
-        wait_until_recorded(page, CHANGE_VOTERS.command(), before).await?;
+        wait_until_command_recorded(page, CHANGE_VOTERS.command(), before).await?;
         page.pause().await?;
-        for command in ordered_commands(store) {
+        for command in commands_in_runnable_order(store) {
             let before = count_recorded_actions(page).await?;
             run_command(command).await?;
-            wait_until_recorded(page, command, before).await?;
+            wait_until_command_recorded(page, command, before).await?;
         }
         run_command(STEP_BACK.command()).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        run_command(CONTINUE.command()).await?;
+        run_command(CONTINUE_FROM_PAST.command()).await?;
         until("a branch is open", TIMEOUT, || async {
             let url = page.session.driver.current_url().await?;
             Ok(url.as_str().contains("cluster=branch-").then_some(()))

@@ -28,7 +28,7 @@ const NEW_ENGINE: u32 = ENGINE_VERSION + 1;
 /// A recording made by the current engine.
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
-/// Lists the engine directories in each cached build.
+/// Script that lists the engine directories in each cached build.
 const LIST_CACHED_ENGINE_DIRS: &str = r"
     const names = (await caches.keys()).filter((name) => !name.endsWith(' ')).sort();
     return await Promise.all(names.map(async (name) => {
@@ -92,7 +92,7 @@ impl TestSite {
         page.wait_until_open().await?;
         page.crash(page.wait_for_leader().await?.id).await?;
         page.pause().await?;
-        let hash = page.hashes().await?.run;
+        let hash = page.state_hashes().await?.run;
         page.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
         let link = until("the share link is shown", TIMEOUT, || page.eval(read, &[])).await?;
@@ -126,7 +126,7 @@ fn with_engine_version(recording: &[u8], engine: u32) -> Result<Recording> {
     Ok(recording)
 }
 
-fn last_hash(recording: &[u8]) -> Result<u64> {
+fn final_run_hash(recording: &[u8]) -> Result<u64> {
     let last = Recording::decode(recording)?.segments.pop();
     Ok(last.context("no segment")?.end.run_hash)
 }
@@ -172,7 +172,7 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "requires a second engine build"]
-async fn link_opens_in_original_engine() -> Result<()> {
+async fn share_link_opens_in_engine_that_created_it() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let page = &site.page;
@@ -206,7 +206,7 @@ async fn dropped_recording_opens_in_original_engine() -> Result<()> {
         let file = [json!("run.raftrec"), json!(RECORDING)];
         site.page.eval_async::<Value>(DROP_FILE, &file).await?;
         site.wait_for_engine(OLD_ENGINE).await?;
-        wait_for_run_hash(&site.page, last_hash(RECORDING)?).await?;
+        wait_for_run_hash(&site.page, final_run_hash(RECORDING)?).await?;
         assert_engine_notice(&site.page, "made", OLD_ENGINE).await
     })
     .await
@@ -403,7 +403,7 @@ async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
         let run = encode_fragment(&Recording::decode(RECORDING)?.encode_link());
         site.open(&format!("?{SIMULATED_DISKS}{run}"), OLD_ENGINE)
             .await?;
-        wait_for_run_hash(page, last_hash(RECORDING)?).await
+        wait_for_run_hash(page, final_run_hash(RECORDING)?).await
     })
     .await
 }

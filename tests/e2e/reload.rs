@@ -151,6 +151,7 @@ async fn cluster_reaches_requested_speed() -> Result<()> {
     .await
 }
 
+/// Script that deletes the IndexedDB database `a[0]`.
 const DELETE_DATABASE: &str = "
     await new Promise((done, fail) => {
         const request = indexedDB.deleteDatabase(a[0]);
@@ -185,7 +186,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
     .await
 }
 
-/// Removes every row of the database `a[0]`, but not the database.
+/// Script that removes every row of the database `a[0]`, but not the database.
 const CLEAR_DATABASE: &str = "
     const database = await new Promise((done, fail) => {
         const request = indexedDB.open(a[0]);

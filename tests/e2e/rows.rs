@@ -134,7 +134,11 @@ pub(crate) async fn wait_for_empty_disk(env: TestEnv<'_>, store: StoreId) -> Res
     .await
 }
 
-pub(crate) async fn wait_for_key(env: (&Fixture, &Page), store: StoreId, key: &str) -> Result<()> {
+pub(crate) async fn wait_for_key_on_disk(
+    env: (&Fixture, &Page),
+    store: StoreId,
+    key: &str,
+) -> Result<()> {
     wait_for_row(env, store, &format!("the data of {key:?}"), |row| {
         row.table == "data" && field_value(row, "key") == Some(key)
     })

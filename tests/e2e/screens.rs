@@ -19,6 +19,7 @@ use crate::{
     scenarios::open_scenario,
 };
 
+/// WebDriver code of the Escape key.
 const ESCAPE: &str = "\u{e00c}";
 const ENTER: &str = "\u{e007}";
 
@@ -35,13 +36,14 @@ const WINDOW_SIZES: [(u32, u32); 6] = [
 /// Minimum font sizes in pixels, as `(normal view, presenter view)`.
 const MIN_FONT_PX: (u32, u32) = (12, 16);
 
-/// Lists text that is too small, clipped or covered.
+/// Script that lists text that is too small, clipped or covered.
 const CHECK_LAYOUT: &str = include_str!("layout.js");
+/// Script that waits for three animation frames.
 const WAIT_THREE_FRAMES: &str = "
     for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
     return null;";
-/// Runs axe-core on the matching parts of the page: first all rules, then the color rules in the
-/// other theme.
+/// Script that runs axe-core on the matching parts of the page: first all rules, then the color
+/// rules in the other theme.
 const RUN_AXE: &str = "
     const context = a[0] === 'html' ? document : { include: [[a[0]]] };
     const root = document.documentElement;
@@ -59,7 +61,8 @@ const RUN_AXE: &str = "
     }
     root.dataset.theme = 'light';
     return [...issues];";
-/// Disables animations, so that axe-core does not check colors and positions mid-transition.
+/// Script that disables animations, so that axe-core does not check colors and positions
+/// mid-transition.
 const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
     style.textContent = `*, *::before, *::after {
         transition: none !important; animation-duration: 0s !important;
@@ -395,7 +398,7 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page(SLOW_NETWORK).await?;
         if fixture.kind != Kind::Chromium {
-            // Only verify that each state is reachable. See `audit_page`.
+            // In Firefox, only verify that each state is reachable. `audit_page` explains why.
             return visit_all_states(&page, async |_: &str, _: &str| Ok(())).await;
         }
         inject_axe(&page).await?;
@@ -475,7 +478,8 @@ const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     ),
 ];
 
-/// Clicks the timeline at the fraction `a[0]` of the way from the playhead to the end of the run.
+/// Script that clicks the timeline at the fraction `a[0]` of the way from the playhead to the end
+/// of the run.
 const SEEK_FORWARD: &str = "const lanes = document.getElementById('lanes');
     const from = lanes.querySelector('.ln-playhead path').getBoundingClientRect().x;
     const clientX = from + (lanes.getBoundingClientRect().right - from) * a[0];

@@ -11,8 +11,9 @@ use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, until};
 
 use crate::{element::open_course_page, own_raft::wait_for_text, screens};
 
-/// Replaces the embed with the element `a[0]`, and sends it the commands `a[1]`. Returns the link
-/// if the last command requests one. Otherwise, returns the outcome and link of the `goal` event.
+/// Script that replaces the embed with the element `a[0]`, and sends it the commands `a[1]`.
+/// Returns the link if the last command requests one. Otherwise, returns the outcome and link of
+/// the `goal` event.
 const SOLVE_EXERCISE: &str = "
     document.querySelector('raft-playground').outerHTML = a[0];
     const cluster = document.querySelector('raft-playground');
@@ -34,8 +35,10 @@ const STALL_AFTER_POST: &str = "
         post.apply(this, all);
         for (const end = performance.now() + 50; performance.now() < end;);
     };";
+/// Script that sets `window.ready` to a promise of the embed's `ready` event.
 const LISTEN_FOR_READY: &str = "
     window.ready = new Promise((resolve) => addEventListener('ready', resolve, true));";
+/// Script that waits for `window.ready`, crashes S1, and returns a share link to the run.
 const CRASH_AND_SHARE_WHEN_READY: &str = "
     const { target } = await window.ready;
     await target.ask('crash S1');
@@ -90,12 +93,12 @@ async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
     .await
 }
 
-fn column(rows: &[Vec<String>], index: usize) -> Vec<&str> {
+fn column_cells(rows: &[Vec<String>], index: usize) -> Vec<&str> {
     rows.iter().map(|cells| cells[index].as_str()).collect()
 }
 
 /// Copies the result table, and then opens the run of the first submission.
-async fn check_copy_and_open(page: &Page) -> Result<()> {
+async fn check_copy_table_and_open_run(page: &Page) -> Result<()> {
     let stub = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
     page.eval::<Value>(stub, &[]).await?;
     page.click(&by("copy")).await?;
@@ -160,7 +163,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
             "Not checked",
             "Reached",
         ];
-        ensure!(column(&rows, 1) == verdicts, "{rows:?}");
+        ensure!(column_cells(&rows, 1) == verdicts, "{rows:?}");
         let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
         ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
         for (index, text) in [(0, "as Copy"), (1, "satisfying leads(S1)"), (2, "pause S2")] {
@@ -169,7 +172,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
         screens::audit_page(&page, fixture.kind, "checked submissions").await?;
 
-        check_copy_and_open(&page).await?;
+        check_copy_table_and_open_run(&page).await?;
 
         page.session
             .driver
@@ -183,7 +186,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     .await
 }
 
-/// Embed commands that inject faults affecting which writes reach a disk.
+/// Commands for the embed. They inject faults that determine which writes reach a disk.
 const DISK_FAULT_COMMANDS: [&str; 19] = [
     "speed 10",
     "workload per_second = 50",
@@ -269,7 +272,10 @@ async fn untampered_links_pass_verification() -> Result<()> {
             let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
             fill_form(&page, fields, json!({})).await?;
             let rows = run_check(&page, TIMEOUT).await?;
-            ensure!(column(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
+            ensure!(
+                column_cells(&rows, 1) == ["Not reached"],
+                "{embed}: {rows:?}"
+            );
             page.click(&by("change")).await?;
         }
         Ok(())
@@ -334,7 +340,7 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let names: Vec<String> = (0..=count)
             .map(|index| format!("Student {index}"))
             .collect();
-        ensure!(column(&rows, 0) == names, "{rows:?}");
+        ensure!(column_cells(&rows, 0) == names, "{rows:?}");
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");

@@ -1,4 +1,4 @@
-//! Tests of pausing and stepping with real store workers, and of the painted messages.
+//! Tests of pausing and stepping with real store workers, and of how in-flight messages are drawn.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -19,7 +19,7 @@ const OBSERVATION_PERIOD: Duration = Duration::from_secs(2);
 /// The number of single steps that the stepping test takes.
 const STEP_COUNT: u64 = 12;
 
-/// Fakes the page's visibility. Only the page's own scripts are affected.
+/// Script that fakes the page's visibility. Only the page's own scripts are affected.
 const SET_VISIBILITY: &str = "
     Object.defineProperty(document, 'hidden', { configurable: true, get: () => !a[0] });
     document.dispatchEvent(new Event('visibilitychange'));";
@@ -64,14 +64,14 @@ async fn paused_stores_process_nothing() -> Result<()> {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;
         let paused = pause_while_busy(&page).await?;
-        let first = page.hashes().await?;
+        let first = page.state_hashes().await?;
         ensure!(
             first.stores.len() == paused.stores.len(),
             "a store has no hash: {first:?}"
         );
         let started = Instant::now();
         while started.elapsed() < OBSERVATION_PERIOD {
-            let now = page.hashes().await?;
+            let now = page.state_hashes().await?;
             ensure!(
                 now == first,
                 "the state changed while paused: {first:?} became {now:?}"
@@ -107,7 +107,7 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
                 after.event
             );
             ensure!(!after.pace.running, "the cluster kept running after a step");
-            let hashes = page.hashes().await?;
+            let hashes = page.state_hashes().await?;
             ensure!(
                 hashes.event == after.event && hashes.now == after.now,
                 "{hashes:?}"
@@ -119,7 +119,7 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
     .await
 }
 
-fn expected_dot(message: &MessageFrame) -> Dot {
+fn expected_message_dot(message: &MessageFrame) -> Dot {
     Dot {
         message_id: message.id.to_string(),
         from: message.from.get().to_string(),
@@ -132,7 +132,7 @@ fn expected_dot(message: &MessageFrame) -> Dot {
 
 /// Waits until the drawn dots match the messages in `frame`, and checks that they stay unchanged.
 async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
-    let mut expected: Vec<Dot> = frame.messages.iter().map(expected_dot).collect();
+    let mut expected: Vec<Dot> = frame.messages.iter().map(expected_message_dot).collect();
     expected.sort();
     let drawn = || async {
         let mut dots = page.message_dots().await?;

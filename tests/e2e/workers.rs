@@ -22,7 +22,7 @@ const SHORT_BUSY_LOOP_MS: u32 = 1_500;
 /// milliseconds.
 const MAX_BLOCKED_MS: f64 = 1_000.0;
 
-/// Starts measuring the longest time that the page's main thread is blocked.
+/// Script that starts measuring the longest time that the page's main thread is blocked.
 const MEASURE_BLOCKED_TIME: &str = "
     const gaps = window.e2eGaps = { longest: 0, last: performance.now() };
     setInterval(() => {
@@ -74,7 +74,7 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
     .await?;
     // The lock is released shortly before the worker exits, so wait for a few more round trips.
     for _ in 0..10 {
-        page.hashes().await?;
+        page.state_hashes().await?;
     }
     Ok(())
 }
@@ -136,7 +136,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
+async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
         let store = page.wait_for_leader().await?.id;
@@ -180,7 +180,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
         // have written the marker row by then.
         let deadline = Duration::from_millis(u64::from(SHORT_BUSY_LOOP_MS) + 1_000);
         tokio::time::sleep(deadline.saturating_sub(started.elapsed())).await;
-        let marker_after = database.has_hook_row(&page).await?;
+        let marker_after = database.has_marker_row(&page).await?;
         ensure!(
             marker_before == marker_after,
             "the killed worker wrote after its successor's first read"
@@ -219,7 +219,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
                 &[json!(submit.to_string())],
             )
             .await?;
-        let after = page.hashes().await?.now.get();
+        let after = page.state_hashes().await?.now.get();
         let elapsed_ms = after.saturating_sub(before) / US_PER_MS;
         log_line(&format!(
             "{elapsed_ms} ms of virtual time passed while the page was blocked for 2 s"
@@ -253,7 +253,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
 
 /// Script that starts a worker for each role in `a[0]` and sends it an undecodable request. Returns
 /// the error that each worker reports.
-const SEND_GARBAGE: &str = "
+const SEND_UNDECODABLE_REQUESTS: &str = "
     return await Promise.all(a[0].map((name) => new Promise((resolve) => {
         const worker = new Worker('./worker.js', { type: 'module', name });
         worker.onmessage = ({ data }) => typeof data === 'string' && resolve(data);
@@ -273,7 +273,9 @@ async fn workers_report_undecodable_requests() -> Result<()> {
             "store", "replay", "finder", "reader", "lesson", "runner", "trace",
         ];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
-        let errors: Vec<String> = page.eval_async(SEND_GARBAGE, &arguments).await?;
+        let errors: Vec<String> = page
+            .eval_async(SEND_UNDECODABLE_REQUESTS, &arguments)
+            .await?;
         let is_reported = |error: &String| error.contains("invalid request");
         ensure!(errors.iter().all(is_reported), "{roles:?}: {errors:?}");
         Ok(())
@@ -289,7 +291,7 @@ async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
             ..Hosting::default()
         });
         let page = fixture.page("").await?;
-        let result = page.replay(ReplayJob::Frames).await?;
+        let result = page.run_replay_job(ReplayJob::Frames).await?;
         ensure!(
             matches!(result, Err(ReplayError::Ended { .. })),
             "{result:?}"

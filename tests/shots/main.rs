@@ -38,7 +38,7 @@ struct Scene {
 }
 
 impl Scene {
-    async fn resize(&self) -> Result<()> {
+    async fn resize_viewport(&self) -> Result<()> {
         let (width, height) = self.size;
         let metrics = json!({
             "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
@@ -234,7 +234,7 @@ async fn capture_etcd_preset() -> Result<()> {
                     );
                     let page = Page::new(session.clone(), &fixture.server.url(&query));
                     let scene = Scene { page, suffix, size };
-                    scene.resize().await?;
+                    scene.resize_viewport().await?;
                     capture_etcd_scenes(&scene).await?;
                 }
             }
@@ -245,7 +245,7 @@ async fn capture_etcd_preset() -> Result<()> {
 }
 
 #[tokio::test]
-async fn capture_all_scenes() -> Result<()> {
+async fn capture_basic_scenes_in_all_variants() -> Result<()> {
     run_exclusive(|fixture| async move {
         ensure!(
             fixture.kind == Kind::Chromium,
@@ -267,7 +267,7 @@ async fn capture_all_scenes() -> Result<()> {
                         suffix: format!("{name}{lang_suffix}"),
                         size,
                     };
-                    scene.resize().await?;
+                    scene.resize_viewport().await?;
                     if lang == "en" {
                         capture_basic_scenes(&scene).await?;
                     } else {
@@ -425,7 +425,7 @@ async fn capture_embed() -> Result<()> {
                     format!("/?hooks=1&embed=1&stores=3&theme={theme}&lang={lang}{ONE_REGION}");
                 let page = Page::new(session.clone(), &fixture.server.url(&query));
                 let scene = Scene { page, suffix, size };
-                scene.resize().await?;
+                scene.resize_viewport().await?;
                 let page = &scene.page;
                 page.open().await?;
                 let leader = page.wait_for_leader().await?.id;
@@ -460,7 +460,7 @@ async fn capture_multiple_regions() -> Result<()> {
                 let query = format!("/?hooks=1&cluster={cluster}&theme={theme}&lang={lang}");
                 let page = Page::new(session.clone(), &fixture.server.url(&query));
                 let scene = Scene { page, suffix, size };
-                scene.resize().await?;
+                scene.resize_viewport().await?;
                 capture_region_scenes(&scene).await?;
             }
         }

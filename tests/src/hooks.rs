@@ -44,7 +44,7 @@ pub fn install() {
     port.define_notification(&object, "run", ToConductor::Run);
     port.define_notification(&object, "hook", ToConductor::Hook);
     let frame_port = port.clone();
-    let frame = Closure::<dyn Fn() -> String>::new(move || to_json(&frame_port.frame()));
+    let frame = Closure::<dyn Fn() -> String>::new(move || to_json(&frame_port.latest_frame()));
     set_property(&object, "frame", &frame.into_js_value());
     set_property(&object, "build", &JsValue::from_str(BUILD));
     let receive = Closure::<dyn Fn(ArrayBuffer)>::new({
@@ -63,7 +63,7 @@ impl Port {
     }
 
     /// Returns the latest cluster state that the page has received from the conductor.
-    fn frame(&self) -> Option<Box<Frame>> {
+    fn latest_frame(&self) -> Option<Box<Frame>> {
         let bytes: ArrayBuffer = get_property(&self.page, "frame").dyn_into().ok()?;
         match decode(&bytes)? {
             FromConductor::Frame(frame) => Some(frame),
@@ -73,14 +73,14 @@ impl Port {
 
     fn receive(&self, bytes: &ArrayBuffer) {
         match decode(bytes) {
-            Some(FromConductor::Acted { id, result }) => self.resolve(id, &result),
-            Some(FromConductor::Answer { id, result }) => self.resolve(id, &result),
-            Some(FromConductor::Replay { id, result }) => self.resolve(id, &result),
+            Some(FromConductor::Acted { id, result }) => self.resolve_request(id, &result),
+            Some(FromConductor::Answer { id, result }) => self.resolve_request(id, &result),
+            Some(FromConductor::Replay { id, result }) => self.resolve_request(id, &result),
             _ => {}
         }
     }
 
-    fn resolve<T: Serialize>(&self, id: RequestId, result: &T) {
+    fn resolve_request<T: Serialize>(&self, id: RequestId, result: &T) {
         let resolver = self.pending.borrow_mut().resolvers.remove(&id);
         if let Some(resolver) = resolver {
             let _ = resolver.call1(&JsValue::NULL, &JsValue::from_str(&to_json(result)));

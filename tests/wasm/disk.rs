@@ -28,7 +28,7 @@ fn put_op(key: &[u8], value: &[u8]) -> RowOp {
     RowOp::Put(rows::encode(data_key(key), &content))
 }
 
-fn disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
+fn build_disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
     let cycle = Cycle::new(cycle);
     ops.push(RowOp::Put(rows::encode(
         RowKey::LastCycle,
@@ -39,7 +39,7 @@ fn disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
 
 /// Opens the database `name` and wipes it.
 async fn create_empty_disk(name: &str) -> Disk {
-    let disk = Disk::create(name).await.expect("create database");
+    let disk = Disk::open_or_create(name).await.expect("create database");
     disk.wipe().await.expect("wipe database");
     disk
 }
@@ -56,14 +56,17 @@ async fn reopen_and_load(name: &str) -> DiskImage {
 async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue) {
     let database = Database::open(name).await.expect("open database");
     let transaction = database
-        .write(&[table.name()], Durability::Relaxed)
+        .begin_write(&[table.name()], Durability::Relaxed)
         .expect("begin transaction");
     transaction
         .table(table.name())
         .expect("open table")
         .put(value, Some(key))
         .expect("queue put request");
-    transaction.end().await.expect("commit transaction");
+    transaction
+        .wait_for_commit()
+        .await
+        .expect("commit transaction");
 }
 
 fn row_values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
@@ -77,8 +80,8 @@ async fn writes_survive_reopen() {
     let disk = create_empty_disk("rp/test/reopen").await;
     let mut model = MemoryDisk::new();
     let writes = [
-        disk_write(1, vec![put_op(b"a", b"1"), put_op(b"b", b"\0\xff")]),
-        disk_write(
+        build_disk_write(1, vec![put_op(b"a", b"1"), put_op(b"b", b"\0\xff")]),
+        build_disk_write(
             2,
             vec![
                 put_op(b"a", b"2"),
@@ -101,7 +104,7 @@ async fn write_with_strict_durability_succeeds() {
     drop(create_empty_disk("rp/test/strict").await);
     let disk = Disk::open("rp/test/strict", Durability::Strict).await;
     let disk = disk.expect("open database");
-    let first = disk_write(1, vec![put_op(b"k", b"v")]);
+    let first = build_disk_write(1, vec![put_op(b"k", b"v")]);
     assert_eq!(disk.write(&first).await, Ok(()));
     let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(1)));
@@ -111,14 +114,14 @@ async fn write_with_strict_durability_succeeds() {
 async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
     let disk = create_empty_disk(name).await;
-    disk.write(&disk_write(1, vec![put_op(b"a", b"old")]))
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"old")]))
         .await
         .expect("write rows");
     let before = disk.load().await;
     let database = Database::open(name).await.expect("open database");
     let tables = [Table::Data.name(), Table::Meta.name()];
     let transaction = database
-        .write(&tables, Durability::Relaxed)
+        .begin_write(&tables, Durability::Relaxed)
         .expect("begin transaction");
     for (table, key) in [
         (Table::Data, data_key(b"a")),
@@ -130,7 +133,7 @@ async fn aborted_transaction_changes_nothing() {
             .expect("queue put request");
     }
     transaction.abort();
-    let result = transaction.end().await;
+    let result = transaction.wait_for_commit().await;
     assert!(
         matches!(result, Err(DiskError::Refused { .. })),
         "{result:?}"
@@ -151,10 +154,10 @@ async fn concurrent_reader_never_sees_partial_write() {
             .map(|key| put_op(key, value))
             .collect::<Vec<_>>()
     };
-    disk.write(&disk_write(1, put_all(b"one")))
+    disk.write(&build_disk_write(1, put_all(b"one")))
         .await
         .expect("write rows");
-    let second = disk_write(2, put_all(b"two"));
+    let second = build_disk_write(2, put_all(b"two"));
     let both = futures_util::future::join(disk.write(&second), other.load());
     let (written, seen) = both.await;
     assert_eq!(written, Ok(()));
@@ -173,21 +176,21 @@ async fn write_succeeds_after_aborted_transaction() {
     let disk = create_empty_disk(name).await;
     let database = Database::open(name).await.expect("open database");
     // The key already exists, so `add` fails and aborts the transaction.
-    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     let transaction = database
-        .write(&[Table::Data.name()], Durability::Relaxed)
+        .begin_write(&[Table::Data.name()], Durability::Relaxed)
         .expect("begin transaction");
     let table = transaction.table(Table::Data.name()).expect("open table");
     let added = table.add(&JsValue::NULL, Some(&key_to_js(&data_key(b"a"))));
     added.expect("queue add request");
-    let result = transaction.end().await;
+    let result = transaction.wait_for_commit().await;
     let Err(DiskError::Refused { reason, .. }) = result else {
         panic!("expected the transaction to abort, got {result:?}");
     };
     assert!(reason.contains("ConstraintError"), "{reason}");
-    let retry = disk_write(2, vec![put_op(b"a", b"2")]);
+    let retry = build_disk_write(2, vec![put_op(b"a", b"2")]);
     assert_eq!(disk.write(&retry).await, Ok(()));
     let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(2)));
@@ -199,7 +202,7 @@ async fn newer_schema_version_is_rejected() {
     // Create the database with a schema version that this build does not support.
     let newer = DISK_VERSION + 1;
     drop(
-        Database::create(name, newer, &["meta", "of_the_future"])
+        Database::open_or_create(name, newer, &["meta", "of_the_future"])
             .await
             .expect("create database"),
     );
@@ -209,7 +212,10 @@ async fn newer_schema_version_is_rejected() {
     };
     let opened = Disk::open(name, Durability::Relaxed).await;
     assert_eq!(opened.err(), Some(expected.clone()));
-    assert_eq!(Disk::create(name).await.err(), Some(expected.clone()));
+    assert_eq!(
+        Disk::open_or_create(name).await.err(),
+        Some(expected.clone())
+    );
     let stop = Stop::NewerDisk {
         found: newer,
         known: DISK_VERSION,
@@ -233,7 +239,7 @@ async fn open_does_not_create_missing_database() {
 async fn database_with_missing_table_is_rejected() {
     let name = "rp/test/foreign";
     drop(
-        Database::create(name, DISK_VERSION, &["meta", "something"])
+        Database::open_or_create(name, DISK_VERSION, &["meta", "something"])
             .await
             .expect("create database"),
     );
@@ -313,7 +319,7 @@ async fn malformed_rows_return_errors() {
 }
 
 fn js_object(properties: &[(&str, JsValue)]) -> JsValue {
-    worker::js::object(properties).into()
+    worker::js::new_object(properties).into()
 }
 
 fn js_bytes(bytes: &[u8]) -> JsValue {
@@ -321,10 +327,10 @@ fn js_bytes(bytes: &[u8]) -> JsValue {
 }
 
 #[wasm_bindgen_test]
-async fn hook_row_is_excluded_from_disk_image() {
+async fn marker_row_is_excluded_from_disk_image() {
     let name = "rp/test/hook";
     let disk = create_empty_disk(name).await;
-    disk.write(&disk_write(1, Vec::new()))
+    disk.write(&build_disk_write(1, Vec::new()))
         .await
         .expect("write rows");
     let before = disk.load().await;
@@ -332,12 +338,15 @@ async fn hook_row_is_excluded_from_disk_image() {
     assert_eq!(disk.load().await, before);
     let database = Database::open(name).await.expect("open database");
     let transaction = database
-        .read(&[Table::Meta.name()])
+        .begin_read(&[Table::Meta.name()])
         .expect("begin transaction");
     let table = transaction.table(Table::Meta.name()).expect("open table");
     let count = table.count(Some(idb::Query::Key(JsValue::from_str(MARKER_ROW_KEY))));
     let count = count.expect("queue count request");
-    transaction.end().await.expect("commit transaction");
+    transaction
+        .wait_for_commit()
+        .await
+        .expect("commit transaction");
     let count = idb::Request::result(&count).expect("read count result");
     assert_eq!(count.as_f64(), Some(1.0), "the hook row is missing");
 }
@@ -367,14 +376,14 @@ async fn delete_range_is_half_open() {
     ]);
     let range = |from: RowKey, to: RowKey| RowOp::DeleteRange { from, to };
     let writes = [
-        disk_write(1, ops),
-        disk_write(2, vec![range(log(1, 5), log(1, 300))]),
-        disk_write(3, vec![range(data_key(b"b"), data_key(b"c"))]),
-        disk_write(
+        build_disk_write(1, ops),
+        build_disk_write(2, vec![range(log(1, 5), log(1, 300))]),
+        build_disk_write(3, vec![range(data_key(b"b"), data_key(b"c"))]),
+        build_disk_write(
             4,
             vec![range(log(1, 300), log(1, 300)), range(log(2, 1), log(1, 1))],
         ),
-        disk_write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
+        build_disk_write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
     ];
     for write in &writes {
         disk.write(write).await.expect("write rows");
@@ -449,14 +458,17 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
     let database = Database::open(name).await.expect("open database");
     let meta = [Table::Meta.name()];
-    let transaction = database.write(&meta, Durability::Relaxed);
+    let transaction = database.begin_write(&meta, Durability::Relaxed);
     let transaction = transaction.expect("begin transaction");
     let table = transaction.table(meta[0]).expect("open table");
     table.clear().expect("queue clear request");
-    transaction.end().await.expect("commit transaction");
+    transaction
+        .wait_for_commit()
+        .await
+        .expect("commit transaction");
     for disk in [
         Disk::open(name, Durability::Relaxed).await,
-        Disk::create(name).await,
+        Disk::open_or_create(name).await,
     ] {
         let loaded = disk.expect("open database").load().await;
         assert_eq!(loaded, Err(DiskError::Emptied));
@@ -469,13 +481,13 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
 async fn deleted_database_is_recreated_empty() {
     let name = "rp/test/deleted";
     let disk = create_empty_disk(name).await;
-    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     drop(disk);
     Database::delete(name).await.expect("delete database");
     assert_eq!(Disk::upgrade(name).await.err(), Some(DiskError::NoDatabase));
-    let disk = Disk::create(name).await.expect("create database");
+    let disk = Disk::open_or_create(name).await.expect("create database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
 }
 
@@ -483,12 +495,12 @@ async fn deleted_database_is_recreated_empty() {
 async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
     let disk = create_empty_disk(name).await;
-    disk.write(&disk_write(1, vec![put_op(b"a", b"1")]))
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
         .await
         .expect("write rows");
     disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
-    disk.write(&disk_write(1, vec![put_op(b"b", b"2")]))
+    disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")]))
         .await
         .expect("write rows");
     assert_eq!(reopen_and_load(name).await.rows.len(), 2);

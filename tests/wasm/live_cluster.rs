@@ -38,7 +38,7 @@ const SPEED_PERMILLE: u32 = 4_000;
     reason = "`wasm_bindgen` exports only public functions"
 )]
 pub fn start_worker() {
-    match port::role().as_str() {
+    match port::worker_role().as_str() {
         "replay" => worker::start_replay(),
         _ => worker::start(),
     }
@@ -148,7 +148,7 @@ impl LiveCluster {
 
     /// Reads a store's database directly, without asking a worker.
     pub(crate) async fn rows(&self, store: StoreId) -> Rows {
-        let name = locks::store_name(&self.name, store);
+        let name = locks::store_storage_name(&self.name, store);
         let disk = Disk::open(&name, Durability::Relaxed).await;
         let image = disk.expect("the database opens").load().await;
         let rows = image.expect("the database loads").rows.into_iter();
@@ -192,7 +192,7 @@ impl LiveCluster {
         );
     }
 
-    async fn submit(&self, command: Command) -> CommandResult {
+    async fn execute_command(&self, command: Command) -> CommandResult {
         self.act(Action::Submit { command, via: None }).await;
         let response = |frame: &Frame| match &frame.operations.last()?.state {
             OperationState::Done { result, .. } => Some(result.clone()),
@@ -202,13 +202,13 @@ impl LiveCluster {
     }
 
     pub(crate) async fn put(&self, key: &'static str, value: &'static str) {
-        self.submit(Command::put(key, value)).await;
+        self.execute_command(Command::put(key, value)).await;
     }
 
     /// Asserts that a client reads `value` from `key`.
     pub(crate) async fn assert_value(&self, key: &'static str, value: &'static str) {
         let value = Some(value.into());
-        let result = self.submit(Command::get(key)).await;
+        let result = self.execute_command(Command::get(key)).await;
         assert_eq!(result, CommandResult::Get { value });
     }
 

@@ -15,7 +15,7 @@ const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)]
 
 /// Returns settings for three replicas on `stores` stores. The timeouts are long, so that a busy
 /// machine causes neither an election nor a client timeout.
-fn settings(stores: u64) -> Settings {
+fn three_replica_settings(stores: u64) -> Settings {
     Settings {
         stores,
         replicas: 3,
@@ -44,7 +44,7 @@ async fn assert_durable(cluster: &LiveCluster, stores: &[StoreId], check: impl F
 
 #[wasm_bindgen_test]
 async fn partitioned_leader_catches_up_after_heal() {
-    let cluster = LiveCluster::start("partition", settings(3)).await;
+    let cluster = LiveCluster::start("partition", three_replica_settings(3)).await;
     let isolated = cluster.wait_for_leader().await;
     let term = cluster.rows(isolated).await.raft_state().hard_state.term;
     let majority = other_stores(isolated);
@@ -69,7 +69,7 @@ async fn partitioned_leader_catches_up_after_heal() {
 
 #[wasm_bindgen_test]
 async fn crashed_store_keeps_its_rows_and_catches_up() {
-    let cluster = LiveCluster::start("crash", settings(3)).await;
+    let cluster = LiveCluster::start("crash", three_replica_settings(3)).await;
     let store = other_stores(cluster.wait_for_leader().await)[0];
     cluster.put("before", "1").await;
     let has_first_write = |rows: &Rows| rows.has_value("before", "1");
@@ -88,7 +88,7 @@ async fn crashed_store_keeps_its_rows_and_catches_up() {
 
 #[wasm_bindgen_test]
 async fn compaction_deletes_log_rows_and_keeps_data() {
-    let cluster = LiveCluster::start("compaction", settings(3)).await;
+    let cluster = LiveCluster::start("compaction", three_replica_settings(3)).await;
     for key in ["a", "b", "c"] {
         cluster.put(key, "v").await;
     }
@@ -112,7 +112,7 @@ async fn compaction_deletes_log_rows_and_keeps_data() {
 async fn lagging_follower_installs_snapshot() {
     let settings = Settings {
         snapshot_chunk_bytes: 16,
-        ..settings(3)
+        ..three_replica_settings(3)
     };
     let cluster = LiveCluster::start("snapshot", settings).await;
     let leader = cluster.wait_for_leader().await;
@@ -146,7 +146,7 @@ async fn lagging_follower_installs_snapshot() {
 
 #[wasm_bindgen_test]
 async fn membership_change_moves_replica_and_leaves_tombstone() {
-    let cluster = LiveCluster::start("membership", settings(4)).await;
+    let cluster = LiveCluster::start("membership", three_replica_settings(4)).await;
     cluster.put("k", "v").await;
     let leader = cluster.wait_for_leader().await;
     let removed = other_stores(leader)[0];
@@ -179,7 +179,7 @@ async fn membership_change_moves_replica_and_leaves_tombstone() {
 async fn split_persists_both_regions_on_every_store() {
     let settings = Settings {
         scheduler: true,
-        ..settings(3)
+        ..three_replica_settings(3)
     };
     let cluster = LiveCluster::start("split", settings).await;
     cluster.put("a", "left").await;
@@ -208,7 +208,7 @@ async fn split_persists_both_regions_on_every_store() {
 
 #[wasm_bindgen_test]
 async fn workload_stays_linearizable_across_leader_restart() {
-    let cluster = LiveCluster::start("workload", settings(3)).await;
+    let cluster = LiveCluster::start("workload", three_replica_settings(3)).await;
     let wait_for_checks = async |count: u64| {
         let history = |frame: &Frame| {
             let history = &frame.checks.history;

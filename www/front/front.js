@@ -23,7 +23,7 @@
     return [...(await savedClusters())].find(has)?.[0] ?? newest;
   }
 
-  async function forward() {
+  async function forwardToEngine() {
     const url = new URL(resolveUrl(`e${await chooseEngine()}/${dataset.forward}`));
     [url.search, url.hash] = [location.search, location.hash];
     // The URL may refer to files relative to this page.
@@ -67,6 +67,6 @@
     main.append(createElement("ul", rows));
   }
 
-  if ("forward" in dataset) forward();
+  if ("forward" in dataset) forwardToEngine();
   else listEngines();
 }

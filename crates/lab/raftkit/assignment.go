@@ -69,22 +69,22 @@ func (l *layout) computeAssignmentParts() {
 	}
 	for _, named := range l.namedFields() {
 		if named.field != nil {
-			mark(named.part, qualifiedFields(l.goType, named.field.path)...)
+			mark(named.part, qualifiedFieldNames(l.goType, named.field.path)...)
 		}
 	}
 	if l.log != nil {
 		entry, _ := derefType(l.log.field.goType.Elem())
 		for i := 0; entry.Kind() == reflect.Struct && i < entry.NumField(); i++ {
-			mark(logPart, qualifiedFields(entry, entry.Field(i).Name)...)
+			mark(logPart, qualifiedFieldNames(entry, entry.Field(i).Name)...)
 		}
 	}
 	mark(termPart, " GetState ")
 	mark(leaderPart, " GetState ")
 }
 
-// qualifiedFields returns the fields along path in the format of Assignment.Fields. It returns nil
-// if any of them belongs to another package, where assignments are not instrumented.
-func qualifiedFields(goType reflect.Type, path string) (all []string) {
+// qualifiedFieldNames returns the fields along path in the format of Assignment.Fields. It returns
+// nil if any of them belongs to another package, where assignments are not instrumented.
+func qualifiedFieldNames(goType reflect.Type, path string) (all []string) {
 	pkgPrefix := goType.PkgPath()
 	for _, name := range strings.Split(path, ".") {
 		goType, _ = derefType(goType)
@@ -206,7 +206,7 @@ func (s *Server) readNumericParts(parts uint8) numbers {
 	return now
 }
 
-// Confidence levels that an assignment changed the log, in ascending order. In
+// These levels rank, in ascending order, how likely it is that an assignment changed the log. In
 //
 //	log.entries = append(log.entries, entry); log.last++
 //
@@ -251,8 +251,8 @@ func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
 		case part(i) == truncationPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
 		case part(i) == voteClearedPart:
-			// The loop has already handled votePart, so its assignment is 0 unless the vote
-			// changed.
+			// An earlier iteration has reset causes[votePart].assignment to 0 if the vote did not
+			// change.
 			vote := causes[votePart].assignment
 			isSameTerm := now[termPart] == s.reported.numbers[termPart]
 			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote
@@ -274,10 +274,10 @@ func (l line) appendCauses(pkgPrefix string, all *[partCount]cause) line {
 		if cause.assignment == 0 {
 			continue
 		}
-		by = by.text(partNames[i], Assignments[cause.assignment-1].Line)
+		by = by.addText(partNames[i], Assignments[cause.assignment-1].Line)
 		if callers := cause.stack.callSites(pkgPrefix); callers != "" {
-			via = via.text(partNames[i], callers)
+			via = via.addText(partNames[i], callers)
 		}
 	}
-	return l.object("by", by).object("via", via)
+	return l.addObject("by", by).addObject("via", via)
 }

@@ -40,18 +40,19 @@ func (c *Callback) Done(response Response) {
 	stack, flaw := captureStack(2), "second"
 	if c.responded.IsZero() {
 		c.responded, c.stack = time.Now(), stack
-		flaw = response.defectKind(c.command)
+		flaw = response.invalidReason(c.command)
 	} else {
 		ago := int(time.Since(c.responded).Microseconds())
-		c.replica.newTraceLine("responds").number("ago", ago).appendStoreFrame(c.stack).write()
+		c.replica.newTraceLine("responds").addInt("ago", ago).appendStoreFrame(c.stack).write()
 	}
 	if flaw != "" {
-		c.replica.newTraceLine("responds").text("flaw", flaw).appendStoreFrame(stack).write()
+		c.replica.newTraceLine("responds").addText("flaw", flaw).appendStoreFrame(stack).write()
 	}
 }
 
-// defectKind returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
-func (r Response) defectKind(command int) string {
+// invalidReason returns the reason why the TinyKV tester cannot use a response, or "" if it is
+// valid.
+func (r Response) invalidReason(command int) string {
 	switch {
 	case !r.IsSuccess:
 	case !r.HasHeader:

@@ -29,7 +29,7 @@ var (
 
 // InitClients is called at the start of a program that runs the service tests.
 func InitClients() {
-	requestInterval = envInt("RAFTKIT_ASK", requestIntervals[randomBelow(len(requestIntervals))])
+	requestInterval = intFromEnv("RAFTKIT_ASK", requestIntervals[randomBelow(len(requestIntervals))])
 	if yieldPercent == 0 && randomBelow(2) == 0 {
 		yieldPercent, maxPause = 10, maxLockPause
 	}
@@ -90,12 +90,12 @@ func ClientRequestStarted(client any, call, key string, values ...any) int {
 	}
 	lastRequestID++
 	pendingRequests[lastRequestID] = pendingRequest{call == "Get", key}
-	l := newLine().number("ask", lastRequestID).number("client", clients[client]).text("call", call)
-	l = append(appendEscaped(append(l.key("key"), '"'), key), '"', ',')
+	l := newLine().addInt("ask", lastRequestID).addInt("client", clients[client]).addText("call", call)
+	l = append(appendPercentEncoded(append(l.addKey("key"), '"'), key), '"', ',')
 	if call == "Append" {
 		key = "" // the value is only a suffix of the key's value
 	}
-	l.appendValues(lastRequestID, key, true, values).appendTestLine().write()
+	l.appendClientValues(lastRequestID, key, true, values).appendTestLine().write()
 	return lastRequestID
 }
 
@@ -107,20 +107,21 @@ func ClientRequestFinished(requestID int, values ...any) {
 	defer kitLock.Unlock()
 	q := pendingRequests[requestID]
 	delete(pendingRequests, requestID)
-	newLine().number("answer", requestID).appendValues(requestID, q.key, q.isGet, values).write()
+	newLine().addInt("answer", requestID).appendClientValues(requestID, q.key, q.isGet, values).write()
 }
 
-// appendValues appends the value, version and error of a request or result, whichever are present.
-func (l line) appendValues(requestID int, key string, hasValue bool, values []any) line {
+// appendClientValues appends the value, version and error of a request or result, whichever are
+// present.
+func (l line) appendClientValues(requestID int, key string, hasValue bool, values []any) line {
 	for _, value := range values {
 		switch v := reflect.ValueOf(value); {
 		case v.Kind() == reflect.String && hasValue:
 			l = l.appendDeltaValue(requestID, key, v.String())
 			hasValue = false
 		case v.Kind() == reflect.String:
-			l = l.text("error", v.String())
+			l = l.addText("error", v.String())
 		case v.CanInt() || v.CanUint():
-			l = l.number("version", toInt(v))
+			l = l.addInt("version", reflectValueToInt(v))
 		}
 	}
 	return l
@@ -129,7 +130,7 @@ func (l line) appendValues(requestID int, key string, hasValue bool, values []an
 // appendDeltaValue appends a value, omitting a long prefix that it shares with the key's previous
 // value.
 func (l line) appendDeltaValue(requestID int, key, value string) line {
-	text := appendEscaped(nil, value)
+	text := appendPercentEncoded(nil, value)
 	last, same := tracedValues[key], 0
 	for same < len(text) && same < len(last.text) && text[same] == last.text[same] {
 		same++
@@ -138,20 +139,20 @@ func (l line) appendDeltaValue(requestID int, key, value string) line {
 		same = 0
 	}
 	if len(text)-same > maxValueSuffixLen {
-		return append(l.key("value"), "null,"...)
+		return append(l.addKey("value"), "null,"...)
 	}
 	if same > 0 {
-		l = append(appendPair(l.key("after"), last.requestID, same), ',')
+		l = append(appendPair(l.addKey("after"), last.requestID, same), ',')
 	}
 	if key != "" {
 		tracedValues[key] = tracedValue{requestID, text}
 	}
-	return append(append(append(l.key("value"), '"'), text[same:]...), '"', ',')
+	return append(append(append(l.addKey("value"), '"'), text[same:]...), '"', ',')
 }
 
-// appendEscaped appends text, percent-encoding the bytes that JSON would have to escape. The
+// appendPercentEncoded appends text, percent-encoding the bytes that JSON would have to escape. The
 // encoding is injective and preserves prefixes.
-func appendEscaped(l line, text string) line {
+func appendPercentEncoded(l line, text string) line {
 	const digits = "0123456789abcdef"
 	for i := 0; i < len(text); i++ {
 		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '%' {

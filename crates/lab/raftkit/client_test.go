@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Since 2025, each result includes an error, and each value has a version.
+// In the labs since 2025, each result includes an error, and each value has a version.
 func TestClientVersionsAndErrorsAreTraced(t *testing.T) {
 	type errorCode string
 	hostLines = nil

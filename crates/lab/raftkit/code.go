@@ -38,7 +38,7 @@ func resolvePC(pkgPrefix string, pc uintptr) codeLine {
 		var frame runtime.Frame
 		frame, more = frames.Next()
 		name, inPackage := strings.CutPrefix(frame.Function, pkgPrefix)
-		function := functionName(name)
+		function := shortFunctionName(name)
 		original := strings.TrimPrefix(function, "raftkit")
 		if inPackage && frame.Line > 0 && !strings.Contains(LockFunctions, " "+original+" ") {
 			code = codeLine{formatLocation(frame), original,
@@ -62,9 +62,10 @@ func formatLocation(frame runtime.Frame) string {
 // stripDirs strips the directories from a function name or file path.
 func stripDirs(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
 
-// functionName returns the name of a function or method without its receiver type. For a closure,
-// it returns the enclosing function: "(*Raft).startElection.func1" becomes "startElection".
-func functionName(name string) string {
+// shortFunctionName returns the name of a function or method without its receiver type. For a
+// closure, it returns the enclosing function: "(*Raft).startElection.func1" becomes
+// "startElection".
+func shortFunctionName(name string) string {
 	if _, method, ok := strings.Cut(name, ")."); ok {
 		name = method
 	}
@@ -93,7 +94,7 @@ func (s *Server) appendLocation(l line) line {
 	}
 	for _, pc := range captureStack(2).pcs {
 		if code := resolvePC(s.packagePrefix(), pc); code.line != "" {
-			return l.text("at", code.line).text("in", code.function)
+			return l.addText("at", code.line).addText("in", code.function)
 		}
 	}
 	return l
@@ -107,9 +108,9 @@ func (s *Server) appendSendLocation(l line) line {
 	}
 	via := line{}
 	if callers := captureStack(2).callSites(s.packagePrefix()); callers != "" {
-		via = via.text("at", callers)
+		via = via.addText("at", callers)
 	}
-	return s.appendLocation(l).object("via", via)
+	return s.appendLocation(l).addObject("via", via)
 }
 
 // formatCallers returns the call sites that led to the innermost student function, nearest first.
@@ -140,7 +141,7 @@ func (l line) appendTestLine() line {
 		frame, more = frames.Next()
 		if strings.HasSuffix(frame.File, "_test.go") &&
 			!strings.HasSuffix(frame.File, interactiveTestFile) {
-			return l.text("at", formatLocation(frame))
+			return l.addText("at", formatLocation(frame))
 		}
 	}
 	return l

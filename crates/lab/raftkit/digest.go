@@ -27,5 +27,5 @@ func (l line) appendDigest(database any, peer *savedPeer) line {
 		}
 		all = all.Plus(rows.RaftkitDigest(from, to))
 	}
-	return l.number("keys", int(all.Keys)).number("sum", int(all.Sum))
+	return l.addInt("keys", int(all.Keys)).addInt("sum", int(all.Sum))
 }

@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	// stores maps each database to its store.
+	// stores maps each database to the ID of the store that owns it.
 	stores = map[any]int{}
 	// raftDatabases is the set of Raft databases, which hold no client data.
 	raftDatabases = map[any]bool{}
@@ -113,7 +113,7 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 	if len(applied)+len(data) == 0 {
 		return
 	}
-	strays := removeStrayKeys(applied, data)
+	strays := countAndRemoveStrayKeys(applied, data)
 	for _, r := range allReplicas {
 		index, hasIndex := applied[r]
 		// The entry that removes a peer may be marked as applied in the same write.
@@ -121,48 +121,48 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
 			continue
 		}
-		l := r.newTraceLine("wrote").number("life", r.incarnation)
+		l := r.newTraceLine("wrote").addInt("life", r.incarnation)
 		if hasIndex {
-			l = l.number("index", int(index))
+			l = l.addInt("index", int(index))
 			if strays > 0 && !r.disk.hasNewRegion {
-				l = l.number("strays", strays)
+				l = l.addInt("strays", strays)
 			}
 			r.disk.applied, r.disk.hasNewRegion = index, false
-			// Count applying as progress, because a store that is catching up may be too busy to
-			// tick.
+			// Count applying entries as worker progress, because a store that is catching up may be
+			// too busy to tick.
 			if w := workers[r.store]; w != nil {
 				w.steps++
 			}
 		}
 		if r.peer != nil && !r.peer.awaitsSnapshot {
 			commit := r.peer.Commit()
-			l = l.number("commit", int(commit))
+			l = l.addInt("commit", int(commit))
 			// Trace a digest only once all committed entries are applied. Before that, the store
 			// may already have persisted data from entries beyond the applied index.
 			if hasIndex && index == commit {
 				l = l.appendDigest(database, &r.disk)
 			}
 		}
-		l.number("rows", data[r]).appendStoreLocation().write()
+		l.addInt("rows", data[r]).appendStoreLocation().write()
 	}
 }
 
-// traceLogBehindApplied is called after a snapshot is persisted. It emits a trace line if the
+// traceIfLogIsBehindApplied is called after a snapshot is persisted. It emits a trace line if the
 // persisted log ends before the applied index, because TinyKV refuses to start such a peer.
-func (r *replica) traceLogBehindApplied() {
+func (r *replica) traceIfLogIsBehindApplied() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if disk := &r.disk; disk.hasRaft && !r.isRemoved && disk.last < disk.applied {
-		l := r.newTraceLine("wrote").number("life", r.incarnation)
-		l = l.number("index", int(disk.applied))
-		l.number("last", int(disk.last)).number("rows", 0).write()
+		l := r.newTraceLine("wrote").addInt("life", r.incarnation)
+		l = l.addInt("index", int(disk.applied))
+		l.addInt("last", int(disk.last)).addInt("rows", 0).write()
 	}
 }
 
-// removeStrayKeys returns the number of stray keys in a write, and removes them from data. If a
-// write contains the applied index of exactly one peer, that peer wrote all of its keys. A key is
-// stray if it belongs to the region of a different peer.
-func removeStrayKeys(applied map[*replica]uint64, data map[*replica]int) (strays int) {
+// countAndRemoveStrayKeys returns the number of stray keys in a write, and removes them from data.
+// If a write contains the applied index of exactly one peer, that peer wrote all of its keys. A key
+// is stray if it belongs to the region of a different peer.
+func countAndRemoveStrayKeys(applied map[*replica]uint64, data map[*replica]int) (strays int) {
 	for owner, keys := range data {
 		if _, hasIndex := applied[owner]; !hasIndex && len(applied) == 1 {
 			strays += keys
@@ -221,10 +221,10 @@ func (r *replica) recordSavedRegion(region []byte, state uint64) {
 	r.disk.start = slices.Clone(fields.bytesField(2))
 	r.disk.end = slices.Clone(fields.bytesField(3))
 	epoch := decodeProto(fields.bytesField(4))
-	l := r.newTraceLine("region").number("life", r.incarnation)
-	l = l.number("version", int(epoch.uintField(2))).number("conf", int(epoch.uintField(1)))
-	l = l.hex("from", r.disk.start).hex("to", r.disk.end)
-	l = l.appendRegionPeers(fields).boolean("removed", state == peerStateTombstone)
+	l := r.newTraceLine("region").addInt("life", r.incarnation)
+	l = l.addInt("version", int(epoch.uintField(2))).addInt("conf", int(epoch.uintField(1)))
+	l = l.addHex("from", r.disk.start).addHex("to", r.disk.end)
+	l = l.appendRegionPeers(fields).addBool("removed", state == peerStateTombstone)
 	l.appendStoreLocation().write()
 }
 
@@ -239,7 +239,7 @@ func (l line) appendRegionPeers(region protoFields) line {
 			stores = slices.Insert(stores, at, int(peer.uintField(2)))
 		}
 	}
-	return l.numbers("members", ids).numbers("stores", stores)
+	return l.addInts("members", ids).addInts("stores", stores)
 }
 
 // appendStoreLocation appends to l the source location that is currently executing in the student's
@@ -250,7 +250,7 @@ func (l line) appendStoreLocation() line { return l.appendStoreFrame(captureStac
 func (l line) appendStoreFrame(stack *callStack) line {
 	for _, pc := range stack.pcs {
 		if code := resolveStorePC(pc); code.line != "" {
-			return l.text("at", code.line).text("in", code.function)
+			return l.addText("at", code.line).addText("in", code.function)
 		}
 	}
 	return l
@@ -266,7 +266,7 @@ func resolveStorePC(pc uintptr) codeLine {
 	if !isKnown {
 		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
 		if _, name, ok := strings.Cut(frame.Function, "/kv/raftstore."); ok {
-			code = codeLine{line: formatLocation(frame), function: functionName(name)}
+			code = codeLine{line: formatLocation(frame), function: shortFunctionName(name)}
 		}
 		storeLines[pc] = code
 	}

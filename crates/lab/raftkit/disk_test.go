@@ -23,7 +23,7 @@ func encodeProto(fields ...any) (data []byte) {
 	return data
 }
 
-func stateKey(prefix, region, suffix byte) []byte {
+func encodeStateKey(prefix, region, suffix byte) []byte {
 	return []byte{1, prefix, 0, 0, 0, 0, 0, 0, 0, region, suffix}
 }
 
@@ -41,12 +41,12 @@ func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	PeerCreated(1, 1, 2, 1, encodeRegion(1, "", "", 1))
 	PeerCreated(7, 1, 8, 1, encodeRegion(7, "m", "", 2))
 	RowsCommitted(disk, []Row{
-		{stateKey(regionPrefix, 7, 1), encodeProto(2, encodeRegion(7, "m", "", 2))},
-		{stateKey(regionPrefix, 1, 1), encodeProto(2, encodeRegion(1, "", "m", 2))},
+		{encodeStateKey(regionPrefix, 7, 1), encodeProto(2, encodeRegion(7, "m", "", 2))},
+		{encodeStateKey(regionPrefix, 1, 1), encodeProto(2, encodeRegion(1, "", "m", 2))},
 	})
 	RowsCommitted(disk, []Row{
 		{[]byte("default_x"), []byte("1")},
-		{stateKey(raftPrefix, 7, applyStateSuffix), encodeProto(1, 6)},
+		{encodeStateKey(raftPrefix, 7, applyStateSuffix), encodeProto(1, 6)},
 		{[]byte("default_b"), nil},
 	})
 	RowsCommitted(disk, []Row{{[]byte("default_a"), []byte("1")}})
@@ -75,7 +75,7 @@ func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	}
 }
 
-func TestTruncatedProtobufYieldsCompleteFields(t *testing.T) {
+func TestTruncatedProtobufKeepsOnlyCompleteFields(t *testing.T) {
 	message := encodeRegion(1, "a", "m", 300)
 	whole := decodeProto(message)
 	for length := range message {
@@ -105,11 +105,11 @@ func TestReaddedPeerIsNewReplica(t *testing.T) {
 }
 
 // Some solutions persist the new region of a split before they create its peer.
-func TestRegionSavedBeforePeerIsTraced(t *testing.T) {
+func TestRegionSavedBeforePeerCreationIsTraced(t *testing.T) {
 	data, log := new(int), new(int)
 	RegisterDatabases(4, data, log)
 	PeerCreated(30, 4, 31, 1, encodeRegion(30, "", "m", 2))
-	RowsCommitted(data, []Row{{stateKey(regionPrefix, 32, 1),
+	RowsCommitted(data, []Row{{encodeStateKey(regionPrefix, 32, 1),
 		encodeProto(2, encodeRegion(32, "m", "", 2))}})
 	hostLines = nil
 	PeerCreated(32, 4, 33, 1, encodeRegion(32, "m", "", 2))
@@ -117,7 +117,7 @@ func TestRegionSavedBeforePeerIsTraced(t *testing.T) {
 		t.Errorf("region was not traced: %s", traced)
 	}
 	hostLines = nil
-	RowsCommitted(log, []Row{{stateKey(regionPrefix, 32, 1),
+	RowsCommitted(log, []Row{{encodeStateKey(regionPrefix, 32, 1),
 		encodeProto(2, encodeRegion(32, "m", "", 1))}})
 	if len(hostLines) > 0 {
 		t.Errorf("a region in the Raft database should be ignored: %v", hostLines)
@@ -129,11 +129,11 @@ func TestStrayKeysAreCountedAfterSplit(t *testing.T) {
 	RegisterDatabases(5, data, new(int))
 	PeerCreated(40, 5, 41, 1, encodeRegion(40, "", "m", 2))
 	PeerCreated(42, 5, 43, 1, encodeRegion(42, "m", "", 2))
-	RowsCommitted(data, []Row{{stateKey(regionPrefix, 42, 1),
+	RowsCommitted(data, []Row{{encodeStateKey(regionPrefix, 42, 1),
 		encodeProto(2, encodeRegion(42, "m", "", 2))}})
 	apply := func(index int, row Row) string {
 		hostLines = nil
-		RowsCommitted(data, []Row{row, {stateKey(raftPrefix, 40, applyStateSuffix),
+		RowsCommitted(data, []Row{row, {encodeStateKey(raftPrefix, 40, applyStateSuffix),
 			encodeProto(1, index)}})
 		return strings.Join(hostLines, "")
 	}
@@ -144,14 +144,14 @@ func TestStrayKeysAreCountedAfterSplit(t *testing.T) {
 	if traced := apply(9, other); !strings.Contains(traced, `"strays":1`) {
 		t.Errorf("expected one stray key: %s", traced)
 	}
-	removal := Row{stateKey(regionPrefix, 40, 1),
+	removal := Row{encodeStateKey(regionPrefix, 40, 1),
 		encodeProto(1, peerStateTombstone, 2, encodeRegion(40, "", "m", 2))}
 	if traced := apply(10, removal); strings.Contains(traced, "wrote") {
 		t.Errorf("traced a write by a removed peer: %s", traced)
 	}
 }
 
-func TestVoteClearedBeforeWriteCountsAsSaved(t *testing.T) {
+func TestVoteClearedBeforeWriteIsNotReportedAsUnsaved(t *testing.T) {
 	grant := Message{Kind: voteResponseKind, To: 3, Term: 7}
 	voter := &replica{disk: savedPeer{hasRaft: true, term: 7}}
 	for vote, want := range map[uint64]bool{0: true, 3: false} {
@@ -162,7 +162,7 @@ func TestVoteClearedBeforeWriteCountsAsSaved(t *testing.T) {
 	}
 }
 
-func TestPeersAreTracedWithStores(t *testing.T) {
+func TestRegionPeersAreTracedWithStoreIDs(t *testing.T) {
 	peer := func(id, store byte) protoField {
 		return protoField{number: 5, bytes: []byte{1 << 3, id, 2 << 3, store}}
 	}
@@ -172,13 +172,13 @@ func TestPeersAreTracedWithStores(t *testing.T) {
 	}
 }
 
-func TestStoreApplyingEntriesIsNotStalled(t *testing.T) {
+func TestStoreIsNotStalledWhileApplyingEntries(t *testing.T) {
 	data := new(int)
 	RegisterDatabases(13, data, new(int))
 	PeerCreated(130, 13, 131, 1, encodeRegion(130, "", "", 1))
 	workers[13] = &worker{since: time.Now().Add(-2 * stallTimeout)}
 	defer delete(workers, 13)
-	RowsCommitted(data, []Row{{stateKey(raftPrefix, 130, applyStateSuffix), encodeProto(1, 8)}})
+	RowsCommitted(data, []Row{{encodeStateKey(raftPrefix, 130, applyStateSuffix), encodeProto(1, 8)}})
 	if checkStalledWorkers(); workers[13].isStalled {
 		t.Error("store is reported as stalled while it applies entries")
 	}

@@ -127,8 +127,9 @@ func findTermByElimination(all []*field) (term *field) {
 	return term
 }
 
-// EntryElements names the elements of an entry that is not a struct. The builder takes them from
-// the student's literal, such as "[2]any{command, rf.currentTerm}", or from the keys of a map.
+// EntryElements holds the element names of a log entry that is an array, slice or map instead of a
+// struct. The builder takes them from the student's literal, such as "[2]any{command,
+// rf.currentTerm}", or from the keys of a map.
 var EntryElements []string
 
 // tupleTypeOf returns the layout of an entry that is an array, slice or map of interfaces. It

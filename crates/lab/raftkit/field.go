@@ -59,7 +59,7 @@ func (f *field) readInt(base unsafe.Pointer) int {
 		return int(*(*uint8)(at))
 	case reflect.Interface:
 		if held := f.readValue(base).Elem(); isInteger(held.Kind()) {
-			return toInt(held)
+			return reflectValueToInt(held)
 		}
 	}
 	return -1

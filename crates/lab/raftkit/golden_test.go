@@ -36,7 +36,7 @@ func TestGoldenTrace(t *testing.T) {
 		}
 		return
 	}
-	emitLabTrace()
+	emitMITLabTrace()
 	emitTinyKVTrace()
 	var got string
 	for i, line := range hostLines {
@@ -69,7 +69,7 @@ type goldenRaft struct {
 func (r *goldenRaft) RaftkitGetState() (int, bool)       { return r.currentTerm, r.votedFor == 0 }
 func (r *goldenRaft) RaftkitGetLockedState() (int, bool) { return r.RaftkitGetState() }
 
-func emitLabTrace() {
+func emitMITLabTrace() {
 	type appendArgs struct {
 		Term, PrevLogIndex int
 		Entries            []goldenEntry
@@ -115,7 +115,7 @@ func emitTinyKVTrace() {
 	traceStoreStatus(1, true)
 	rows := []Row{{[]byte("default_b"), []byte("1")}, {[]byte("default_c"), nil}}
 	RowsCommitted(data,
-		append(rows, Row{stateKey(raftPrefix, 1, applyStateSuffix), encodeProto(1, 6)}))
+		append(rows, Row{encodeStateKey(raftPrefix, 1, applyStateSuffix), encodeProto(1, 6)}))
 	RowsChanged(data, rows)
 	peer := Peer{Members: func() []uint64 { return []uint64{2} }, awaitsSnapshot: true}
 	peer.traceState(PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6})

@@ -46,8 +46,8 @@ func watchLockHolders() {
 		for _, s := range running {
 			for _, m := range s.mutexes {
 				if h := &m.holder; m.IsHeld && h.wasSeen && h.line != "" {
-					line := newLine().number("holds", s.id).number("goroutine", int(h.goroutine))
-					line.text("at", h.line).text("in", h.function).write()
+					line := newLine().addInt("holds", s.id).addInt("goroutine", int(h.goroutine))
+					line.addText("at", h.line).addText("in", h.function).write()
 				}
 				m.holder.wasSeen = true
 			}

@@ -29,15 +29,17 @@ func hostSave(bytes int32)
 //go:linkname runTests main.main
 func runTests()
 
-// startTests starts the tests in a goroutine. They run only while the host calls step.
+// startTests starts the tests in a goroutine. They run only while the host calls stepVirtualTime.
 //
 //go:wasmexport raftkit_begin
 func startTests() { go runTests() }
 
-// step runs the tests for the given number of microseconds of virtual time.
+// stepVirtualTime runs the tests for the given number of microseconds of virtual time.
 //
 //go:wasmexport raftkit_step
-func step(microseconds int32) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
+func stepVirtualTime(microseconds int32) {
+	time.Sleep(time.Duration(microseconds) * time.Microsecond)
+}
 
 // maxCommandBytes is the maximum number of command bytes read at once.
 const maxCommandBytes = 4096

@@ -70,7 +70,7 @@ func newInteractiveSession(servers int) *interactiveSession {
 
 // RunInteractive starts a cluster in interactive mode. It never returns.
 func RunInteractive() {
-	h := newInteractiveSession(min(max(envInt("RAFTKIT_SERVERS", 5), 1), maxServers))
+	h := newInteractiveSession(min(max(intFromEnv("RAFTKIT_SERVERS", 5), 1), maxServers))
 	h.network, _ = CurrentLab.MakeNetwork().(network)
 	for id := range h.servers {
 		h.servers[id] = &interactiveServer{name: id}
@@ -236,7 +236,7 @@ func (h *interactiveSession) propose(id int, text string) {
 		command = number // the lab's tests use integer commands
 	}
 	for end := time.Now().Add(leaderTimeout); ; time.Sleep(leaderPollInterval) {
-		if s := findServer(id); s != nil {
+		if s := findServerOrLeader(id); s != nil {
 			if raft, ok := s.api.(interface{ Start(any) (int, int, bool) }); ok {
 				raft.Start(command)
 			}
@@ -248,9 +248,9 @@ func (h *interactiveSession) propose(id int, text string) {
 	}
 }
 
-// findServer returns the server with this ID, or the latest leader if id is negative. It returns
-// nil if no such server is running.
-func findServer(id int) (found *Server) {
+// findServerOrLeader returns the server with this ID, or the latest leader if id is negative. It
+// returns nil if no such server is running.
+func findServerOrLeader(id int) (found *Server) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	for _, s := range running {

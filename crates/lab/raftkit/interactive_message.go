@@ -26,10 +26,10 @@ func (o messageControls) applyCommand(command string, call, delayUs int) {
 	switch {
 	case command == "hold" && wait == nil:
 		o.held[call] = make(chan struct{})
-		newLine().number("rpc", call).text("is", "held").write()
+		newLine().addInt("rpc", call).addText("is", "held").write()
 	case command == "postpone":
 		o.postponed[call] += time.Duration(delayUs) * time.Microsecond
-		newLine().number("rpc", call).number("later", delayUs).write()
+		newLine().addInt("rpc", call).addInt("later", delayUs).write()
 	case command == "drop":
 		o.isDropped[call] = true
 		fallthrough
@@ -37,7 +37,7 @@ func (o messageControls) applyCommand(command string, call, delayUs int) {
 		if wait != nil {
 			close(wait)
 			delete(o.held, call)
-			newLine().number("rpc", call).text("is", "released").write()
+			newLine().addInt("rpc", call).addText("is", "released").write()
 		}
 	}
 }

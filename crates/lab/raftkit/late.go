@@ -113,7 +113,7 @@ func (s *Server) delayRequest(args any) {
 	if s.hasLateRequest {
 		return
 	}
-	terms := s.aliasedTermsHasher(reflect.ValueOf(args))
+	terms := s.newAliasedEntriesHasher(reflect.ValueOf(args))
 	if terms == nil || randomBelow(4) != 0 {
 		return
 	}
@@ -132,9 +132,9 @@ func (s *Server) delayRequest(args any) {
 	}
 }
 
-// aliasedTermsHasher returns a function that hashes the terms of a request's entries. It returns
-// nil unless the entries alias the sender's log.
-func (s *Server) aliasedTermsHasher(args reflect.Value) func() int {
+// newAliasedEntriesHasher returns a function that hashes the terms of a request's entries. It
+// returns nil unless the entries alias the sender's log.
+func (s *Server) newAliasedEntriesHasher(args reflect.Value) func() int {
 	if s.layout == nil || !s.layout.log.isReadable() || s.layout.log.isMap {
 		return nil
 	}
@@ -174,7 +174,7 @@ func BeforeApplySend(applyCh any) {
 	if maxExtraDelay <= 0 {
 		return
 	}
-	s := pickDelayedApplier(applyCh)
+	s := pickServerForApplyDelay(applyCh)
 	if s == nil {
 		return
 	}
@@ -188,10 +188,10 @@ func BeforeApplySend(applyCh any) {
 	}
 }
 
-// pickDelayedApplier decides whether to delay a send on applyCh. It returns the server that owns
-// the channel if so, and nil otherwise. A send under the server's lock is never delayed, because no
-// other send could overtake it.
-func pickDelayedApplier(applyCh any) *Server {
+// pickServerForApplyDelay decides whether to delay a send on applyCh. It returns the server that
+// owns the channel if so, and nil otherwise. A send under the server's lock is never delayed,
+// because no other send could overtake it.
+func pickServerForApplyDelay(applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	s := serversByApplyCh[addressOf(applyCh)]

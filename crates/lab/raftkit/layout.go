@@ -93,7 +93,7 @@ func (l *layout) initialize(server unsafe.Pointer) {
 		l.log.initialize(server)
 	}
 	if l.log == nil || !l.log.hasDummy {
-		l.commitStart, l.appliedStart = initialIndex(l.commit, server), initialIndex(l.applied,
+		l.commitStart, l.appliedStart = readInitialIndex(l.commit, server), readInitialIndex(l.applied,
 			server)
 	}
 	if l.role != nil {
@@ -101,13 +101,13 @@ func (l *layout) initialize(server unsafe.Pointer) {
 	}
 	l.initVoteFields(server)
 	line := newLine()
-	line = append(line.key("kit"), '{')
+	line = append(line.addKey("kit"), '{')
 	for _, named := range l.namedFields() {
 		if named.field != nil {
-			line = line.text(named.name, named.field.path)
+			line = line.addText(named.name, named.field.path)
 		}
 	}
-	line = line.boolean("dummy", l.log != nil && l.log.hasDummy)
+	line = line.addBool("dummy", l.log != nil && l.log.hasDummy)
 	line[len(line)-1] = '}'
 	append(line, ',').write()
 }
@@ -123,7 +123,7 @@ func (l *layout) adjustInitialIndexes(shift int) {
 	}
 }
 
-func initialIndex(f *field, server unsafe.Pointer) int {
+func readInitialIndex(f *field, server unsafe.Pointer) int {
 	if f == nil || f.kind == reflect.Interface && !f.readValue(server).Elem().IsValid() {
 		return 0
 	}
@@ -133,7 +133,7 @@ func initialIndex(f *field, server unsafe.Pointer) int {
 // isAssignedAfterMake reports whether any assignment can change a field after Make. The course's
 // skeleton declares fields that many students never use.
 func (f *field) isAssignedAfterMake(server reflect.Type) bool {
-	names := qualifiedFields(server, f.path)
+	names := qualifiedFieldNames(server, f.path)
 	if names == nil || len(Assignments) == 0 {
 		return true
 	}
@@ -174,7 +174,7 @@ func (l *layout) namedFields() []namedField {
 	return all
 }
 
-func toInt(v reflect.Value) int {
+func reflectValueToInt(v reflect.Value) int {
 	if v.CanUint() {
 		return int(v.Uint())
 	}
@@ -196,7 +196,7 @@ func (l *layout) readRole(server unsafe.Pointer) int {
 	case role.Kind() == reflect.String:
 		return hashString(role.String())
 	case isInteger(role.Kind()):
-		return toInt(role)
+		return reflectValueToInt(role)
 	}
 	return hashString(role.Type().String())
 }

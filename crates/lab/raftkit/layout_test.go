@@ -16,7 +16,7 @@ type testEntry struct {
 	Command any
 }
 
-// testRaft stores its state in unusual types.
+// A testRaft is a test server whose state fields have unconventional types.
 type testRaft struct {
 	status struct {
 		role  string
@@ -124,7 +124,7 @@ func TestArbitraryValueEncodesAsJSON(t *testing.T) {
 		Number  float64
 	}{"\"ä\n", []inner{{1, 1}, {1, 2}, {2, 3}}, make([]byte, 9), nil, []int{1}, 0.5}
 	hostLines = nil
-	newLine().value("is", value).write()
+	newLine().addValue("is", value).write()
 	want := `{"is":{"Text":"\"...","Entries":[[2,1],[1,2]],"Data":{"size":9},"Next":null,` +
 		`"Any":{"size":1},"Number":0.5}}`
 	if got := strings.Join(hostLines, ""); got != want {
@@ -142,7 +142,7 @@ func TestFunctionNameOmitsReceiver(t *testing.T) {
 		"(*Raft).ticker.gowrap1":       "ticker",
 		"(*Raft).persist.deferwrap1.2": "persist",
 	} {
-		if got := functionName(name); got != want {
+		if got := shortFunctionName(name); got != want {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

@@ -27,29 +27,29 @@ func newLine() line {
 	return append(l, '{')
 }
 
-// key appends a quoted field name and a colon.
-func (l line) key(name string) line {
+// addKey appends a quoted field name and a colon.
+func (l line) addKey(name string) line {
 	return append(append(append(l, '"'), name...), '"', ':')
 }
 
-// number appends an integer field.
-func (l line) number(name string, n int) line {
-	return append(strconv.AppendInt(l.key(name), int64(n), 10), ',')
+// addInt appends an integer field.
+func (l line) addInt(name string, n int) line {
+	return append(strconv.AppendInt(l.addKey(name), int64(n), 10), ',')
 }
 
-// boolean appends a boolean field.
-func (l line) boolean(name string, value bool) line {
-	return append(strconv.AppendBool(l.key(name), value), ',')
+// addBool appends a boolean field.
+func (l line) addBool(name string, value bool) line {
+	return append(strconv.AppendBool(l.addKey(name), value), ',')
 }
 
-// text appends a string field, truncated to maxTextLen bytes.
-func (l line) text(name, text string) line {
-	return append(appendQuoted(l.key(name), text), ',')
+// addText appends a string field, truncated to maxTextLen bytes.
+func (l line) addText(name, text string) line {
+	return append(appendQuoted(l.addKey(name), text), ',')
 }
 
-// numbers appends a field that holds an array of integers.
-func (l line) numbers(name string, all []int) line {
-	l = append(l.key(name), '[')
+// addInts appends a field that holds an array of integers.
+func (l line) addInts(name string, all []int) line {
+	l = append(l.addKey(name), '[')
 	for i, n := range all {
 		if i > 0 {
 			l = append(l, ',')
@@ -59,17 +59,17 @@ func (l line) numbers(name string, all []int) line {
 	return append(l, ']', ',')
 }
 
-// value appends an abbreviated form of an arbitrary value from the student's code.
-func (l line) value(name string, value any) line {
-	return append(appendSummary(l.key(name), reflect.ValueOf(value), 0), ',')
+// addValue appends an abbreviated form of an arbitrary value from the student's code.
+func (l line) addValue(name string, value any) line {
+	return append(appendValueSummary(l.addKey(name), reflect.ValueOf(value), 0), ',')
 }
 
-// object appends already encoded fields as a nested object, unless there are none.
-func (l line) object(name string, fields line) line {
+// addObject appends already encoded fields as a nested object, unless there are none.
+func (l line) addObject(name string, fields line) line {
 	if len(fields) == 0 {
 		return l
 	}
-	l = append(append(l.key(name), '{'), fields[:len(fields)-1]...)
+	l = append(append(l.addKey(name), '{'), fields[:len(fields)-1]...)
 	return append(l, '}', ',')
 }
 
@@ -98,13 +98,13 @@ func appendQuoted(l line, text string) line {
 	return append(l, '"')
 }
 
-func appendSummary(l line, v reflect.Value, depth int) line {
+func appendValueSummary(l line, v reflect.Value, depth int) line {
 	switch kind := v.Kind(); {
 	case kind == reflect.Pointer || kind == reflect.Interface:
 		if v.IsNil() {
 			return append(l, "null"...)
 		}
-		return appendSummary(l, v.Elem(), depth)
+		return appendValueSummary(l, v.Elem(), depth)
 	case v.CanInt():
 		return strconv.AppendInt(l, v.Int(), 10)
 	case v.CanUint():
@@ -121,9 +121,9 @@ func appendSummary(l line, v reflect.Value, depth int) line {
 		if entry := entryTypeOf(v.Type().Elem()); entry != nil {
 			return appendEntryRuns(l, v, entry)
 		}
-		return appendSize(l, v.Len())
+		return appendSizeObject(l, v.Len())
 	case kind == reflect.Map:
-		return appendSize(l, v.Len())
+		return appendSizeObject(l, v.Len())
 	}
 	return append(l, "null"...)
 }
@@ -134,12 +134,12 @@ func appendStructSummary(l line, v reflect.Value, depth int) line {
 		if i > 0 {
 			l = append(l, ',')
 		}
-		l = appendSummary(l.key(v.Type().Field(i).Name), v.Field(i), depth)
+		l = appendValueSummary(l.addKey(v.Type().Field(i).Name), v.Field(i), depth)
 	}
 	return append(l, '}')
 }
 
-func appendSize(l line, n int) line {
+func appendSizeObject(l line, n int) line {
 	return append(strconv.AppendInt(append(l, "{\"size\":"...), int64(n), 10), '}')
 }
 
@@ -147,13 +147,13 @@ func appendSize(l line, n int) line {
 func appendEntryRuns(l line, entries reflect.Value, entry *entryType) line {
 	var runs [][2]int
 	for i := range entries.Len() {
-		runs = addToRuns(runs, entry.term.readInt(entry.entryAt(entries.UnsafePointer(), i)))
+		runs = addEntryToRuns(runs, entry.term.readInt(entry.entryAt(entries.UnsafePointer(), i)))
 	}
 	return appendPairs(l, runs)
 }
 
-// addToRuns adds one entry with this term to a run-length encoding.
-func addToRuns(runs [][2]int, term int) [][2]int {
+// addEntryToRuns adds one entry with this term to a run-length encoding.
+func addEntryToRuns(runs [][2]int, term int) [][2]int {
 	if n := len(runs); n > 0 && runs[n-1][1] == term {
 		runs[n-1][0]++
 		return runs

@@ -29,7 +29,7 @@ type logLayout struct {
 	// by lowering this field, and leave stale entries in the slice.
 	end                       *field
 	endMatches, endMismatches int // how often it did and did not match the last index
-	// fromZero is 1 if the indexes stored in entries are zero-based.
+	// fromZero is 1 if the indexes stored in entries are zero-based, and 0 otherwise.
 	fromZero int
 	// hidesEntries is true if the no-op entries of new leaders are hidden from the service, so that
 	// the indexes that the service sees differ from log indexes.
@@ -111,10 +111,10 @@ func (l *logLayout) initialize(server unsafe.Pointer) {
 	}
 }
 
-// dropChangedCandidates discards the candidates for the base field whose value changed before the
-// first snapshot, because the log's start index is constant until then. Otherwise an unrelated
+// dropChangedBaseCandidates discards the candidates for the base field whose value changed before
+// the first snapshot, because the log's start index is constant until then. Otherwise an unrelated
 // field, such as a request counter, could match the snapshot index by coincidence.
-func (l *logLayout) dropChangedCandidates(server unsafe.Pointer) {
+func (l *logLayout) dropChangedBaseCandidates(server unsafe.Pointer) {
 	l.candidates = slices.DeleteFunc(l.candidates, func(c baseCandidate) bool {
 		return c.readInt(server) != c.start
 	})
@@ -128,13 +128,13 @@ func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before
 		return false
 	}
 	if index == 0 {
-		l.dropChangedCandidates(server)
+		l.dropChangedBaseCandidates(server)
 		return false
 	}
 	_, length := l.sliceHeader(server)
 	isCompacted := length < before.length
 	if !l.inferBaseField(server, index, isCompacted) &&
-		!(isCompacted && l.dummyHasSnapshotIndex(server)) {
+		!(isCompacted && l.isSnapshotIndexInDummy(server)) {
 		return false
 	}
 	l.isLearned, l.keepsLength = true, !isCompacted
@@ -151,9 +151,9 @@ func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before
 	return true
 }
 
-// dummyHasSnapshotIndex reports whether the log's dummy entry stores the snapshot index. This
+// isSnapshotIndexInDummy reports whether the log's dummy entry stores the snapshot index. This
 // applies only if there is no base field, or if the service's indexes differ from the log's.
-func (l *logLayout) dummyHasSnapshotIndex(server unsafe.Pointer) bool {
+func (l *logLayout) isSnapshotIndexInDummy(server unsafe.Pointer) bool {
 	entries, length := l.sliceHeader(server)
 	if !l.hasDummy || length == 0 || l.base != nil && !l.hidesEntries {
 		return false
@@ -250,7 +250,7 @@ func (s *Server) calibrateLogIndexes(command any, index, term int) {
 			if snapshots == 0 {
 				s.layout.adjustInitialIndexes(shift)
 			}
-			newLine().number("shift", shift).number("snapshots", snapshots).write()
+			newLine().addInt("shift", shift).addInt("snapshots", snapshots).write()
 			s.traceState()
 			return
 		}
@@ -294,7 +294,7 @@ func (s *Server) detectPositionalIndexes() {
 	}
 	if commit := s.readCommit(); commit > s.log.last && commit <= positions {
 		l.entry.index, l.fromZero, l.hidesEntries, l.shift = nil, 0, true, [2]int{}
-		newLine().number("shift", positions-s.log.last).number("snapshots", 0).write()
+		newLine().addInt("shift", positions-s.log.last).addInt("snapshots", 0).write()
 		s.log.read(l, s.raft)
 	}
 }
@@ -346,7 +346,7 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 	log := l.field.readValue(server)
 	first := 1 << 60
 	for all := log.MapRange(); all.Next(); {
-		first = min(first, toInt(all.Key()))
+		first = min(first, reflectValueToInt(all.Key()))
 	}
 	if log.Len() > 0 {
 		v.snapshot = max(0, first-1)

@@ -7,14 +7,15 @@ import (
 	"unsafe"
 )
 
-// A plainRaft has entries without an index.
+// A plainRaft is a test server whose log entries do not store their index.
 type plainRaft struct {
 	log         []testEntry
 	offset      int
 	lastApplied int
 }
 
-// A nestedRaft has a struct for its snapshot, and entries with an index.
+// A nestedRaft keeps its snapshot metadata in a nested struct, and stores an index in each log
+// entry.
 type nestedRaft struct {
 	log      []struct{ Term, Index int }
 	snapshot struct{ Index, Term int }

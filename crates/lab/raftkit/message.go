@@ -65,8 +65,8 @@ const burstSize, burstPause = 500, 2_000
 const maxInFlight = 10_000
 
 var (
-	// inFlight holds the messages that have been sent but not yet received. Equal messages are
-	// interchangeable.
+	// inFlight holds the messages that have been sent but not yet received. Messages with identical
+	// fields share one queue, because it does not matter which of them arrives.
 	inFlight = map[Message][]sentMessage{}
 	// queuedResponses holds the responses that peers have queued but not yet sent.
 	queuedResponses = map[Message][]sentMessage{}
@@ -104,7 +104,7 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 			return nil
 		}
 		err := errNoPower
-		if hasPower(m.From) && hasPower(m.To) && !activeStoreSession.takeDropFlag(sent.call) {
+		if hasPower(m.From) && hasPower(m.To) && !activeStoreSession.consumeDropRequest(sent.call) {
 			err = send()
 		}
 		if err != nil {
@@ -116,7 +116,7 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	case activeStoreSession != nil && m.Kind == snapshotKind:
 		deliverSnapshot(m, sent, deliver)
 	case maxLatency > 0:
-		deliverLater(m, sent, deliver)
+		deliverAfterLatency(m, sent, deliver)
 	default:
 		return deliver()
 	}
@@ -137,7 +137,7 @@ var delayed = map[[2]uint64][]delayedMessage{}
 // lastArrival holds the arrival time of the latest message for each sender and receiver.
 var lastArrival = map[[2]uint64]time.Time{}
 
-func deliverLater(m Message, sent sentMessage, deliver func() error) {
+func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	ends, arrival := [2]uint64{m.From, m.To}, time.Now().Add(randomLatency())
@@ -224,28 +224,28 @@ func (m Message) isPersisted(by *replica) bool {
 // traceRequest traces an outgoing request and returns its ID.
 func (m Message) traceRequest(sender *replica, termOf func(nth int) uint64) int {
 	lastCall++
-	l := newLine().number("group", sender.region).number("rpc", lastCall)
-	l = l.number("from", sender.number).number("to", replicaNumber(m.To))
-	l = l.text("call", requestKinds[m.Kind].call)
-	fields := make(line, 0, 128).number("Term", int(m.Term))
+	l := newLine().addInt("group", sender.region).addInt("rpc", lastCall)
+	l = l.addInt("from", sender.number).addInt("to", replicaNumber(m.To))
+	l = l.addText("call", requestKinds[m.Kind].call)
+	fields := make(line, 0, 128).addInt("Term", int(m.Term))
 	switch m.Kind {
 	case voteKind:
-		fields = fields.number("LastLogIndex", int(m.Index)).number("LastLogTerm", int(m.LogTerm))
+		fields = fields.addInt("LastLogIndex", int(m.Index)).addInt("LastLogTerm", int(m.LogTerm))
 	case appendKind:
-		fields = fields.number("PrevLogIndex", int(m.Index)).number("PrevLogTerm", int(m.LogTerm))
-		fields = append(appendPairs(fields.key("Entries"), m.entryRuns(termOf)), ',')
-		fields = fields.number("LeaderCommit", int(m.Commit))
+		fields = fields.addInt("PrevLogIndex", int(m.Index)).addInt("PrevLogTerm", int(m.LogTerm))
+		fields = append(appendPairs(fields.addKey("Entries"), m.entryRuns(termOf)), ',')
+		fields = fields.addInt("LeaderCommit", int(m.Commit))
 	case heartbeatKind:
-		fields = fields.number("LeaderCommit", int(m.Commit))
+		fields = fields.addInt("LeaderCommit", int(m.Commit))
 	}
-	l.object("args", fields).write()
+	l.addObject("args", fields).write()
 	return lastCall
 }
 
 // entryRuns returns the message's entries as pairs of count and term.
 func (m Message) entryRuns(termOf func(nth int) uint64) (all [][2]int) {
 	for i := range m.Entries {
-		all = addToRuns(all, int(termOf(i)))
+		all = addEntryToRuns(all, int(termOf(i)))
 	}
 	return all
 }
@@ -261,7 +261,7 @@ func traceLostMessage(m Message) {
 // traceStatus traces the delivery status of a request.
 func (m Message) traceStatus(call int, status string) {
 	if sender := replicas[m.From]; call > 0 && sender != nil {
-		newLine().number("group", sender.region).number("rpc", call).text("is", status).write()
+		newLine().addInt("group", sender.region).addInt("rpc", call).addText("is", status).write()
 	}
 }
 
@@ -289,15 +289,15 @@ func (p *Peer) OnMessage(m Message, messages int) {
 	if requestKinds[m.Kind].call != "" {
 		m.traceStatus(sent.call, "there")
 	} else if sender := replicas[m.From]; sent.call > 0 && sender != nil {
-		reply := make(line, 0, 64).number("Term", int(m.Term))
+		reply := make(line, 0, 64).addInt("Term", int(m.Term))
 		switch m.Kind {
 		case voteResponseKind:
-			reply = reply.boolean("VoteGranted", !m.Reject)
+			reply = reply.addBool("VoteGranted", !m.Reject)
 		case appendResponseKind:
-			reply = reply.boolean("Success", !m.Reject).number("Index", int(m.Index))
+			reply = reply.addBool("Success", !m.Reject).addInt("Index", int(m.Index))
 		}
-		l := newLine().number("group", sender.region).number("rpc", sent.call).text("is", "back")
-		l.object("reply", reply).write()
+		l := newLine().addInt("group", sender.region).addInt("rpc", sent.call).addText("is", "back")
+		l.addObject("reply", reply).write()
 	}
 }
 
@@ -312,9 +312,9 @@ func (p *Peer) traceHeartbeat() {
 	}
 }
 
-// matchResponse pairs the request that the peer just handled with the response that it queued. If
-// there is no response, the request is traced as lost.
-func (p *Peer) matchResponse(messages int) {
+// pairRequestWithResponse pairs the request that the peer just handled with the response that it
+// queued. If there is no response, the request is traced as lost.
+func (p *Peer) pairRequestWithResponse(messages int) {
 	h := p.handled
 	p.handled = handledMessage{}
 	if h.Kind == proposeKind {
@@ -350,6 +350,6 @@ func (p *Peer) traceProposal(h handledMessage) {
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	l := newLine().number("group", p.replica.region).number("command", int(p.traced.Last))
-	l.number("to", p.replica.number).number("in", int(p.traced.Term)).write()
+	l := newLine().addInt("group", p.replica.region).addInt("command", int(p.traced.Last))
+	l.addInt("to", p.replica.number).addInt("in", int(p.traced.Term)).write()
 }

@@ -57,16 +57,16 @@ func LinkEnabled(name any, isUp bool) {
 }
 
 func traceLink(from, to int, isUp bool) {
-	line := newLine().key("link")
+	line := newLine().addKey("link")
 	line = append(appendPair(line, from, to), ',')
-	line.boolean("up", isUp).appendTestLine().write()
+	line.addBool("up", isUp).appendTestLine().write()
 }
 
 // NetworkSet is called when a network setting, such as Reliable or LongDelays, changes.
 func NetworkSet(setting string, isOn bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	newLine().text("net", setting).boolean("on", isOn).appendTestLine().write()
+	newLine().addText("net", setting).addBool("on", isOn).appendTestLine().write()
 }
 
 // BeforeRequest is called before a request is encoded. It throttles clients, and may delay a server
@@ -114,8 +114,8 @@ func CallStarted(end any, method string, args any) int {
 	r := &request{sender: l.owner, to: l.to, term: now[termPart], vote: now[votePart]}
 	r.isVoteRequest = voteMethodName.MatchString(method)
 	calls[lastCall], handlers[method] = r, r.isVoteRequest
-	line := newLine().number("rpc", lastCall).number("from", l.from).number("to", l.to)
-	l.owner.appendSendLocation(line.text("call", method).value("args", args)).write()
+	line := newLine().addInt("rpc", lastCall).addInt("from", l.from).addInt("to", l.to)
+	l.owner.appendSendLocation(line.addText("call", method).addValue("args", args)).write()
 	return lastCall
 }
 
@@ -154,7 +154,7 @@ func DeliverReply(call int) bool {
 
 func traceCallStatus(call int, status string) {
 	if r := calls[call]; r != nil && !r.sender.isKilled {
-		newLine().number("rpc", call).text("is", status).write()
+		newLine().addInt("rpc", call).addText("is", status).write()
 	}
 }
 
@@ -176,9 +176,9 @@ func CallFinished(call int, hasReply bool, reply any) {
 	switch {
 	case r.sender.isKilled:
 	case hasReply:
-		newLine().number("rpc", call).text("is", "back").value("reply", reply).write()
+		newLine().addInt("rpc", call).addText("is", "back").addValue("reply", reply).write()
 		r.trackOutdatedReply()
 	default:
-		newLine().number("rpc", call).text("is", "lost").write()
+		newLine().addInt("rpc", call).addText("is", "lost").write()
 	}
 }

@@ -41,9 +41,9 @@ func MatchSet() {
 		}
 		r.match = s.matchIndex(r.to)
 		if r == own && r.match != old && r.isOutdated() {
-			line := newLine().number("counted", r.to).number("of", r.term).number("by", s.id)
-			line = line.number("life", s.incarnation).number("term", s.reported.numbers[termPart])
-			s.appendLocation(line.number("match", r.match)).write()
+			line := newLine().addInt("counted", r.to).addInt("of", r.term).addInt("by", s.id)
+			line = line.addInt("life", s.incarnation).addInt("term", s.reported.numbers[termPart])
+			s.appendLocation(line.addInt("match", r.match)).write()
 		}
 	}
 }
@@ -54,7 +54,7 @@ func (s *Server) matchIndex(follower int) int {
 	if !match.IsValid() || follower >= match.Len() {
 		return -1
 	}
-	return toInt(match.Index(follower))
+	return reflectValueToInt(match.Index(follower))
 }
 
 // findMatchField returns the field that holds the followers' match indexes, or nil.

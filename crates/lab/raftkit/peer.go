@@ -9,8 +9,8 @@ import (
 
 // A Peer observes the Raft instance of one TinyKV peer. The builder adds it as a field to the
 // student's struct. The accessor functions are set on entry to the first hooked function. They read
-// log entries the same way as the course's tests, because solutions differ in where they store
-// entries.
+// log entries in the same way as the course's tests do, because solutions differ in where they
+// store entries.
 type Peer struct {
 	Read          func() PeerState
 	First         func() uint64 // calls the student's storage, which may block or read from disk
@@ -74,7 +74,7 @@ func (p *Peer) Leave() {
 	if now != p.traced && now.Commit <= now.Last {
 		p.traceState(now)
 	}
-	p.matchResponse(messages)
+	p.pairRequestWithResponse(messages)
 	p.changed = peerChanges{}
 }
 
@@ -92,7 +92,7 @@ func (p *Peer) OnTick() {
 // OnAdvance is called after a Ready has been persisted and its messages sent.
 func (p *Peer) OnAdvance() {
 	if p.awaitsSnapshot && p.replica != nil {
-		p.replica.traceLogBehindApplied()
+		p.replica.traceIfLogIsBehindApplied()
 	}
 	p.awaitsSnapshot = false
 }
@@ -105,12 +105,12 @@ func (p *Peer) traceState(now PeerState) {
 		}
 		p.incarnation, p.replica.peer = p.replica.incarnation, p
 	}
-	l := make(line, 0, 256).number("term", int(now.Term)).number("vote", replicaNumber(now.Vote))
-	l = l.boolean("leads", now.IsLeader).number("commit", int(now.Commit))
-	l = l.number("applied", int(now.Applied))
+	l := make(line, 0, 256).addInt("term", int(now.Term)).addInt("vote", replicaNumber(now.Vote))
+	l = l.addBool("leads", now.IsLeader).addInt("commit", int(now.Commit))
+	l = l.addInt("applied", int(now.Applied))
 	if !p.awaitsSnapshot {
-		l = l.number("last", int(now.Last))
-		l = append(appendPairs(l.key("log"), p.termBoundaries(now)), ',')
+		l = l.addInt("last", int(now.Last))
+		l = append(appendPairs(l.addKey("log"), p.termBoundaries(now)), ',')
 	}
 	l = l.appendMembers(p.Members())
 	if string(l) == string(p.line) {
@@ -120,13 +120,13 @@ func (p *Peer) traceState(now PeerState) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	p.traceHeartbeat()
-	full := p.replica.newTraceLine("id").number("life", p.incarnation)
+	full := p.replica.newTraceLine("id").addInt("life", p.incarnation)
 	full = append(full, l...)
 	// Skip the stack frames of Leave and the hook, so that the location is in the student's code.
 	if pcs := captureStack(3).pcs; len(pcs) > 0 {
 		code := resolveCaller(pcs[0])
 		peerPackagePrefix = code.pkgPrefix
-		full = full.text("at", code.line).text("in", code.function)
+		full = full.addText("at", code.line).addText("in", code.function)
 	}
 	full.appendCauses(peerPackagePrefix, &p.changed.causes).write()
 }
@@ -144,7 +144,7 @@ func resolveCaller(pc uintptr) caller {
 		name := stripDirs(frame.Function)
 		pkgPrefix := strings.TrimSuffix(frame.Function,
 			name) + name[:strings.IndexByte(name, '.')+1]
-		code = caller{formatLocation(frame), functionName(name), pkgPrefix}
+		code = caller{formatLocation(frame), shortFunctionName(name), pkgPrefix}
 		knownCallers[pc] = code
 	}
 	return code
@@ -157,7 +157,7 @@ func (l line) appendMembers(ids []uint64) line {
 		all = append(all, max(0, replicaNumber(id)))
 	}
 	slices.Sort(all)
-	return l.numbers("peers", all)
+	return l.addInts("peers", all)
 }
 
 // termBoundaries returns the first index of each term, paired with the term. If there is a

@@ -65,7 +65,7 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 		// running, so trace the ID as shared. This only applies to uninitialized peers. An
 		// initialized peer comes from a split, where a duplicate ID means that the stores disagree.
 		if members == 0 {
-			newLine().number("group", int(region)).number("shared", int(peer)).write()
+			newLine().addInt("group", int(region)).addInt("shared", int(peer)).write()
 		}
 		addReplica(region, store, peer)
 	}
@@ -74,7 +74,7 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	r.incarnation, r.isAlive = lastIncarnation, true
 	key := [2]int{r.store, r.region}
 	r.peer, latestReplicas[key] = nil, r
-	r.newTraceLine("start").number("life", r.incarnation).number("of", members).
+	r.newTraceLine("start").addInt("life", r.incarnation).addInt("of", members).
 		appendTestLine().write()
 	if members > 0 && !hasStarted[r.store] {
 		// This region existed before the store first started, so trace it now. Later regions are
@@ -96,7 +96,7 @@ func StoreStopped(store uint64) {
 		if r.store == int(store) && r.isAlive {
 			r.isAlive = false
 			r.tracePersistedState()
-			r.newTraceLine("kill").number("life", r.incarnation).appendTestLine().write()
+			r.newTraceLine("kill").addInt("life", r.incarnation).appendTestLine().write()
 		}
 	}
 	traceStoreStatus(int(store), false)
@@ -105,14 +105,14 @@ func StoreStopped(store uint64) {
 // tracePersistedState traces the persisted state that a peer will find after a restart.
 func (r *replica) tracePersistedState() {
 	if disk := &r.disk; disk.hasRaft {
-		l := r.newTraceLine("saved").number("life", r.incarnation).number("term", int(disk.term))
-		l.number("vote", replicaNumber(disk.vote)).number("last", int(disk.last)).write()
+		l := r.newTraceLine("saved").addInt("life", r.incarnation).addInt("term", int(disk.term))
+		l.addInt("vote", replicaNumber(disk.vote)).addInt("last", int(disk.last)).write()
 	}
 }
 
 // newTraceLine starts a trace line about a replica.
 func (r *replica) newTraceLine(what string) line {
-	return newLine().number("group", r.region).number(what, r.number)
+	return newLine().addInt("group", r.region).addInt(what, r.number)
 }
 
 // replicaNumber returns the replica number of a peer, or -1 if the peer is unknown.

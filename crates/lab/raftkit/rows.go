@@ -24,18 +24,18 @@ func RowsChanged(database any, rows []Row) {
 // database was assigned to a store.
 func traceDatabase(database any) {
 	if whole, ok := database.(interface{ RaftkitRows() []Row }); ok {
-		newRowsLine(database, whole.RaftkitRows()).boolean("whole", true).write()
+		newRowsLine(database, whole.RaftkitRows()).addBool("whole", true).write()
 	}
 }
 
 func newRowsLine(database any, rows []Row) line {
-	return newLine().number("disk", stores[database]).boolean("raft", raftDatabases[database]).
+	return newLine().addInt("disk", stores[database]).addBool("raft", raftDatabases[database]).
 		appendRows(rows)
 }
 
 // appendRows appends each row as its key, value and value size. The value of a deleted row is null.
 func (l line) appendRows(rows []Row) line {
-	l = append(l.key("rows"), '[')
+	l = append(l.addKey("rows"), '[')
 	for i, row := range rows {
 		if i > 0 {
 			l = append(l, ',')
@@ -55,5 +55,7 @@ func appendHex(l line, data []byte) line {
 	return append(hex.AppendEncode(append(l, '"'), data), '"')
 }
 
-// hex appends a field that holds hex-encoded bytes.
-func (l line) hex(name string, data []byte) line { return append(appendHex(l.key(name), data), ',') }
+// addHex appends a field that holds hex-encoded bytes.
+func (l line) addHex(name string, data []byte) line {
+	return append(appendHex(l.addKey(name), data), ',')
+}

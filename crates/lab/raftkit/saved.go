@@ -26,17 +26,17 @@ func (s *Server) tracePersistedState() {
 		return
 	}
 	term, _, _ := s.readRole()
-	s.validateVoteTermField(term)
-	line := newLine().number("saved", s.id).number("life", s.incarnation).number("term", term)
+	s.dropVoteTermFieldIfInvalid(term)
+	line := newLine().addInt("saved", s.id).addInt("life", s.incarnation).addInt("term", term)
 	if l.vote != nil || l.votes != nil {
-		line = line.number("vote", l.voteInTerm(term, s.raft))
+		line = line.addInt("vote", l.voteInTerm(term, s.raft))
 	}
 	if l.log.isReadable() {
 		s.inferSnapshotLayout()
 		s.savedLog.read(l.log, s.raft)
-		line = line.number("last", s.savedLog.last)
+		line = line.addInt("last", s.savedLog.last)
 		if n := len(s.savedLog.runs); n > 0 {
-			line = line.number("of", s.savedLog.runs[n-1][1])
+			line = line.addInt("of", s.savedLog.runs[n-1][1])
 		}
 	}
 	if string(line) != string(s.savedLine) {

@@ -29,7 +29,7 @@ func searchWrittenKeys(key string) (at int, found bool) {
 	})
 }
 
-func beginWrite(key, value string) *writtenKey {
+func recordWriteStart(key, value string) *writtenKey {
 	at, found := searchWrittenKeys(key)
 	if !found {
 		writtenKeys = slices.Insert(writtenKeys, at, &writtenKey{key: key})
@@ -40,7 +40,7 @@ func beginWrite(key, value string) *writtenKey {
 	return w
 }
 
-func (w *writtenKey) endWrite() {
+func (w *writtenKey) recordWriteEnd() {
 	completedWrites++
 	w.pending, w.completedAt = w.pending-1, completedWrites
 }

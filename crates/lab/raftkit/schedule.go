@@ -8,29 +8,30 @@ import (
 	"time"
 )
 
-// Schedule parameters, which the host passes as environment variables.
+// These parameters control message delays and goroutine scheduling. The host passes them as
+// environment variables.
 var (
 	// maxLatency is the maximum normal message latency, in microseconds. One in eight messages
 	// takes 12 times as long, which reorders messages. If maxLatency is 0, the lab's reliable
 	// network delivers instantly.
-	maxLatency = envInt("RAFTKIT_DELAY", 0)
+	maxLatency = intFromEnv("RAFTKIT_DELAY", 0)
 	// maxExtraDelay is the maximum extra delay of a reply, in microseconds, which simulates a busy
 	// machine. One in eight messages is delayed. For requests, the maximum is an eighth of this
 	// value.
-	maxExtraDelay = envInt("RAFTKIT_LATE", 0)
+	maxExtraDelay = intFromEnv("RAFTKIT_LATE", 0)
 	// yieldPercent is the probability, in percent, of yielding at a lock or request. If it is 0,
 	// goroutines run in nearly the same order every time.
-	yieldPercent = envInt("RAFTKIT_SHUFFLE", 0)
+	yieldPercent = intFromEnv("RAFTKIT_SHUFFLE", 0)
 	// maxPause is the maximum time that a goroutine sleeps when it yields, in microseconds. If it
 	// is 0, no time passes between two critical sections.
-	maxPause = envInt("RAFTKIT_PAUSE", 0)
+	maxPause = intFromEnv("RAFTKIT_PAUSE", 0)
 
 	rngState = rand.Uint64()
 )
 
-func init() { wakeYieldPercent = uint32(envInt("RAFTKIT_WAKE", 50)) }
+func init() { wakeYieldPercent = uint32(intFromEnv("RAFTKIT_WAKE", 50)) }
 
-func envInt(name string, fallback int) int {
+func intFromEnv(name string, fallback int) int {
 	if n, err := strconv.Atoi(os.Getenv(name)); err == nil {
 		return n
 	}
@@ -53,7 +54,7 @@ func simulateLatency(call int) {
 	latency := randomLatency()
 	if session != nil {
 		kitLock.Lock()
-		newLine().number("rpc", call).number("takes", int(latency.Microseconds())).write()
+		newLine().addInt("rpc", call).addInt("takes", int(latency.Microseconds())).write()
 		kitLock.Unlock()
 	}
 	time.Sleep(latency)
@@ -89,8 +90,8 @@ func MaybeYield() {
 	}
 }
 
-// Building a command of at least longCommandLen bytes takes one microsecond of virtual time per
-// commandBytesPerMicrosecond bytes.
+// StartCalled delays commands of at least longCommandLen bytes. The delay is one microsecond of
+// virtual time per commandBytesPerMicrosecond bytes.
 const longCommandLen, commandBytesPerMicrosecond = 1000, 100
 
 // StartCalled is called before Start. It simulates the time that a test needs to build a long

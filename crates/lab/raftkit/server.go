@@ -94,7 +94,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 			s.links = append(s.links, link)
 		}
 	}
-	line := newLine().number("start", me).number("life", s.incarnation).number("of", ends.Len())
+	line := newLine().addInt("start", me).addInt("life", s.incarnation).addInt("of", ends.Len())
 	line.appendTestLine().write()
 	return s
 }
@@ -110,7 +110,8 @@ func findEndpoints(peers reflect.Value, depth int) reflect.Value {
 	}
 	hasFields := depth > 0 && peers.Kind() == reflect.Struct && peers.CanAddr()
 	for i := 0; hasFields && i < peers.NumField(); i++ {
-		// Going through the address makes unexported fields readable.
+		// Access the field through its address, because reflection cannot otherwise read unexported
+		// fields.
 		part := reflect.NewAt(peers.Field(i).Type(), peers.Field(i).Addr().UnsafePointer())
 		ends := findEndpoints(part, depth-1)
 		if end, _ := derefType(ends.Type().Elem()); end.Name() == "ClientEnd" {
@@ -269,7 +270,7 @@ func (s *Server) kill() {
 	}
 	s.isKilled = true
 	s.notifyRoleChange()
-	newLine().number("kill", s.id).number("life", s.incarnation).appendTestLine().write()
+	newLine().addInt("kill", s.id).addInt("life", s.incarnation).appendTestLine().write()
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(serversByApplyCh, s.applyCh)
@@ -291,8 +292,8 @@ func StartReturned(raft, command any, index, term int, isLeader bool) {
 	s.recordRoleValue(true)
 	s.traceStateIfUnlocked()
 	s.calibrateLogIndexes(command, index, term)
-	line := newLine().number("command", index).number("to", s.id).number("in", term)
-	line.value("is", command).appendTestLine().write()
+	line := newLine().addInt("command", index).addInt("to", s.id).addInt("in", term)
+	line.addValue("is", command).appendTestLine().write()
 }
 
 // GetStateReturned is called after GetState. It records whether the current value of the server's
@@ -328,18 +329,18 @@ func SnapshotReturned(raft any, index int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s := servers[addressOf(raft)]; s != nil {
-		newLine().number("snapshot", index).number("by", s.id).write()
+		newLine().addInt("snapshot", index).addInt("by", s.id).write()
 	}
 }
 
 // Applied is called when a message is received from a channel that may be an apply channel.
 func Applied(applyCh, message any) {
-	if recordApply(applyCh, message) {
+	if traceApplyMsg(applyCh, message) {
 		MaybeYield() // simulate the service's processing time
 	}
 }
 
-func recordApply(applyCh, message any) bool {
+func traceApplyMsg(applyCh, message any) bool {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	s := serversByApplyCh[addressOf(applyCh)]
@@ -348,7 +349,7 @@ func recordApply(applyCh, message any) bool {
 	}
 	s.delivered = max(s.delivered, applyMsgIndex(message))
 	s.traceStateIfUnlocked()
-	newLine().number("apply", s.id).number("life", s.incarnation).value("is", message).write()
+	newLine().addInt("apply", s.id).addInt("life", s.incarnation).addValue("is", message).write()
 	return true
 }
 

@@ -200,7 +200,7 @@ func TestFindsServerThatOwnsTimer(t *testing.T) {
 	defer func() { running = nil }()
 	var got []string
 	for _, part := range []*timer{&raft.heartbeat, raft.election, {}} {
-		owner, name := findFieldOwner(part)
+		owner, name := findServerWithField(part)
 		got = append(got, fmt.Sprint(owner == s, " ", name))
 	}
 	if want := "true heartbeat,true election,false "; strings.Join(got, ",") != want {
@@ -208,7 +208,7 @@ func TestFindsServerThatOwnsTimer(t *testing.T) {
 	}
 }
 
-func TestFindsEndpointsInTransport(t *testing.T) {
+func TestFindsEndpointsInsideTransportStruct(t *testing.T) {
 	type ClientEnd struct{}
 	type transport struct {
 		counts []int

@@ -32,7 +32,7 @@ func (r *replica) recordProgress() {
 	}
 	if w.steps++; w.isStalled {
 		w.isStalled = false
-		newLine().number("group", r.region).number("moves", r.store).write()
+		newLine().addInt("group", r.region).addInt("moves", r.store).write()
 	}
 	if w.goroutine == 0 {
 		var stack [64]byte
@@ -112,14 +112,14 @@ func (w *worker) traceStall(store int, stalledFor time.Duration) {
 				}
 				kitLock.Lock()
 				defer kitLock.Unlock()
-				l := newLine().number("still", store).
-					number("since", int(stalledFor/time.Microsecond))
-				l = l.text("state", state).text("calls", calls)
-				l.text("at", file).text("in", functionName(name)).write()
+				l := newLine().addInt("still", store).
+					addInt("since", int(stalledFor/time.Microsecond))
+				l = l.addText("state", state).addText("calls", calls)
+				l.addText("at", file).addText("in", shortFunctionName(name)).write()
 				return
 			}
 			if strings.Contains(function, "/kv/") {
-				calls = functionName(stripDirs(function))
+				calls = shortFunctionName(stripDirs(function))
 			}
 		}
 		return

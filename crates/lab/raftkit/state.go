@@ -14,7 +14,7 @@ const (
 	logPart
 	// truncationPart is a truncation of the log.
 	truncationPart
-	// voteClearedPart is a vote that was cleared within its term before another vote was cast.
+	// voteClearedPart means that the server cleared its vote and then voted again in the same term.
 	voteClearedPart
 	// appliedRewindPart is a temporary decrease of the applied index between two state lines.
 	appliedRewindPart
@@ -60,22 +60,22 @@ func (s *Server) traceState() {
 	line := stateLine[:0]
 	term, isLeader, isKnown := s.readRole()
 	now[termPart] = term
-	line = line.number("term", term)
-	s.validateVoteTermField(term)
+	line = line.addInt("term", term)
+	s.dropVoteTermFieldIfInvalid(term)
 	if l.vote != nil || l.votes != nil {
 		now[votePart] = l.voteInTerm(term, s.raft)
-		line = line.number("vote", now[votePart])
+		line = line.addInt("vote", now[votePart])
 	}
 	if isKnown {
 		now[leaderPart] = boolToInt(isLeader)
-		line = line.boolean("leads", isLeader)
+		line = line.addBool("leads", isLeader)
 	}
 	now[commitPart], now[appliedPart] = s.readCommit(), s.readApplied()
-	line = line.number("commit", now[commitPart]).number("applied", now[appliedPart])
+	line = line.addInt("commit", now[commitPart]).addInt("applied", now[appliedPart])
 	log := len(line)
 	if l.log.isReadable() {
-		line = line.number("last", s.log.last)
-		line = append(appendPairs(line.key("log"), s.log.runs), ',')
+		line = line.addInt("last", s.log.last)
+		line = append(appendPairs(line.addKey("log"), s.log.runs), ',')
 	}
 	stateLine = line
 	s.isDirty = false
@@ -85,7 +85,7 @@ func (s *Server) traceState() {
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
-	full := append(newLine().number("id", s.id).number("life", s.incarnation), line...)
+	full := append(newLine().addInt("id", s.id).addInt("life", s.incarnation), line...)
 	s.appendAssignments(s.appendLocation(full), now, isLogNew).write()
 	if now[termPart] != old.numbers[termPart] || now[leaderPart] != old.numbers[leaderPart] {
 		s.notifyRoleChange()
@@ -117,7 +117,7 @@ func (s *Server) readCommit() int {
 		return s.lastDeliveredIndex()
 	}
 	commit := s.layout.commit.readInt(s.raft) - s.layout.commitStart
-	return max(0, commit) + s.relativeOffset(s.layout.commitDrop)
+	return max(0, commit) + s.absoluteIndexOffset(s.layout.commitDrop)
 }
 
 // readApplied returns the applied index. If the server does not track it, the last index that the
@@ -127,7 +127,7 @@ func (s *Server) readApplied() int {
 		return min(s.lastDeliveredIndex(), s.readCommit())
 	}
 	applied := s.layout.applied.readInt(s.raft) - s.layout.appliedStart
-	return max(0, applied) + s.relativeOffset(s.layout.appliedDrop)
+	return max(0, applied) + s.absoluteIndexOffset(s.layout.appliedDrop)
 }
 
 // inferSnapshotLayout infers the log layout from the first snapshot that any server takes.
@@ -159,9 +159,9 @@ func (s *Server) detectRelativeIndexes() {
 	l.appliedDrop = drop(old[appliedPart], s.readApplied())
 }
 
-// relativeOffset returns the offset that converts a snapshot-relative commit or applied index to an
-// absolute index.
-func (s *Server) relativeOffset(initialDrop int) int {
+// absoluteIndexOffset returns the offset that converts a snapshot-relative commit or applied index
+// to an absolute index.
+func (s *Server) absoluteIndexOffset(initialDrop int) int {
 	if initialDrop <= 0 || s.log.snapshot == 0 {
 		return 0
 	}

@@ -28,7 +28,7 @@ const defaultWriteLatency = 10_000
 var writeLatency int
 
 // gcPercent is the GOGC percentage. With the default of 100, garbage collection takes a third of
-// the run time. With 200, heavy runs need more than 100 MB.
+// the run time. With 200, the most demanding tests need more than 100 MB.
 const gcPercent = 130
 
 // InitStores is called at the start of a program that runs the TinyKV tests. It seeds math/rand,
@@ -36,7 +36,7 @@ const gcPercent = 130
 func InitStores() {
 	rand.Seed(int64(rngState))
 	debug.SetGCPercent(gcPercent)
-	writeLatency = envInt("RAFTKIT_WRITE", defaultWriteLatency)
+	writeLatency = intFromEnv("RAFTKIT_WRITE", defaultWriteLatency)
 	computePeerAssignmentParts()
 }
 
@@ -105,7 +105,7 @@ func FilterAdded(filter any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	filterType, _ := derefType(reflect.TypeOf(filter))
-	newLine().text("net", filterType.Name()).boolean("on", true).appendTestLine().write()
+	newLine().addText("net", filterType.Name()).addBool("on", true).appendTestLine().write()
 }
 
 // FiltersCleared is called when a test removes all network filters.
@@ -118,8 +118,8 @@ func FiltersCleared() {
 
 func traceCutLinks(isUp bool) {
 	for _, link := range cutLinks {
-		line := newLine().key("link")
-		append(appendPair(line, link[0], link[1]), ',').boolean("up", isUp).appendTestLine().write()
+		line := newLine().addKey("link")
+		append(appendPair(line, link[0], link[1]), ',').addBool("up", isUp).appendTestLine().write()
 	}
 }
 
@@ -147,19 +147,20 @@ func StoreRequestStarted(call, family string, key []byte, values ...[]byte) Pend
 	busyClients[client] = true
 	var written *writtenKey
 	if family == defaultColumnFamily && (call == "Put" || call == "Delete") {
-		written = beginWrite(string(key), string(bytes.Join(values, nil)))
+		written = recordWriteStart(string(key), string(bytes.Join(values, nil)))
 	}
 	kitLock.Unlock()
 	var all []any
 	for _, value := range values {
 		all = append(all, string(value))
 	}
-	return PendingStoreRequest{ClientRequestStarted(client, call, historyKey(family, key), all...),
+	return PendingStoreRequest{
+		ClientRequestStarted(client, call, clientHistoryKey(family, key), all...),
 		client, written}
 }
 
-// historyKey returns the name of a key in the client history.
-func historyKey(family string, key []byte) string {
+// clientHistoryKey returns the name of a key in the client history.
+func clientHistoryKey(family string, key []byte) string {
 	if family != defaultColumnFamily {
 		return family + ":" + string(key)
 	}
@@ -171,7 +172,7 @@ func StoreRequestFinished(q PendingStoreRequest, values ...[]byte) {
 	kitLock.Lock()
 	delete(busyClients, q.client)
 	if q.written != nil {
-		q.written.endWrite()
+		q.written.recordWriteEnd()
 	}
 	kitLock.Unlock()
 	var all []any

@@ -21,7 +21,8 @@ type Cluster interface {
 	RegionByKey(key []byte) *Region
 	RegionByID(id uint64) *Region
 	AllocID() uint64
-	// Schedule adds an operator for a peer to the scheduler: "add", "remove" or "transfer".
+	// Schedule submits an operator for the given peer to the scheduler. verb is "add", "remove" or
+	// "transfer".
 	Schedule(verb string, region, store, peer uint64)
 	Send(request StoreRequest) StoreReply
 }
@@ -63,7 +64,7 @@ var (
 func ClusterStarting(cluster any) { testCluster = cluster }
 
 // RequestedStoreCount returns the number of stores that the user requested.
-func RequestedStoreCount() int { return min(max(envInt("RAFTKIT_SERVERS", 5), 1), maxServers) }
+func RequestedStoreCount() int { return min(max(intFromEnv("RAFTKIT_SERVERS", 5), 1), maxServers) }
 
 // RunStoresInteractive puts a running cluster into interactive mode.
 func RunStoresInteractive(cluster any) {
@@ -160,7 +161,7 @@ func (h *storeSession) startStore(store int) {
 // a store may have no peers.
 func traceStoreStatus(store int, isUp bool) {
 	isRunning[store], isChanging[store] = isUp, false
-	newLine().number("store", store).boolean("up", isUp).appendTestLine().write()
+	newLine().addInt("store", store).addBool("up", isUp).appendTestLine().write()
 }
 
 // AllowMessage reports whether a message between two stores gets through in interactive mode.
@@ -170,8 +171,8 @@ func AllowMessage(from, to uint64) bool {
 	return !h.isCut[[2]int{int(from), int(to)}] && !isLost
 }
 
-// takeDropFlag reports whether the user has dropped this message, and clears the flag.
-func (h *storeSession) takeDropFlag(call int) bool {
+// consumeDropRequest reports whether the user has dropped this message, and clears the flag.
+func (h *storeSession) consumeDropRequest(call int) bool {
 	if h == nil || !h.isDropped[call] {
 		return false
 	}
@@ -200,8 +201,8 @@ func (h *storeSession) deferIfDelayed(m Message, sent sentMessage, deliver func(
 // traceArrival traces when a message will arrive, so that the UI can animate it.
 func (sent sentMessage) traceArrival(m Message, arrival time.Time) {
 	if sender := replicas[m.From]; sent.call > 0 && !sent.since.IsZero() && sender != nil {
-		l := newLine().number("group", sender.region).number("rpc", sent.call)
-		l.number("takes", int(arrival.Sub(sent.since).Microseconds())).write()
+		l := newLine().addInt("group", sender.region).addInt("rpc", sent.call)
+		l.addInt("takes", int(arrival.Sub(sent.since).Microseconds())).write()
 	}
 }
 

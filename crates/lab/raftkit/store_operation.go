@@ -54,7 +54,8 @@ const (
 const (
 	// operationTimeout is the timeout of an operation, as in the course's tests.
 	operationTimeout = 5 * time.Second
-	// readTimeout is how long a read waits before retrying. A write waits for the full timeout.
+	// readTimeout is how long a read waits for a response before it is retried. A write waits for
+	// the whole operationTimeout.
 	readTimeout = time.Second
 	// adminTimeout is how long an admin request waits for a rejection. Many solutions never respond
 	// to a successful admin request.
@@ -94,11 +95,12 @@ func (h *storeSession) startOperation(command string) {
 	}
 	o.key, _ = hex.DecodeString(parts[5])
 	o.value, _ = hex.DecodeString(parts[6])
-	o.traceProgress(append(appendEscaped(append(line{}.key("order"), '"'), command), '"', ','))
+	o.traceProgress(
+		append(appendPercentEncoded(append(line{}.addKey("order"), '"'), command), '"', ','))
 	go func() {
 		reply := o.execute()
-		l := line{}.text("outcome", reply.Outcome)
-		l = l.hex("error", []byte(reply.Error[:min(len(reply.Error), maxErrorLen)]))
+		l := line{}.addText("outcome", reply.Outcome)
+		l = l.addHex("error", []byte(reply.Error[:min(len(reply.Error), maxErrorLen)]))
 		o.traceProgress(l.appendRows(reply.Rows))
 	}()
 }
@@ -106,7 +108,7 @@ func (h *storeSession) startOperation(command string) {
 func (o *operation) traceProgress(fields line) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	append(newLine().number("operation", o.number), fields...).write()
+	append(newLine().addInt("operation", o.number), fields...).write()
 }
 
 func (o *operation) execute() StoreReply {
@@ -172,10 +174,10 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 			r.IDs = append(r.IDs, o.cluster.AllocID())
 		}
 	}
-	o.traceProgress(line{}.number("sent", int(r.Store)))
+	o.traceProgress(line{}.addInt("sent", int(r.Store)))
 	// A test may have written this key without tracing the write. Reads of such a key are omitted
 	// from the client history, because the checker could not explain their result.
-	_, isTraced := tracedValues[historyKey(r.Family, r.Key)]
+	_, isTraced := tracedValues[clientHistoryKey(r.Family, r.Key)]
 	call := historyCallNames[r.Verb]
 	if call == "" || call == "Get" && o.isAfterTest && !isTraced {
 		return o.cluster.Send(r)

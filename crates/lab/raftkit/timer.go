@@ -34,7 +34,7 @@ func TimerRestarted(to any, timer string) {
 		// Qualify the timer with its field name, because a server can have several timers of one
 		// type.
 		var part string
-		s, part = findFieldOwner(to)
+		s, part = findServerWithField(to)
 		timer = part + " " + timer
 	}
 	if s == nil || s.layout == nil {
@@ -52,16 +52,16 @@ func TimerRestarted(to any, timer string) {
 		case !isVoteRequest:
 			electionTimers[timer] = true
 		case electionTimers[timer]:
-			line := newLine().number("timer", s.id).number("life", s.incarnation)
-			line.text("at", code.line).text("in", code.function).write()
+			line := newLine().addInt("timer", s.id).addInt("life", s.incarnation)
+			line.addText("at", code.line).addText("in", code.function).write()
 		}
 		return
 	}
 }
 
-// findFieldOwner returns the server with a field that holds or points to part, and the field's
+// findServerWithField returns the server with a field that holds or points to part, and the field's
 // name.
-func findFieldOwner(part any) (owner *Server, name string) {
+func findServerWithField(part any) (owner *Server, name string) {
 	goType, address := reflect.TypeOf(part), addressOf(part)
 	for _, s := range running {
 		if s.isKilled || address == nil {

@@ -50,7 +50,7 @@ func trackOutage(store, region uint64, hasResponse bool, name string) {
 	o, now := outages[region], time.Now()
 	if hasResponse && name == "" {
 		if o != nil && !o.lastReport.IsZero() {
-			newLine().number("group", int(region)).number("served", int(store)).write()
+			newLine().addInt("group", int(region)).addInt("served", int(store)).write()
 		}
 		delete(outages, region)
 		return
@@ -63,9 +63,9 @@ func trackOutage(store, region uint64, hasResponse bool, name string) {
 	if duration := now.Sub(o.since); duration >= outageThreshold &&
 		now.Sub(o.lastReport) >= outageReportInterval {
 		o.lastReport = now
-		l := newLine().number("group", int(region)).number("unserved", worst.store)
-		l = l.number("since", int(duration.Microseconds())).number("times", worst.count)
-		l.text("error", worst.error).write()
+		l := newLine().addInt("group", int(region)).addInt("unserved", worst.store)
+		l = l.addInt("since", int(duration.Microseconds())).addInt("times", worst.count)
+		l.addText("error", worst.error).write()
 	}
 }
 

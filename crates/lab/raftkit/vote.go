@@ -21,7 +21,7 @@ func (l *layout) findVoteFields(mutable, allFields []*field) {
 		// The vote may be a struct with nested fields, as in "votedFor struct{ Value int; Valid
 		// bool }".
 		isInVote := voteName.matches(strings.TrimSuffix(f.nameWithParent(), f.name))
-		isAssigned := slices.Contains(qualifiedFields(l.goType, f.path), VoteField)
+		isAssigned := slices.Contains(qualifiedFieldNames(l.goType, f.path), VoteField)
 		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
 		isName := f.kind == reflect.String && (isAssigned || voteName.matches(f.name))
 		if l.vote == nil && (isNumber || isName && l.ownName != nil) {
@@ -81,10 +81,10 @@ type voteFields struct {
 	isRead     bool
 }
 
-// validateVoteTermField stops using the vote term field if it turns out to mean something else,
-// such as the term of the server's own candidacy. This is detected when the vote changes while the
-// field stays at an earlier term.
-func (s *Server) validateVoteTermField(term int) {
+// dropVoteTermFieldIfInvalid stops using the vote term field if it turns out to mean something
+// else, such as the term of the server's own candidacy. This is detected when the vote changes
+// while the field stays at an earlier term.
+func (s *Server) dropVoteTermFieldIfInvalid(term int) {
 	l, old := s.layout, s.voteFields
 	if l.voteTerm == nil || !l.mayClearVote {
 		return
@@ -116,5 +116,5 @@ func (l *layout) voteInTerm(term int, server unsafe.Pointer) int {
 	if !vote.IsValid() {
 		return -1
 	}
-	return toInt(vote)
+	return reflectValueToInt(vote)
 }

@@ -21,11 +21,11 @@ impl Hasher for Fnv {
     }
 }
 
-fn collect_sources(dir: &Path, paths: &mut Vec<PathBuf>) -> std::io::Result<()> {
+fn collect_source_paths(dir: &Path, paths: &mut Vec<PathBuf>) -> std::io::Result<()> {
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();
         if path.is_dir() {
-            collect_sources(&path, paths)?;
+            collect_source_paths(&path, paths)?;
         } else if path
             .extension()
             .is_some_and(|extension| extension == "rs" || extension == "toml")
@@ -43,7 +43,7 @@ pub(crate) fn export_hash_as_env(variable: &str, crates: &[&str]) -> std::io::Re
     for name in crates {
         let dir = Path::new("../..").join(name);
         println!("cargo::rerun-if-changed={}", dir.display());
-        collect_sources(&dir, &mut paths)?;
+        collect_source_paths(&dir, &mut paths)?;
     }
     paths.sort();
     let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);

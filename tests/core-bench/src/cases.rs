@@ -25,7 +25,7 @@ pub enum Work {
     Tick,
 }
 
-/// All cases.
+/// All benchmark cases.
 pub const CASES: [Case; 5] = [
     Case {
         name: "singles3",

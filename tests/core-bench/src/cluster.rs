@@ -52,19 +52,19 @@ impl<C: Core> Cluster<C> {
             proposed: 0,
             uncompacted: 0,
         };
-        for leader in cluster.leaders() {
+        for leader in cluster.leader_indexes() {
             cluster.peers[leader].campaign();
-            cluster.schedule(leader);
+            cluster.schedule_peer(leader);
         }
         cluster.run_until_idle();
         let elected = cluster
-            .leaders()
+            .leader_indexes()
             .all(|leader| cluster.peers[leader].is_leader());
         assert!(elected, "the first peer of each group should be the leader");
         cluster
     }
 
-    fn leaders(&self) -> impl Iterator<Item = usize> + use<C> {
+    fn leader_indexes(&self) -> impl Iterator<Item = usize> + use<C> {
         (0..self.peers.len()).step_by(self.case.voters)
     }
 
@@ -72,21 +72,21 @@ impl<C: Core> Cluster<C> {
     pub fn run_pass(&mut self) {
         match self.case.work {
             Work::Propose(batch) => {
-                for leader in self.leaders() {
+                for leader in self.leader_indexes() {
                     let first = self.proposed;
                     self.proposed += batch as u64;
                     self.peers[leader].propose(Commands {
                         next: first,
                         remaining: batch,
                     });
-                    self.schedule(leader);
+                    self.schedule_peer(leader);
                 }
                 self.uncompacted += batch;
             }
             Work::Tick => {
                 for index in 0..self.peers.len() {
                     self.peers[index].tick();
-                    self.schedule(index);
+                    self.schedule_peer(index);
                 }
             }
         }
@@ -99,7 +99,7 @@ impl<C: Core> Cluster<C> {
         }
     }
 
-    fn schedule(&mut self, index: usize) {
+    fn schedule_peer(&mut self, index: usize) {
         if !std::mem::replace(&mut self.is_queued[index], true) {
             self.run_queue.push_back(index);
         }
@@ -115,7 +115,7 @@ impl<C: Core> Cluster<C> {
             for message in out.drain(..) {
                 let to = group + C::recipient(&message) as usize - 1;
                 self.peers[to].step(message);
-                self.schedule(to);
+                self.schedule_peer(to);
             }
         }
         self.out = out;

@@ -49,7 +49,7 @@ pub(crate) fn move_messages<T>(messages: &mut Vec<T>, out: &mut Vec<T>) {
 /// A state machine that counts the applied commands and hashes them in order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Applied {
-    /// The number of commands.
+    /// The number of applied commands.
     pub count: u64,
     /// The hash of all commands with their indexes.
     pub hash: u64,
@@ -63,20 +63,20 @@ impl Applied {
         let mut lanes = [self.hash, index, data.len() as u64, 0];
         let blocks = data.chunks_exact(32);
         for &byte in blocks.remainder() {
-            lanes[3] = mix(lanes[3], u64::from(byte));
+            lanes[3] = mix_into_hash(lanes[3], u64::from(byte));
         }
         for block in blocks {
             for (lane, word) in lanes.iter_mut().zip(block.chunks_exact(8)) {
                 let word = word.try_into().map_or(0, u64::from_le_bytes);
-                *lane = mix(*lane, word);
+                *lane = mix_into_hash(*lane, word);
             }
         }
-        self.hash = lanes.into_iter().fold(0, mix);
+        self.hash = lanes.into_iter().fold(0, mix_into_hash);
     }
 }
 
 /// Mixes `word` into `hash`. Multiplying by an odd factor loses no information, and the rotation
 /// moves high bits down.
-fn mix(hash: u64, word: u64) -> u64 {
+fn mix_into_hash(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -10,7 +10,7 @@ static START: LazyLock<Instant> = LazyLock::new(Instant::now);
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let result = match args.as_slice() {
-        [name, reference, rounds] => run(name, reference, rounds),
+        [name, reference, rounds] => run_benchmark(name, reference, rounds),
         _ => Err("usage: core-bench CASE REFERENCE ROUNDS".to_owned()),
     };
     match result {
@@ -25,7 +25,7 @@ fn main() -> ExitCode {
     }
 }
 
-fn run(name: &str, reference: &str, rounds: &str) -> Result<String, String> {
+fn run_benchmark(name: &str, reference: &str, rounds: &str) -> Result<String, String> {
     let rounds = rounds
         .parse()
         .map_err(|error| format!("invalid round count `{rounds}`: {error}"))?;

@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 struct FromBytes<'a>(&'a [u8]);
 
 impl sequence::RandomSource for FromBytes<'_> {
-    fn below(&mut self, bound: u64) -> u64 {
+    fn random_below(&mut self, bound: u64) -> u64 {
         let width = if bound > 256 { 8 } else { 1 };
         let (head, rest) = self.0.split_at(width.min(self.0.len()));
         self.0 = rest;
@@ -22,5 +22,5 @@ impl sequence::RandomSource for FromBytes<'_> {
 }
 
 fuzz_target!(|bytes: &[u8]| {
-    sequence::run(&mut FromBytes(bytes), bytes.len() / 8);
+    sequence::run_random_sequence(&mut FromBytes(bytes), bytes.len() / 8);
 });

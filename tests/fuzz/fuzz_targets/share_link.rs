@@ -11,7 +11,7 @@ fuzz_target!(|fragment: &str| {
     let Some(packed) = protocol::link::decode_fragment(fragment) else {
         return;
     };
-    if let Ok(chunks) = Recording::unpack(&packed, MAX_UNPACKED_BYTES) {
+    if let Ok(chunks) = Recording::decompress_link(&packed, MAX_UNPACKED_BYTES) {
         let mut chunks = chunks.into_owned();
         fuzz::repair_hashes(&mut chunks);
         fuzz::open_recording(&chunks);

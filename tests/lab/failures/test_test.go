@@ -9,7 +9,7 @@ func withLeader(t *testing.T, act func(*Raft)) {
 	act(cfg.replicas[cfg.checkOneLeader()].raft)
 }
 
-// The kit injects delays into the first run of every second test, and raises that run's timeout to
+// raftkit injects delays into the first run of every second test, and raises that run's timeout to
 // five minutes. The tests are ordered so that those that never finish keep the short timeout.
 
 func TestDeadlock3A(t *testing.T) { withLeader(t, (*Raft).applyUnderLock) }
@@ -44,7 +44,7 @@ func TestStandstill3B(t *testing.T) {
 	cfg.agree(9, 2)
 }
 
-// The kit advances virtual time even during a busy loop, so Go's test timeout ends this test.
+// raftkit advances virtual time even during a busy loop, so Go's test timeout ends this test.
 func TestSpin3C(t *testing.T) { withLeader(t, (*Raft).spin) }
 
 func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.recurseForever(0) }) }

@@ -102,7 +102,7 @@ impl Database {
     /// # Errors
     ///
     /// Fails if the database cannot be read.
-    pub async fn has_hook_row(&self, page: &Page) -> Result<bool> {
+    pub async fn has_marker_row(&self, page: &Page) -> Result<bool> {
         let rows = self.rows(page).await?;
         Ok(rows
             .iter()

@@ -82,8 +82,8 @@ type Body<'a> = Box<dyn FnOnce(Arc<Fixture>) -> LocalBoxFuture<'a, Result<()>> +
 
 async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
     let waiting = WaitingGuard::new();
-    // Exclusive tests sleep first so that all concurrent tests take the lock before them. This way,
-    // the running tests have to drain only once.
+    // Exclusive tests sleep first so that all concurrent tests take the lock before them. The suite
+    // then has to wait only once for the concurrent tests to finish.
     let (_shared, _exclusive) = if exclusive {
         tokio::time::sleep(EXCLUSIVE_START_DELAY).await;
         (None, Some(MACHINE_LOCK.write().await))
@@ -99,7 +99,7 @@ async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
 }
 
 /// Returns the full name of the running test.
-fn test_path() -> String {
+fn current_test_name() -> String {
     std::thread::current().name().unwrap_or("main").to_owned()
 }
 
@@ -138,7 +138,7 @@ fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
 
 impl Fixture {
     async fn new(is_exclusive: bool) -> Result<Self> {
-        let path = test_path();
+        let path = current_test_name();
         let name = path.rsplit("::").next().unwrap_or(&path).to_owned();
         let server = Server::start(&dist_dir(), Hosting::default()).await?;
         let fixture = Self {

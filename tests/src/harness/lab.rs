@@ -43,12 +43,12 @@ pub async fn build_patched_lab(
         std::fs::write(&path, code.replacen(old, new, 1))?;
     }
     let solution = file.split('/').next().unwrap_or_default();
-    run_kit(&lab, &format!("./{solution}")).await
+    run_raftkit(&lab, &format!("./{solution}")).await
 }
 
 /// Runs `raftkit.go` on the package `solution`, as a student would, and returns the path of the
 /// resulting WebAssembly module.
-pub async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
+pub async fn run_raftkit(lab: &Path, solution: &str) -> Result<PathBuf> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let kit = Path::new(&page).join("raftkit.go");
     let mut command = Command::new("go");

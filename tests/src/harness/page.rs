@@ -57,7 +57,7 @@ impl Page {
     pub async fn wait_until_open(&self) -> Result<()> {
         self.wait_for_phase("open").await?;
         let rendered = until("the first frame is rendered", TIMEOUT, || async {
-            Ok(self.try_frame().await?.map(drop))
+            Ok(self.try_latest_frame().await?.map(drop))
         });
         rendered.await
     }
@@ -129,7 +129,11 @@ impl Page {
         serde_json::from_str(&answer).with_context(|| format!("{method}({text}) returned {answer}"))
     }
 
-    async fn notify_hook<Q: Serialize>(&self, method: &str, message: &Q) -> Result<()> {
+    async fn call_hook_without_response<Q: Serialize>(
+        &self,
+        method: &str,
+        message: &Q,
+    ) -> Result<()> {
         let text = serde_json::to_string(message).context("failed to serialize the message")?;
         let body = "await window.playground[a[0]](a[1]);";
         let _: Value = self.eval_async(body, &[json!(method), json!(text)]).await?;
@@ -177,7 +181,7 @@ impl Page {
         .map(drop)
     }
 
-    /// Submits a command through the client.
+    /// Submits a key-value command through the simulated client, without waiting for its result.
     ///
     /// # Errors
     ///
@@ -278,7 +282,7 @@ impl Page {
     ///
     /// Fails if the page rejects the command.
     pub async fn control_playback(&self, run: Run) -> Result<()> {
-        self.notify_hook("run", &run).await
+        self.call_hook_without_response("run", &run).await
     }
 
     /// Pauses virtual time and waits for a frame that confirms it. Returns that frame.
@@ -313,7 +317,7 @@ impl Page {
     ///
     /// Fails if the page rejects the request.
     pub async fn inject_fault(&self, hook: Hook) -> Result<()> {
-        self.notify_hook("hook", &hook).await
+        self.call_hook_without_response("hook", &hook).await
     }
 
     async fn query(&self, query: Query) -> Result<Answer> {
@@ -326,12 +330,15 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page does not respond.
-    pub async fn replay(&self, job: ReplayJob) -> Result<Result<ReplayResult, ReplayError>> {
+    pub async fn run_replay_job(
+        &self,
+        job: ReplayJob,
+    ) -> Result<Result<ReplayResult, ReplayError>> {
         self.call_hook("replay", &job).await
     }
 
     /// Submits a job to the replay worker without waiting. Pass the returned handle to
-    /// [`Page::replay_result`].
+    /// [`Page::wait_for_replay_result`].
     ///
     /// # Errors
     ///
@@ -349,7 +356,10 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page does not respond.
-    pub async fn replay_result(&self, handle: &str) -> Result<Result<ReplayResult, ReplayError>> {
+    pub async fn wait_for_replay_result(
+        &self,
+        handle: &str,
+    ) -> Result<Result<ReplayResult, ReplayError>> {
         let answer: String = self
             .eval_async("return await window[a[0]];", &[json!(handle)])
             .await?;
@@ -363,7 +373,7 @@ impl Page {
     ///
     /// Fails if the page rejects the request.
     pub async fn stop_replay_worker(&self) -> Result<()> {
-        self.notify_hook("endReplay", &()).await
+        self.call_hook_without_response("endReplay", &()).await
     }
 
     /// Returns the state hashes of the conductor (the worker that coordinates the cluster) and of
@@ -372,7 +382,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page does not respond.
-    pub async fn hashes(&self) -> Result<Hashes> {
+    pub async fn state_hashes(&self) -> Result<Hashes> {
         match self.query(Query::Hashes).await? {
             Answer::Hashes(hashes) => Ok(hashes),
             other => bail!("expected hashes, got {other:?}"),
@@ -384,7 +394,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the store is down or unresponsive.
-    pub async fn store(&self, store: StoreId) -> Result<StoreView> {
+    pub async fn store_view(&self, store: StoreId) -> Result<StoreView> {
         match self.query(Query::Store(store)).await? {
             Answer::Store(view) => Ok(*view),
             other => bail!("expected the state of {store}, got {other:?}"),
@@ -420,14 +430,14 @@ impl Page {
     /// # Errors
     ///
     /// Fails if a disk cannot be read.
-    pub async fn disks(&self) -> Result<Vec<(StoreId, DiskImage)>> {
+    pub async fn disk_images(&self) -> Result<Vec<(StoreId, DiskImage)>> {
         match self.query(Query::Disks).await? {
             Answer::Disks(disks) => Ok(disks),
             other => bail!("expected the disks, got {other:?}"),
         }
     }
 
-    async fn try_frame(&self) -> Result<Option<Frame>> {
+    async fn try_latest_frame(&self) -> Result<Option<Frame>> {
         let script = "return window.playground ? window.playground.frame() : 'null'";
         // Firefox returns no value while it is navigating.
         let Some(text) = self.eval::<Option<String>>(script, &[]).await? else {
@@ -442,7 +452,7 @@ impl Page {
     ///
     /// Fails if there is no frame yet.
     pub async fn frame(&self) -> Result<Frame> {
-        self.try_frame().await?.context("no frame yet")
+        self.try_latest_frame().await?.context("no frame yet")
     }
 
     /// Polls frames until `find` returns `Some`, and returns that value.
@@ -471,7 +481,7 @@ impl Page {
     ) -> Result<T> {
         let find = &find;
         until(description, timeout, || async move {
-            Ok(self.try_frame().await?.as_ref().and_then(find))
+            Ok(self.try_latest_frame().await?.as_ref().and_then(find))
         })
         .await
     }

@@ -99,7 +99,7 @@ impl Server {
 
     /// Replaces the configuration for subsequent requests.
     pub fn reconfigure(&self, hosting: Hosting) {
-        *lock(&self.site.hosting) = Arc::new(hosting);
+        *lock_ignoring_poison(&self.site.hosting) = Arc::new(hosting);
     }
 
     /// Returns the URL of `path`, which must start with a slash.
@@ -117,7 +117,7 @@ impl Server {
     /// Returns all requests received so far.
     #[must_use]
     pub fn requests(&self) -> Vec<Request> {
-        lock(&self.site.requests).clone()
+        lock_ignoring_poison(&self.site.requests).clone()
     }
 }
 
@@ -132,7 +132,7 @@ async fn bind_unused_port() -> Result<(TcpListener, SocketAddr)> {
         let address = listener
             .local_addr()
             .context("cannot get the local address")?;
-        if lock(&USED_PORTS).insert(address.port()) {
+        if lock_ignoring_poison(&USED_PORTS).insert(address.port()) {
             return Ok((listener, address));
         }
     }
@@ -144,7 +144,7 @@ impl Drop for Server {
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -160,7 +160,7 @@ impl Site {
     /// Builds the response to a request. Returning an error closes the connection without a
     /// response.
     fn respond(&self, request: &hyper::Request<Incoming>) -> Result<Response<Full<Bytes>>> {
-        let hosting = Arc::clone(&lock(&self.hosting));
+        let hosting = Arc::clone(&lock_ignoring_poison(&self.hosting));
         ensure!(!hosting.is_down, "the server is down");
         let path = request.uri().path();
         let body = match *request.method() {
@@ -173,7 +173,7 @@ impl Site {
             Ok(body) => (StatusCode::OK, content_type(path), body),
             Err(status) => (status, "text/plain".to_owned(), status.to_string().into()),
         };
-        lock(&self.requests).push(Request {
+        lock_ignoring_poison(&self.requests).push(Request {
             path: path.to_owned(),
             status: status.as_u16(),
         });

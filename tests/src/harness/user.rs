@@ -284,7 +284,7 @@ impl Page {
         .await
     }
 
-    /// Returns the messages rendered on the stage.
+    /// Returns the dots that represent in-flight messages in the cluster diagram.
     ///
     /// # Errors
     ///

@@ -17,7 +17,7 @@ var ErrUnavailable = errors.New("entry is unavailable")
 type RaftLog struct {
 	storage Storage
 	entries []pb.Entry // from index 1
-	// Entries up to stabled are on disk.
+	// stabled is the index of the last entry that has been persisted.
 	committed, applied, stabled uint64
 }
 

@@ -36,8 +36,8 @@ pub struct Checker {
     /// For each running store, the event in which its process started. A peer that starts in a
     /// later event was created while the store was running.
     booted: SortedMap<StoreId, EventId>,
-    /// The most recently removed peer. A peer that starts in the same region, store and event is
-    /// its replacement, and the disk write that creates the replacement is still pending.
+    /// The region, store and event of the most recent peer removal. If a peer starts with the same
+    /// three values, it replaces the removed peer and is not on disk yet.
     removed: Option<(RegionId, StoreId, EventId)>,
     regions: Regions,
     /// Whether the checker has observed the run since it began.
@@ -75,7 +75,7 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         let region = match observation {
-            // Timer resets are very frequent, and no invariant needs them.
+            // Skip timer resets, which are very frequent and not needed by any invariant.
             Observation::Fact(fact) if matches!(fact.body, FactBody::TimerReset { .. }) => {
                 return Ok(());
             }
@@ -87,7 +87,9 @@ impl Checker {
             Observation::Data(_)
             | Observation::Request(_)
             | Observation::Reply(_)
-            | Observation::RouteReply(_) => return self.observe_store(moment, store, observation),
+            | Observation::RouteReply(_) => {
+                return self.observe_for_region_checks(moment, store, observation);
+            }
         };
         if let Observation::Fact(fact) = observation
             && let FactBody::RegionChanged {
@@ -149,7 +151,7 @@ impl Checker {
         moment: Moment,
         peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
-        if let Some((peer, failure)) = views::find_removed_peer(peers) {
+        if let Some((peer, failure)) = views::find_leftover_peer(peers) {
             return Err(self.build_region_violation(moment, (peer.store, peer.region), failure));
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
@@ -181,7 +183,7 @@ impl Checker {
         build_violation(region, group, moment, store, failure)
     }
 
-    fn observe_store(
+    fn observe_for_region_checks(
         &mut self,
         moment: Moment,
         store: StoreId,
@@ -223,7 +225,7 @@ impl Checker {
     }
 
     fn on_down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {
-        self.observe_store(moment, store, Observation::Down)?;
+        self.observe_for_region_checks(moment, store, Observation::Down)?;
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
             let check_result = group.observe(moment, store, Observation::Down);
@@ -318,7 +320,7 @@ mod tests {
         assert_eq!(violation.to_string().lines().count(), 1);
     }
 
-    fn report_transfer(cluster: &mut TestCluster, end: Option<TransferEnd>) {
+    fn report_transfer_start_or_end(cluster: &mut TestCluster, end: Option<TransferEnd>) {
         let to = peer(2);
         let fact = end.map_or(RaftFact::TransferStarted { to }, |end| {
             RaftFact::TransferEnded { to, end }
@@ -331,12 +333,12 @@ mod tests {
     #[test]
     fn transfers_are_counted_by_outcome() {
         let mut cluster = TestCluster::settled();
-        report_transfer(&mut cluster, None);
-        report_transfer(&mut cluster, Some(TransferEnd::TimedOut));
-        report_transfer(&mut cluster, None);
-        report_transfer(&mut cluster, Some(TransferEnd::Canceled));
-        report_transfer(&mut cluster, None);
-        report_transfer(&mut cluster, Some(TransferEnd::Deposed));
+        report_transfer_start_or_end(&mut cluster, None);
+        report_transfer_start_or_end(&mut cluster, Some(TransferEnd::TimedOut));
+        report_transfer_start_or_end(&mut cluster, None);
+        report_transfer_start_or_end(&mut cluster, Some(TransferEnd::Canceled));
+        report_transfer_start_or_end(&mut cluster, None);
+        report_transfer_start_or_end(&mut cluster, Some(TransferEnd::Deposed));
         assert_eq!(
             cluster.checker.counts().transfers_completed,
             0,
@@ -354,8 +356,8 @@ mod tests {
     #[test]
     fn transfer_is_not_completed_if_other_peer_is_elected() {
         let mut cluster = TestCluster::settled();
-        report_transfer(&mut cluster, None);
-        report_transfer(&mut cluster, Some(TransferEnd::Deposed));
+        report_transfer_start_or_end(&mut cluster, None);
+        report_transfer_start_or_end(&mut cluster, Some(TransferEnd::Deposed));
         cluster.elect(3, 2, &[1, 2]);
         assert_eq!(cluster.checker.counts().transfers_completed, 0);
     }

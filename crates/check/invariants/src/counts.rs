@@ -25,7 +25,7 @@ pub struct Counts {
     pub conf_changes: u64,
     /// Number of times a group entered a joint configuration.
     pub joint_phases: u64,
-    /// Number of joint configurations during which a leader was elected.
+    /// Number of times a group elected at least one leader while in a joint configuration.
     pub joint_leader_changes: u64,
     /// Leadership transfers after which the transferee became leader.
     pub transfers_completed: u64,

@@ -111,7 +111,7 @@ impl Group {
         for store in stores {
             match self.replicas.get(store) {
                 Some(replica) => replicas.push(replica),
-                None => liveness::report_missing_store(*store, self.replicas.values().next())?,
+                None => liveness::fail_on_missing_store(*store, self.replicas.values().next())?,
             }
         }
         liveness::check_converged(&replicas, written, &self.ledger, &self.applied)
@@ -186,10 +186,10 @@ impl Group {
         }
         replica.disk.applied = change.applied.unwrap_or(replica.disk.applied);
         order::check_write(replica)?;
-        committed_immutable::check_retained(replica, committed)?;
+        committed_immutable::check_committed_entry_retained(replica, committed)?;
         replica.on_disk_write();
         if let Some(truncated) = change.truncated {
-            committed_immutable::check_committed(replica, truncated, &self.ledger)?;
+            committed_immutable::check_entry_is_committed(replica, truncated, &self.ledger)?;
             self.discard_compacted_entries();
         }
         Ok(())
@@ -224,7 +224,7 @@ impl Group {
         if let MessageBody::Snapshot { snapshot } = &message.body {
             let (last, carried) = (snapshot.last, &snapshot.conf_state);
             order::check_snapshot_sent(replica, last.index)?;
-            committed_immutable::check_committed(replica, last, &self.ledger)?;
+            committed_immutable::check_entry_is_committed(replica, last, &self.ledger)?;
             membership::check_snapshot(replica, last.index, carried, &self.memberships)?;
             log_matching::check_prefix_hash(last, snapshot.prefix_hash, &mut self.ledger)?;
         }
@@ -359,10 +359,10 @@ impl Group {
             | RaftFact::VoteCounted { .. }
             | RaftFact::AppendRefused { .. } => Ok(()),
             RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. } => {
-                self.on_read(store, fact)
+                self.on_read_fact(store, fact)
             }
             RaftFact::TransferStarted { .. } | RaftFact::TransferEnded { .. } => {
-                self.on_transfer(store, fact);
+                self.on_transfer_fact(store, fact);
                 Ok(())
             }
             RaftFact::Committed {
@@ -525,9 +525,9 @@ impl Group {
                 self.counts.truncations += 1;
                 Ok(())
             }
-            RaftFact::Durable { to } => persist_first::check_durable_report(replica, *to),
+            RaftFact::Durable { to } => persist_first::check_reported_durable_index(replica, *to),
             RaftFact::SnapshotSent { last, .. } => {
-                committed_immutable::check_committed(replica, *last, &self.ledger)
+                committed_immutable::check_entry_is_committed(replica, *last, &self.ledger)
             }
             RaftFact::SnapshotRestored { last, prefix_hash } => {
                 self.on_restore(store, *last, *prefix_hash)
@@ -571,7 +571,7 @@ impl Group {
         };
         append_only::check_restore(replica, last.index)?;
         monotonic::check_restore(replica, last.index)?;
-        committed_immutable::check_committed(replica, last, &self.ledger)?;
+        committed_immutable::check_entry_is_committed(replica, last, &self.ledger)?;
         log_matching::check_prefix_hash(last, prefix_hash, &mut self.ledger)?;
         replica.log = crate::mirror::LogMirror::new(last);
         replica.commit = last.index;
@@ -599,7 +599,7 @@ impl Group {
             CommitEvidence::Quorum { matched, term, .. } => {
                 current_term::check_quorum_commit(replica, to, *term)?;
                 membership::check_quorum_commit(replica, to, matched)?;
-                persist_first::check_own_match(replica, matched)?;
+                persist_first::check_own_match_index(replica, matched)?;
                 quorum_commit::check_quorum_commit(replica, to, self.disks())?;
                 if let Some(at) = at {
                     let leaders = self.replicas.values();
@@ -633,7 +633,7 @@ impl Group {
 }
 
 impl Group {
-    fn on_read(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
+    fn on_read_fact(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         match fact {
             RaftFact::ReadAsked { from, id, .. } => {
                 self.reads
@@ -663,7 +663,7 @@ impl Group {
         }
     }
 
-    fn on_transfer(&mut self, store: StoreId, fact: &RaftFact) {
+    fn on_transfer_fact(&mut self, store: StoreId, fact: &RaftFact) {
         match fact {
             RaftFact::TransferStarted { to } => {
                 self.reads.end_lease(store);

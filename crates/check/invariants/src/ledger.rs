@@ -77,8 +77,8 @@ impl Ledger {
         index < self.floor
     }
 
-    /// Records an entry whose predecessor has term `before`, and returns whether it is new. Fails
-    /// if it differs from the recorded entry.
+    /// Records an entry and returns whether it is new. `before` is the term of the preceding entry.
+    /// Fails if a different entry was already recorded with the same index and term.
     pub(crate) fn record_entry(
         &mut self,
         position: LogPosition,
@@ -98,7 +98,8 @@ impl Ledger {
         }
     }
 
-    /// Records a prefix hash, ignoring zero. On a mismatch, returns the recorded hash as the error.
+    /// Records the hash of the log up to an entry. A hash of zero means unknown and is ignored. If
+    /// a different hash was recorded earlier, returns that hash as the error.
     pub(crate) fn record_hash(
         &mut self,
         position: LogPosition,

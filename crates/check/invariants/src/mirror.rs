@@ -43,7 +43,7 @@ impl LogMirror {
         if index == self.truncated.index {
             return Some(self.truncated.term);
         }
-        self.offset(index)
+        self.entry_offset(index)
             .and_then(|offset| self.entries.get(offset))
             .map(|(term, _)| *term)
     }
@@ -68,14 +68,14 @@ impl LogMirror {
     }
 
     pub(crate) fn truncate_from(&mut self, from: LogIndex) {
-        self.entries.truncate(self.offset(from).unwrap_or(0));
+        self.entries.truncate(self.entry_offset(from).unwrap_or(0));
     }
 
     /// Compacts the log up to `to`. If the log does not contain that entry, discards all entries,
     /// as restoring a snapshot does.
     pub(crate) fn compact_to(&mut self, to: LogPosition) {
         if self.term(to.index) == Some(to.term) {
-            let count = self.offset(to.index).map_or(0, |offset| offset + 1);
+            let count = self.entry_offset(to.index).map_or(0, |offset| offset + 1);
             self.entries.drain(..count);
         } else {
             self.entries.clear();
@@ -94,7 +94,7 @@ impl LogMirror {
             })
     }
 
-    fn offset(&self, index: LogIndex) -> Option<usize> {
+    fn entry_offset(&self, index: LogIndex) -> Option<usize> {
         let distance = index.get().checked_sub(self.truncated.index.get() + 1)?;
         usize::try_from(distance).ok()
     }

@@ -110,7 +110,8 @@ pub struct LogChange {
 pub struct ProgressReport<'a> {
     pub region: RegionId,
     pub leader: PeerId,
-    /// The leader's term. If the store has reported another term, this report is not checked.
+    /// The leader's term. The checker skips this report if the term differs from the one that the
+    /// store last reported.
     pub term: Term,
     pub limits: ProgressLimits,
     pub seen: &'a [FollowerProgress],

@@ -17,18 +17,18 @@ pub(crate) fn is_quorum(membership: &ConfState, has: impl Fn(PeerId) -> bool) ->
 mod tests {
     use super::*;
 
-    fn peers(ids: &[u64]) -> Vec<PeerId> {
+    fn peer_ids(ids: &[u64]) -> Vec<PeerId> {
         ids.iter().copied().map(PeerId::new).collect()
     }
 
     fn forms_quorum(voters: &[u64], outgoing: &[u64], learners: &[u64], has: &[u64]) -> bool {
         let membership = ConfState {
-            voters: peers(voters),
-            outgoing: peers(outgoing),
-            learners: peers(learners),
+            voters: peer_ids(voters),
+            outgoing: peer_ids(outgoing),
+            learners: peer_ids(learners),
             ..ConfState::default()
         };
-        let has = peers(has);
+        let has = peer_ids(has);
         is_quorum(&membership, |peer| has.contains(&peer))
     }
 

@@ -41,7 +41,8 @@ pub(crate) struct Replica {
     /// Votes received as a candidate, and whether each was granted.
     pub(crate) votes: Vec<(PeerId, bool)>,
     pub(crate) log: LogMirror,
-    /// The lowest index truncated in memory since the in-memory and on-disk logs last matched.
+    /// The lowest index from which the in-memory log was truncated, or `None` if the on-disk log
+    /// has caught up with all truncations.
     pub(crate) cut: Option<LogIndex>,
     pub(crate) commit: LogIndex,
     pub(crate) applied: LogIndex,
@@ -176,7 +177,7 @@ impl Replica {
         self.follower_views.clear();
     }
 
-    /// Builds a failure in this peer's current term.
+    /// Builds a [`FailedCheck`] for `invariant` at `index`, using this peer's current term.
     pub(crate) fn failure(
         &self,
         invariant: Invariant,

@@ -64,7 +64,7 @@ pub(crate) fn log_position(index: u64, term: u64) -> LogPosition {
     }
 }
 
-pub(crate) fn voters(ids: &[u64]) -> ConfState {
+pub(crate) fn conf_with_voters(ids: &[u64]) -> ConfState {
     ConfState::from_voters(ids.iter().copied().map(peer).collect())
 }
 
@@ -97,7 +97,7 @@ impl TestCluster {
         let ids: Vec<u64> = (1..=peers).collect();
         let mut cluster = Self {
             checker: Checker::new(),
-            conf: voters(&ids),
+            conf: conf_with_voters(&ids),
             peers: BTreeMap::new(),
             seq: 0,
         };
@@ -324,7 +324,8 @@ impl TestCluster {
         self.report_role(id, Role::Candidate, in_term)
             .expect("unexpected violation");
         self.persist(id);
-        self.count_vote(id, id).expect("unexpected violation");
+        self.report_vote_counted(id, id)
+            .expect("unexpected violation");
         let last = self.last_position(id);
         let others: Vec<u64> = self
             .peers
@@ -353,7 +354,7 @@ impl TestCluster {
             })
     }
 
-    pub(crate) fn count_vote(&mut self, candidate: u64, voter: u64) -> Outcome {
+    pub(crate) fn report_vote_counted(&mut self, candidate: u64, voter: u64) -> Outcome {
         self.report_raft_fact(
             candidate,
             RaftFact::VoteCounted {
@@ -391,7 +392,7 @@ impl TestCluster {
         self.persist(id);
         self.send_vote(id, candidate, in_term)
             .expect("unexpected violation");
-        self.count_vote(candidate, id)
+        self.report_vote_counted(candidate, id)
             .expect("unexpected violation");
     }
 

@@ -11,7 +11,7 @@ pub use types::verdict::{TraceEvent, TraceStep};
 
 use crate::observation::{DiskChange, Observation};
 
-/// Maximum number of steps included in a violation.
+/// Maximum number of trace steps included in a violation report.
 const MAX_TRACE_STEPS: usize = 200;
 
 /// Summarizes an observation, or returns `None` if it would not help to explain a violation.

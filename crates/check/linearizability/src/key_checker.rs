@@ -60,8 +60,9 @@ impl KeyChecker<'_> {
         }
     }
 
-    /// Searches for a linearization of the history up to its first `cut` returns. Uses at most half
-    /// of the remaining steps, so that prefixes of other lengths can still be tried.
+    /// Searches for a linearization of the history prefix that contains the first `cut` responses.
+    /// Uses at most half of the remaining steps, so that prefixes of other lengths can still be
+    /// tried.
     fn search_prefix(&mut self, returns: &[usize], cut: usize) -> SearchResult {
         let problem = Problem::new(self.history, self.operations, returns, cut);
         let remaining = self.limits.steps.saturating_sub(self.usage.steps);
@@ -72,9 +73,9 @@ impl KeyChecker<'_> {
         search(&problem, limits, self.usage)
     }
 
-    /// Checks increasingly long prefixes of the history, starting just past `best`, until one is
-    /// not linearizable. This is the fallback when the search of the full history exceeds its
-    /// budget.
+    /// Checks increasingly long prefixes of the history until one is not linearizable, starting
+    /// just past `best`, the longest prefix linearized so far. This is the fallback when the search
+    /// of the full history exceeds its budget.
     fn search_growing_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
         let mut step = 1;
         while best.returns + step < returns.len() {
@@ -92,9 +93,9 @@ impl KeyChecker<'_> {
         KeyResult::Unknown
     }
 
-    /// Finds the first return that cannot be linearized. It is among the first `failing_cut`
-    /// returns and is usually the last of them, so this alternates between trying
-    /// `failing_cut - 1` and bisecting.
+    /// Finds the first response that cannot be linearized, given that the prefix with `failing_cut`
+    /// responses is not linearizable. The last response of that prefix is usually the cause, so the
+    /// search alternates between dropping only that response and bisecting.
     fn find_first_violation(
         &mut self,
         returns: &[usize],

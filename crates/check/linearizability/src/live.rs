@@ -61,8 +61,8 @@ struct PendingOp {
     seq: u64,
 }
 
-/// A put or delete that took effect. A put ordered just before it leaves no trace in the key's
-/// value.
+/// A put or delete that took effect and replaced the key's value. Any pending put can be linearized
+/// just before such a write without changing the resulting value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Overwrite {
     id: u64,
@@ -304,7 +304,7 @@ impl Key {
             self.unpark_puts(|_| true)?;
         }
         let slot = self.pending.iter().position(Option::is_none)?;
-        if reads_value(&request) {
+        if is_get_or_compare_and_set(&request) {
             self.update_configurations(|configuration| {
                 configuration
                     .seen
@@ -450,7 +450,7 @@ const fn slot_mask(slot: usize) -> u16 {
 }
 
 /// Whether an operation's response depends on the key's value.
-const fn reads_value(request: &Action) -> bool {
+const fn is_get_or_compare_and_set(request: &Action) -> bool {
     matches!(request, Action::Get { .. } | Action::CompareAndSet { .. })
 }
 
@@ -477,8 +477,8 @@ impl Configuration {
         self.seen.remove(&slot);
     }
 
-    /// Returns this configuration if it is consistent with the response of the operation at
-    /// `slot`.
+    /// Returns this configuration, with a flag, if it is consistent with the response of the
+    /// operation at `slot`.
     ///
     /// The returned flag is `false` if the match relies on an assumption about the key's unknown
     /// initial value. Other configurations may then also be consistent, so the search must

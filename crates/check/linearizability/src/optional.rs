@@ -13,13 +13,14 @@ struct Node {
     len: u32,
 }
 
-/// The optional calls in the current order, and saved sets of such calls. Each set is a path in a
-/// tree, so sets with a common prefix share memory.
+/// Tracks the optional calls (operations without a response) that the search has placed so far, and
+/// stores snapshots of that set. Each set is a path in a tree, so sets with a common prefix share
+/// memory.
 #[derive(Debug)]
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
-    /// The optional calls in the current order. Each is paired with the index of the node that
-    /// represents it and all calls before it, or `None` if `save` has not stored that set yet.
+    /// The optional calls placed so far, as `(call, node)` pairs. `node` represents the set of
+    /// calls up to and including `call`, and is `None` until `save` stores that set.
     used: Vec<(u32, Option<u32>)>,
 }
 
@@ -44,12 +45,12 @@ impl OptionalCalls {
         self.used.pop();
     }
 
-    /// Returns the number of optional calls in the current order.
+    /// Returns the number of optional calls that the search has placed so far.
     pub(crate) fn len(&self) -> usize {
         self.used.len()
     }
 
-    /// Saves the set of optional calls in the current order and returns its handle.
+    /// Saves the set of optional calls placed so far and returns a handle to it.
     pub(crate) fn save(&mut self) -> Set {
         let first = self.used.partition_point(|(_, set)| set.is_some());
         for index in first..self.used.len() {
@@ -65,7 +66,7 @@ impl OptionalCalls {
         Set(self.used.last().and_then(|(_, set)| *set).unwrap_or(0))
     }
 
-    /// Whether all calls in `set` are in the current order.
+    /// Whether `set` is a subset of the optional calls that the search has placed so far.
     pub(crate) fn is_subset(&self, set: Set, is_used: impl Fn(usize) -> bool) -> bool {
         let mut at = set.0;
         while at != 0 {

@@ -3,8 +3,7 @@
 use crate::problem::{Call, Effect, Precondition};
 use crate::value::ValueId;
 
-/// Tracks, for a set of calls, the write that returns first and the two earliest-returning reads
-/// with distinct values.
+/// The earliest-returning calls in a set: one write, and two reads with distinct values.
 #[derive(Debug, Clone, Copy, Default)]
 struct EarliestCalls {
     first_write: Option<usize>,
@@ -35,7 +34,7 @@ impl EarliestCalls {
 
     /// Returns the earliest-returning call that proves `id` was overwritten: any write, or a read
     /// of another value. Assumes that `id` was written before all added calls.
-    fn overwriter(&self, calls: &[Call], id: ValueId) -> Option<usize> {
+    fn earliest_overwriter(&self, calls: &[Call], id: ValueId) -> Option<usize> {
         let other = |(read, _): &&(ValueId, usize)| *read != id;
         let read = self.reads.iter().flatten().find(other);
         let overwriters = [self.first_write, read.map(|&(_, index)| index)];
@@ -48,7 +47,7 @@ impl EarliestCalls {
 
 /// For each write that returned, finds the call after which the written value can no longer be
 /// read. For example, in `put 1, put 2, get`, the value 1 cannot be read after `put 2`.
-pub(crate) fn overwriters(calls: &[Call]) -> Vec<Option<usize>> {
+pub(crate) fn find_overwriters(calls: &[Call]) -> Vec<Option<usize>> {
     let mut overwriters = vec![None; calls.len()];
     let mut writes: Vec<(usize, ValueId)> = Vec::new();
     for (index, call) in calls.iter().enumerate() {
@@ -68,7 +67,7 @@ pub(crate) fn overwriters(calls: &[Call]) -> Vec<Option<usize>> {
                 first.add(calls, later);
             }
         }
-        overwriters[write] = first.overwriter(calls, id);
+        overwriters[write] = first.earliest_overwriter(calls, id);
     }
     overwriters
 }

@@ -82,7 +82,7 @@ pub(crate) struct Problem<'a> {
     pub(crate) first: ValueId,
 }
 
-/// The calls of one client that ended at the same instant.
+/// A group of calls by one client that all returned at the same instant.
 #[derive(Debug, Default)]
 struct ClientReturns {
     at: u64,
@@ -136,7 +136,7 @@ impl<'a> Problem<'a> {
         let mut ended: BTreeMap<u64, ClientReturns> = BTreeMap::new();
         for &position in operations {
             let returned = return_index.get(&position).copied();
-            if let Some(call) = problem.to_call(history, position, returned) {
+            if let Some(call) = problem.build_call(history, position, returned) {
                 problem.calls.push(call);
                 problem.order_after_predecessors(
                     &all[position],
@@ -148,7 +148,7 @@ impl<'a> Problem<'a> {
     }
 
     /// Converts an operation to a call, or returns `None` if it cannot affect the result.
-    fn to_call(
+    fn build_call(
         &self,
         history: &'a History,
         position: usize,
@@ -199,8 +199,8 @@ impl<'a> Problem<'a> {
         })
     }
 
-    /// Orders the most recently added call after the same client's calls that returned at the
-    /// instant it was invoked.
+    /// Preserves a client's program order when timestamps are equal. The most recently added call
+    /// must follow each call of the same client that returned at its invocation time.
     fn order_after_predecessors(&mut self, operation: &Operation, ended: &mut ClientReturns) {
         let index = self.calls.len() - 1;
         let is_short = operation.returned == Some(operation.invoked);

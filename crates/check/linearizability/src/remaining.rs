@@ -126,19 +126,19 @@ impl Remaining {
         ]
     }
 
-    /// The earliest invoked call that is not optional.
+    /// Returns the required call with the earliest invocation time.
     pub(crate) fn first(&self) -> Option<usize> {
         self.all.first(MAIN_QUEUE)
     }
 
-    /// The earliest invoked optional call.
+    /// Returns the optional call with the earliest invocation time.
     pub(crate) fn first_optional(&self) -> Option<usize> {
         self.all.first(OPTIONAL_QUEUE)
     }
 
-    /// Returns the call invoked next after `call`. Required and optional calls are traversed
-    /// separately.
-    pub(crate) fn next_call(&self, call: usize) -> Option<usize> {
+    /// Returns the successor of `call` in invocation order. The successor is required if `call` is
+    /// required, and optional otherwise.
+    pub(crate) fn next_in_invocation_order(&self, call: usize) -> Option<usize> {
         self.all.successor(call)
     }
 
@@ -181,7 +181,7 @@ impl Remaining {
     }
 
     /// Iterates over the failed compare-and-sets (`Precondition::IsNot`) in invocation order.
-    pub(crate) fn failed_cas(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn failed_cas_calls(&self) -> impl Iterator<Item = usize> {
         self.failed_cas.iter(MAIN_QUEUE)
     }
 

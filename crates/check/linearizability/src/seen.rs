@@ -30,7 +30,7 @@ pub(crate) struct Seen {
 /// Marks an empty slot. [`fingerprint`] never returns it.
 const EMPTY_SLOT: u128 = 0;
 const MIN_SLOTS: usize = 64;
-const SET_BITS: u32 = 32;
+const SET_HANDLE_BITS: u32 = 32;
 /// Maximum number of sets stored per configuration.
 const MAX_SETS_PER_CONFIGURATION: usize = 64;
 
@@ -88,14 +88,15 @@ impl Seen {
         let bits = fingerprint(configuration);
         let contents = self.probe_sequence(bits).map(|slot| self.slots[slot]);
         let chain = contents.take_while(|&content| content != EMPTY_SLOT);
-        let same = chain.filter(move |content| content >> SET_BITS == bits >> SET_BITS);
+        let same =
+            chain.filter(move |content| content >> SET_HANDLE_BITS == bits >> SET_HANDLE_BITS);
         same.map(|content| Set((content & u128::from(u32::MAX)) as u32))
     }
 
     /// Returns the linear probe sequence for `content`.
     fn probe_sequence(&self, content: u128) -> impl Iterator<Item = usize> + use<> {
         let mask = self.slots.len() - 1;
-        let first = (content >> SET_BITS) as usize;
+        let first = (content >> SET_HANDLE_BITS) as usize;
         (0..=mask).map(move |step| first.wrapping_add(step) & mask)
     }
 }
@@ -103,9 +104,9 @@ impl Seen {
 /// Returns the upper 96 bits of a configuration's hash, which identify it in the table. The result
 /// is never `EMPTY_SLOT`.
 fn fingerprint(configuration: u128) -> u128 {
-    let bits = configuration >> SET_BITS << SET_BITS;
+    let bits = configuration >> SET_HANDLE_BITS << SET_HANDLE_BITS;
     if bits == EMPTY_SLOT {
-        1 << SET_BITS
+        1 << SET_HANDLE_BITS
     } else {
         bits
     }

@@ -39,15 +39,15 @@ pub(crate) enum KeyState {
 pub(crate) struct Values<'a> {
     /// The named values in sorted order, without duplicates.
     named: Vec<&'a [u8]>,
-    /// For each index `i`, `named[i..ends[i]]` holds `named[i]` and the longer values that appends
-    /// may turn it into.
+    /// The end of each value's range of extensions: `named[i..ends[i]]` holds `named[i]` and the
+    /// longer values that appends may produce from it.
     ends: Vec<usize>,
     pieces: Pieces<'a>,
 }
 
 /// Maximum number of longer values to examine when testing whether appends can extend a value. If
 /// there are more, the value is assumed to be extensible.
-const MAX_EXTENSIONS: usize = 64;
+const MAX_EXTENSIONS_EXAMINED: usize = 64;
 
 impl<'a> Values<'a> {
     /// Indexes the named values. `pieces` are the byte strings that operations append.
@@ -64,7 +64,7 @@ impl<'a> Values<'a> {
                 while let Some(start) = open.pop_if(ended) {
                     let length = named[start].len();
                     let mut longer = named[start + 1..index].iter();
-                    let grows = index - start > MAX_EXTENSIONS
+                    let grows = index - start > MAX_EXTENSIONS_EXAMINED
                         || longer.any(|other| pieces.has_prefix_of(&other[length..]));
                     if grows {
                         ends[start] = index;
@@ -113,7 +113,7 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the ID of the value that `state` represents, or `None` if it is not a named value.
-    pub(crate) fn id_of(&self, state: KeyState) -> Option<ValueId> {
+    pub(crate) fn id_of_state(&self, state: KeyState) -> Option<ValueId> {
         match state {
             KeyState::Absent => Some(ValueId::ABSENT),
             KeyState::Prefix { first, length, .. } => {
@@ -146,7 +146,8 @@ impl<'a> Values<'a> {
             end: first + before + matching,
             length: length + piece.len(),
         };
-        self.id_of(result).map_or(result, |id| self.state_of(id))
+        self.id_of_state(result)
+            .map_or(result, |id| self.state_of(id))
     }
 
     /// Whether the history contains an append.
@@ -165,7 +166,7 @@ impl<'a> Values<'a> {
     }
 
     /// Whether appends can extend `state` to a different named value.
-    pub(crate) fn can_grow(&self, state: KeyState) -> bool {
+    pub(crate) fn can_extend_to_named_value(&self, state: KeyState) -> bool {
         match state {
             KeyState::Absent => self.has_appends() && !self.named.is_empty(),
             KeyState::Prefix { first, end, length } => {
@@ -177,7 +178,7 @@ impl<'a> Values<'a> {
 
     /// Whether the value `id` cannot be the result of an append, because it does not end with any
     /// byte string that an operation appends.
-    pub(crate) fn requires_put(&self, id: ValueId) -> bool {
+    pub(crate) fn is_unreachable_by_append(&self, id: ValueId) -> bool {
         match id.0.checked_sub(1) {
             None => true,
             Some(index) => !self.pieces.has_suffix_of(self.named[index]),
@@ -204,14 +205,14 @@ impl<'a> Values<'a> {
 mod tests {
     use super::*;
 
-    fn values<'a>(named: &[&'a str], pieces: &[&'a str]) -> Values<'a> {
+    fn build_values<'a>(named: &[&'a str], pieces: &[&'a str]) -> Values<'a> {
         let bytes = |all: &[&'a str]| all.iter().map(|value| value.as_bytes()).collect();
         Values::new(bytes(named), Pieces::new(bytes(pieces)))
     }
 
     #[test]
     fn append_result_is_independent_of_piece_boundaries() {
-        let values = values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
+        let values = build_values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
         let content = |pieces: &[&str]| {
             let add = |state, piece: &&str| values.state_after_append(state, piece.as_bytes());
             pieces.iter().fold(KeyState::Absent, add)
@@ -223,18 +224,18 @@ mod tests {
         assert_ne!(content(&["ab"]), content(&["a"]));
         assert_eq!(content(&["ab", "b"]), KeyState::Other);
         assert_eq!(content(&["ab", "b", "c"]), KeyState::Other);
-        assert_eq!(values.id_of(abc), Some(values.id(Some(b"abc"))));
-        assert_eq!(values.id_of(content(&["ab"])), None);
+        assert_eq!(values.id_of_state(abc), Some(values.id(Some(b"abc"))));
+        assert_eq!(values.id_of_state(content(&["ab"])), None);
     }
 
     #[test]
     fn can_become_requires_matching_appended_piece() {
-        let values = values(&["1", "12", "123", "2", "3"], &["23", "3"]);
+        let values = build_values(&["1", "12", "123", "2", "3"], &["23", "3"]);
         let id = |value: &str| values.id(Some(value.as_bytes()));
         let becomes = |from, to| values.can_become(values.state_of(id(from)), id(to));
         assert!(becomes("1", "123") && becomes("12", "123") && becomes("1", "1"));
         assert!(!becomes("2", "12") && !becomes("123", "12") && !becomes("2", "3"));
-        assert!(!values.can_grow(values.state_of(id("2"))));
+        assert!(!values.can_extend_to_named_value(values.state_of(id("2"))));
         assert!(values.can_become(KeyState::Absent, id("3")));
         assert!(!values.can_become(KeyState::Absent, id("12")));
         assert!(!values.can_become(values.state_of(id("1")), ValueId::ABSENT));

@@ -77,21 +77,21 @@ bugs! {
     next_starts_at_zero = replication::start_next_index_at_zero:
         initial_next_index, ["R15"], TinyKv;
     prev_not_checked = replication::skip_prev_term_check:
-        check_prev, ["R3" "R12"], TinyKv;
+        check_log_consistency, ["R3" "R12"], TinyKv;
     conflicts_kept = replication::keep_conflicting_entries:
-        decide_splice, ["R12" "R10" "R7" "R6" "R3"], TinyKv;
+        decide_log_splice, ["R12" "R10" "R7" "R6" "R3"], TinyKv;
     truncates_always = replication::always_truncate:
-        decide_splice, ["R7" "R6" "R12" "R10"], TinyKv;
+        decide_log_splice, ["R7" "R6" "R12" "R10"], TinyKv;
     acknowledges_its_last_index = replication::ack_last_index:
         acked_index, ["R6" "R12"], Mit6824;
     commits_to_its_last_index = replication::commit_to_last_index:
-        follower_commit, ["R7" "R5"], Mit6824;
+        follower_commit_index, ["R7" "R5"], Mit6824;
     snapshot_ignored = replication::ignore_snapshot:
-        decide_snapshot, ["R17" "R13"], TinyKv;
+        decide_snapshot_restore, ["R17" "R13"], TinyKv;
     snapshot_keeps_the_old_log = replication::keep_log_on_snapshot:
-        decide_snapshot, ["R7" "R3" "R12"], TinyKv;
+        decide_snapshot_restore, ["R7" "R3" "R12"], TinyKv;
     snapshot_always_taken = replication::always_restore_snapshot:
-        decide_snapshot, ["R12" "R7" "R8" "R10" "R6"], TinyKv;
+        decide_snapshot_restore, ["R12" "R7" "R8" "R10" "R6"], TinyKv;
     refusal_goes_nowhere = replication::retry_rejected_index:
         next_index_after_rejection, ["R17" "R13"], TinyKv;
     refusal_goes_below_the_match = replication::back_off_below_match_index:
@@ -105,7 +105,7 @@ bugs! {
     nothing_commits = replication::never_commit:
         decide_commit, ["R17"], TinyKv;
     heartbeat_tells_the_raw_commit = replication::send_unclamped_commit_index:
-        heartbeat_commit,
+        heartbeat_commit_index,
         ["R7" "R17" "R13" "R5" "R3"], TinyKv;
     lost_news_not_repaired = replication::never_resend_commit_index:
         needs_retransmission, ["R17" "R13"], TinyKv;
@@ -114,13 +114,13 @@ bugs! {
     learners_count = membership::count_learners:
         counts_toward_quorum, ["R6" "R14" "R13"], TinyKv;
     changes_overtake_each_other = membership::allow_concurrent_changes:
-        may_propose_change, ["R13"], TinyKv;
+        may_propose_conf_change, ["R13"], TinyKv;
     inherited_change_forgotten = membership::ignore_inherited_change:
-        initial_pending_change, ["R13"], TinyKv;
+        initial_pending_change_index, ["R13"], TinyKv;
     disk_membership_ignored = membership::ignore_persisted_membership:
-        members_at_start, ["R13"], TinyKv;
+        membership_at_startup, ["R13"], TinyKv;
     snapshot_membership_ignored = membership::ignore_snapshot_membership:
-        members_after_snapshot, ["R13"], TinyKv;
+        membership_after_snapshot, ["R13"], TinyKv;
     reads_without_a_commit_of_its_own = reads::read_before_first_commit:
         may_serve_reads, ["R14"], Etcd;
     read_trusts_an_old_round = reads::confirm_read_with_old_round:
@@ -132,11 +132,11 @@ bugs! {
     voters_forget_the_lease = reads::vote_during_lease:
         in_lease, ["R14"], Etcd;
     vote_given_before_it_is_durable = persistence::vote_before_persist:
-        decide_release, ["R12"], TinyKv;
+        decide_message_release, ["R12"], TinyKv;
     vote_asked_before_it_is_durable = persistence::request_vote_before_persist:
-        decide_release, ["R12"], TinyKv;
+        decide_message_release, ["R12"], TinyKv;
     entries_accepted_before_they_are_durable = persistence::ack_before_persist:
-        decide_release, ["R12" "R6"], TinyKv;
+        decide_message_release, ["R12" "R6"], TinyKv;
     own_entries_count_before_they_are_durable = persistence::count_unpersisted_own_entries:
         leader_match_index, ["R6" "R12"], TinyKv;
     late_write_marks_newer_entries = persistence::trust_stale_write_completion:

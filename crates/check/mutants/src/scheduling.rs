@@ -23,7 +23,7 @@ macro_rules! bugs {
 
 bugs! {
     any_heartbeat_is_believed: check_heartbeat = |_| HeartbeatVerdict::Fresh;
-    any_difference_is_worth_a_move: is_worth_moving = |check| {
+    any_difference_is_worth_a_move: check_replica_move = |check| {
         if check.source > check.target {
             MoveVerdict::Worth
         } else {

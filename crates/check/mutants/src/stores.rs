@@ -47,8 +47,8 @@ bugs! {
     }
     answers_by_index_alone: "decide_reply" { decide_reply: match_by_index_only }
     answers_whoever_is_first: "decide_reply" { decide_reply: reply_to_oldest_waiter }
-    results_not_told: "decide_reply" { decide_reply: drop_results }
-    losses_not_told: "decide_reply" { decide_reply: drop_stale_errors }
+    results_not_told: "decide_reply" { decide_reply: drop_result_replies }
+    losses_not_told: "decide_reply" { decide_reply: drop_stale_command_replies }
     leaves_without_a_word: "unknown_result_reply" { unknown_result_reply: |_| None }
     leader_not_named: "leader_hint" { leader_hint: |_| None }
     vote_requests_not_sent: "should_send_message" {
@@ -66,9 +66,9 @@ bugs! {
         should_increment_conf_ver: |_| true,
     }
     only_leaders_change: "should_apply_conf_change" { should_apply_conf_change: |leads| leads }
-    leaves_the_other_alone: "must_transfer_leader_first, tombstone_commit" {
+    leaves_the_other_alone: "must_transfer_leader_first, tombstone_commit_position" {
         must_transfer_leader_first: |_, _| false,
-        tombstone_commit: |_| None,
+        tombstone_commit_position: |_| None,
     }
     splits_at_the_start: "can_split_at" {
         can_split_at: |check| check.end.is_empty() || check.key < check.end,
@@ -107,10 +107,10 @@ bugs! {
     applies_once_more: "applied_index_on_restart" {
         applied_index_on_restart: |truncated, applied| applied.prev().max(truncated),
     }
-    indexes_behind_its_log: "check_prev" { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
-    subtracts_below_its_base: "check_prev" { raft: &crashes::PREV_OFFSET_UNDERFLOW }
-    missing_term_is_fatal: "check_prev" { raft: &crashes::MISSING_TERM_IS_FATAL }
-    members_not_read: "members_at_start" { raft: &crashes::MEMBERSHIP_NOT_LOADED }
+    indexes_behind_its_log: "check_log_consistency" { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
+    subtracts_below_its_base: "check_log_consistency" { raft: &crashes::PREV_OFFSET_UNDERFLOW }
+    missing_term_is_fatal: "check_log_consistency" { raft: &crashes::MISSING_TERM_IS_FATAL }
+    members_not_read: "membership_at_startup" { raft: &crashes::MEMBERSHIP_NOT_LOADED }
     next_below_its_base: "next_index_after_rejection" { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
 }
 
@@ -134,14 +134,14 @@ fn reply_to_oldest_waiter(check: &ReplyCheck) -> ReplyVerdict {
     }
 }
 
-fn drop_results(check: &ReplyCheck) -> ReplyVerdict {
+fn drop_result_replies(check: &ReplyCheck) -> ReplyVerdict {
     match decide_reply(check) {
         ReplyVerdict::Result => ReplyVerdict::NoReply,
         verdict => verdict,
     }
 }
 
-fn drop_stale_errors(check: &ReplyCheck) -> ReplyVerdict {
+fn drop_stale_command_replies(check: &ReplyCheck) -> ReplyVerdict {
     match decide_reply(check) {
         ReplyVerdict::Stale => ReplyVerdict::NoReply,
         verdict => verdict,

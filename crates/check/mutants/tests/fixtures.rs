@@ -147,7 +147,7 @@ fn old_recording_replays_to_same_hashes() {
 #[test]
 fn old_saved_cluster_resumes_to_same_hashes() {
     let bytes = load_or_update_fixture("cluster.saved", || {
-        run_sample_actions().conductor().saved().encode()
+        run_sample_actions().conductor().saved_state().encode()
     });
     let saved = SavedCluster::decode(&bytes).expect("failed to decode saved cluster");
     assert!(saved.encode() == bytes, "encoding should round-trip");

@@ -50,7 +50,8 @@ fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
     Outcome { violated, panic }
 }
 
-/// Runs every bug with these seeds. At least 15 bugs must be detected, and none may cause a panic.
+/// Runs a simulation for each injected bug and each seed in `seeds`. At least 15 bugs must be
+/// detected, and none may cause a panic.
 fn assert_bugs_detected_without_panics(seeds: Range<u64>) {
     let outcomes = map_on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let outcomes = seeds.clone().map(|seed| run_simulation(Some(bug), seed));

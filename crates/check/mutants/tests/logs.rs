@@ -23,7 +23,7 @@ use support::map_on_two_threads;
 
 /// Number of messages in a short run, enough for most faults to occur several times.
 const SHORT_RUN_MESSAGES: u64 = 250;
-/// Number of messages in a run that should trigger a bug.
+/// Number of messages in a run with an injected bug, chosen to be enough to trigger the bug.
 const BUG_SEARCH_MESSAGES: u64 = 3_000;
 
 fn env_u64(name: &str, default: u64) -> u64 {
@@ -56,7 +56,7 @@ fn find_false_positive(report: &Report) -> Option<String> {
 }
 
 /// Splits the log into one file per server, in reverse order.
-fn split_by_server(log: &str) -> Vec<String> {
+fn split_log_by_server(log: &str) -> Vec<String> {
     let mut files = BTreeMap::<&str, String>::new();
     for line in log.lines() {
         let id = line
@@ -73,7 +73,7 @@ fn split_by_server(log: &str) -> Vec<String> {
 }
 
 /// Randomly drops lines and optional fields from the log.
-fn drop_random_parts(log: &str, seed: u64) -> String {
+fn drop_random_lines_and_fields(log: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let kept = 1 + rng.next_u64() % 9;
     let fields = [
@@ -102,7 +102,7 @@ fn drop_random_parts(log: &str, seed: u64) -> String {
 }
 
 /// Randomly interleaves the lines of two runs, preserving the order within each.
-fn interleave(left: &str, right: &str, seed: u64) -> String {
+fn interleave_logs(left: &str, right: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let (mut left, mut right) = (left.lines().peekable(), right.lines().peekable());
     // Vary the start offset and the relative speed of the runs.
@@ -131,9 +131,9 @@ fn assert_no_false_positives(first: u64, seeds: u64) {
             ..Trial::new(seed, preset)
         });
         let whole = check_log_files([log.as_str()]);
-        let files = split_by_server(&log);
+        let files = split_log_by_server(&log);
         let split = check_log_files(files.iter().map(String::as_str));
-        let gaps = check_log_files([drop_random_parts(&log, seed).as_str()]);
+        let gaps = check_log_files([drop_random_lines_and_fields(&log, seed).as_str()]);
         let found = find_false_positive(&whole).or_else(|| find_false_positive(&split));
         // Missing fields may disable some checks, but must not cause a false positive.
         let found = found.or_else(|| gaps.proof.map(|proof| format!("with gaps: {proof:?}")));
@@ -144,7 +144,7 @@ fn assert_no_false_positives(first: u64, seeds: u64) {
             ..Trial::new(seed + 1_000_000, preset)
         });
         let other = other.replace("\"life\":", "\"life\":9");
-        let both = check_log_files([interleave(&log, &other, seed).as_str()]);
+        let both = check_log_files([interleave_logs(&log, &other, seed).as_str()]);
         let found = found.or_else(|| both.proof.map(|proof| format!("interleaved: {proof:?}")));
         let is_checked = whole.verdict == Verdict::Clean;
         let found = found.or_else(|| (!is_checked).then(|| "nothing was checked".to_owned()));

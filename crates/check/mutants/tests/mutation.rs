@@ -65,8 +65,8 @@ fn seed_from_git_hash() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Looks for a seed with which an invariant catches a bug. If there is none, returns how the last
-/// run ended.
+/// Tries seeds, starting at `first`, until `bug` violates an invariant. If no seed triggers a
+/// violation, returns an error that describes the last run.
 #[expect(clippy::print_stdout, reason = "prints the violated invariant")]
 fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
     let mut end = "every run passed".to_owned();

@@ -13,7 +13,7 @@ use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
-use support::{map_on_two_threads, write_file};
+use support::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 1_500;
@@ -84,7 +84,7 @@ fn shrink_failure(bug: &'static InjectedBug) -> Option<Row> {
 }
 
 /// Writes the report to `target/shrunk.md`.
-fn write_table(rows: &[Row]) {
+fn write_shrink_report(rows: &[Row]) {
     let mut table = "| injected bug | caught by | seed | events | shrunk to | steps left \
                      | tries |\n\
                      | --- | --- | ---: | ---: | ---: | ---: | ---: |\n"
@@ -96,7 +96,7 @@ fn write_table(rows: &[Row]) {
             "| `{name}` | R{invariant} | {seed} | {before} | {after} | {steps} | {tries} |\n"
         );
     }
-    write_file("shrunk.md", &table);
+    write_report_file("shrunk.md", &table);
 }
 
 /// Number of seeds per bug for which runs are recorded and replayed.
@@ -137,7 +137,7 @@ fn assert_shrinks_tenfold(is_default: impl Fn(usize, &InjectedBug) -> bool) {
         .into_iter()
         .flatten()
         .collect();
-    write_table(&rows);
+    write_shrink_report(&rows);
     let ratios = rows.iter().map(|row| row.after * 1_000 / row.before);
     let mut permille: Vec<u64> = ratios.collect();
     permille.sort_unstable();

@@ -11,7 +11,7 @@ mod support;
 use mutants::RULE_REGISTRIES;
 use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shrink};
 
-use support::{map_on_two_threads, write_file};
+use support::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 400;
@@ -21,7 +21,7 @@ const MAX_SEEDS_PER_BUG: u64 = 200;
 
 /// The name of each bug, its soak profile, and the first seed to try. These runs have thousands of
 /// events, because a short run leaves little to remove.
-const RUNS: [(&str, Profile, u64); 9] = [
+const FAILING_RUNS: [(&str, Profile, u64); 9] = [
     ("applies_once_more", Profile::Store, 3),
     ("logs_not_compared", Profile::Store, 2),
     ("keys_not_checked_again", Profile::MultiRaft, 33),
@@ -33,7 +33,8 @@ const RUNS: [(&str, Profile, u64); 9] = [
     ("any_heartbeat_is_believed", Profile::MultiRaft, 347),
 ];
 
-/// Number of leading entries in [`RUNS`] that the default test covers. They are the fastest.
+/// Number of entries at the start of [`FAILING_RUNS`] that the default test shrinks. These are the
+/// fastest runs.
 const DEFAULT_RUN_COUNT: usize = 4;
 
 fn injected_bug(name: &'static str) -> InjectedBug {
@@ -73,7 +74,7 @@ fn shrink_failure((name, profile, seed): (&'static str, Profile, u64)) -> Shrunk
 }
 
 /// Writes the report to `target/shrunk-stores.md`.
-fn write_table(rows: &[((&str, Profile, u64), ShrunkFailure)]) {
+fn write_shrink_report(rows: &[((&str, Profile, u64), ShrunkFailure)]) {
     let mut table =
         "| injected bug | caught by | profile | seed | events | shrunk to | steps left \
                      | tries |\n| --- | --- | --- | ---: | ---: | ---: | ---: | ---: |\n"
@@ -86,7 +87,7 @@ fn write_table(rows: &[((&str, Profile, u64), ShrunkFailure)]) {
             "| `{name}` | {caught} | {profile} | {seed} | {old} | {new} | {steps} | {tries} |\n"
         );
     }
-    write_file("shrunk-stores.md", &table);
+    write_report_file("shrunk-stores.md", &table);
 }
 
 fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
@@ -94,7 +95,7 @@ fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
     let is_wanted = |(name, ..): &&(&str, _, _)| only.as_deref().is_none_or(|only| only == *name);
     let runs: Vec<_> = runs.iter().filter(is_wanted).copied().collect();
     let rows = map_on_two_threads(runs, |run| (run, shrink_failure(run)));
-    write_table(&rows);
+    write_shrink_report(&rows);
     let permille = |(_, small): &(_, ShrunkFailure)| small.events.1 * 1_000 / small.events.0;
     let mut permille: Vec<u64> = rows.iter().map(permille).collect();
     permille.sort_unstable();
@@ -107,11 +108,11 @@ fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
 
 #[test]
 fn store_failures_shrink_tenfold() {
-    assert_shrinks_tenfold(&RUNS[..DEFAULT_RUN_COUNT]);
+    assert_shrinks_tenfold(&FAILING_RUNS[..DEFAULT_RUN_COUNT]);
 }
 
 #[test]
 #[ignore = "slow: more bugs"]
 fn store_failures_shrink_tenfold_for_many_bugs() {
-    assert_shrinks_tenfold(&RUNS);
+    assert_shrinks_tenfold(&FAILING_RUNS);
 }

@@ -20,7 +20,7 @@ use types::{
     store::{AdminCommand, Command, ReplyError},
 };
 
-use harness::{R1, R2, TestEnv, b, config, peer, put};
+use harness::{R1, R2, TestEnv, config, peer, put, to_bytes};
 use support::map_on_two_threads;
 
 /// A soak must find a bug within this many seeds.
@@ -29,9 +29,9 @@ const MAX_SEEDS_PER_BUG: u64 = 20;
 /// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut TestEnv) -> bool;
 
-/// Each bug, with a scenario that fails only when the bug is injected. The number is the log size
-/// in bytes at which a store compacts on its own, where zero means no limit.
-const CASES: [(&str, Option<u64>, Case); 6] = [
+/// Test cases as `(bug name, log size limit, scenario)`. Each scenario fails only when its bug is
+/// injected. A store compacts its log at the limit, which is in bytes. Zero means no limit.
+const BUG_SCENARIOS: [(&str, Option<u64>, Case); 6] = [
     ("leader_not_named", None, |cluster| {
         let leader = cluster.wait_for_leader();
         cluster.run_ms(200);
@@ -52,7 +52,7 @@ const CASES: [(&str, Option<u64>, Case); 6] = [
         cluster.split_region("m", &[11, 12, 13]);
         let new_region = RegionId::new(3);
         let again = AdminCommand::Split {
-            key: b("m"),
+            key: to_bytes("m"),
             new_region,
             new_peers: (21..=23).map(PeerId::new).collect(),
         };
@@ -61,7 +61,7 @@ const CASES: [(&str, Option<u64>, Case); 6] = [
     }),
     ("split_without_sessions", None, |cluster| {
         for region in [R1, R2] {
-            let (key, value) = (b("x"), b("once"));
+            let (key, value) = (to_bytes("x"), to_bytes("once"));
             let append = Command::Append { key, value };
             cluster
                 .call_with_session(region, append, Some((5, 1)))
@@ -73,13 +73,13 @@ const CASES: [(&str, Option<u64>, Case); 6] = [
         cluster.read(R2, "x").as_deref() == Some("once")
     }),
     ("no_limit_is_a_limit", Some(0), |cluster| {
-        !writes_trigger_compaction(cluster)
+        !write_and_detect_compaction(cluster)
     }),
-    ("length_not_checked", Some(500), writes_trigger_compaction),
+    ("length_not_checked", Some(500), write_and_detect_compaction),
 ];
 
 /// Performs 50 writes and returns whether store 1 compacted its log in the meantime.
-fn writes_trigger_compaction(cluster: &mut TestEnv) -> bool {
+fn write_and_detect_compaction(cluster: &mut TestEnv) -> bool {
     let before = cluster.node(1).view().truncated;
     for nth in 0..50 {
         cluster.write(R1, "k", &format!("value {nth}"));
@@ -103,8 +103,8 @@ fn new_cluster(bug: Option<&'static str>, limit: Option<u64>) -> TestEnv {
 }
 
 #[test]
-fn small_cluster_cases_fail_only_with_bug() {
-    for (bug, limit, case) in CASES {
+fn bug_scenarios_fail_only_when_bug_is_injected() {
+    for (bug, limit, case) in BUG_SCENARIOS {
         assert!(case(&mut new_cluster(None, limit)), "without {bug}");
         // A panic in the test harness also counts as detecting the bug.
         let with_bug = std::panic::catch_unwind(|| case(&mut new_cluster(Some(bug), limit)));
@@ -113,9 +113,9 @@ fn small_cluster_cases_fail_only_with_bug() {
 }
 
 #[test]
-fn soak_detects_store_bugs_without_dedicated_test() {
+fn soak_detects_store_bugs_that_have_no_dedicated_test() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let cases = CASES.iter().map(|(bug, ..)| *bug);
+    let cases = BUG_SCENARIOS.iter().map(|(bug, ..)| *bug);
     let covered: BTreeSet<&str> = library.bugs_with_demo().chain(cases).collect();
     let bugs = STORES.iter().map(|bug| bug.name);
     let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();

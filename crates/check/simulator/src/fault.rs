@@ -87,7 +87,8 @@ impl FaultKind {
         Self::OneWay,
     ];
 
-    /// Faults that the simulated host injects on its own, without a script.
+    /// Faults that the simulated host injects at random during a run, rather than from the fault
+    /// script.
     pub const HOST_FAULTS: [Self; 4] = [
         Self::CrashInRound,
         Self::LateAnswer,

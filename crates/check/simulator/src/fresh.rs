@@ -1,5 +1,5 @@
-//! Runs whose hashes must match between native and WebAssembly builds. Seeds are derived from the
-//! Git commit, so each commit tries new ones reproducibly.
+//! Simulation runs that check determinism: their hashes must match between native and WebAssembly
+//! builds. Seeds are derived from the Git commit, so each commit tries new ones reproducibly.
 
 use std::fmt::Write as _;
 
@@ -21,9 +21,9 @@ impl Run {
     #[must_use]
     pub fn from_seed(seed: u64) -> Self {
         let (run, state) = if seed.is_multiple_of(3) {
-            crate::soak::end_hashes(seed)
+            crate::soak::run_and_state_hashes(seed)
         } else {
-            crate::end_hashes(seed, VIRTUAL_SECONDS)
+            crate::run_and_state_hashes(seed, VIRTUAL_SECONDS)
         };
         Self { seed, run, state }
     }

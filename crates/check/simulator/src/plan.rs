@@ -40,10 +40,10 @@ impl FaultTiming {
 }
 
 /// Probability that a partition has three groups instead of two, in thousandths.
-const THREE_GROUPS_PERMILLE: u64 = 300;
+const THREE_WAY_PARTITION_PERMILLE: u64 = 300;
 
-/// Generates a time-ordered script of faults of the given kinds, independent of how the run
-/// unfolds.
+/// Generates a time-ordered script of faults of the given kinds. The script is fixed before the run
+/// starts and does not depend on the cluster's state.
 ///
 /// Every fault starts before `until` and is reverted, possibly after `until`. Only corrupted and
 /// wiped disks are permanent, and a quorum always keeps its disks.
@@ -90,7 +90,7 @@ struct Planner<'a> {
     third_group: Rng,
     settings: &'a Settings,
     timing: FaultTiming,
-    /// For each store, the time until which the plan keeps it down.
+    /// For each store, the time at which its latest planned outage ends.
     down_until: Vec<VirtualTime>,
     /// Remaining number of disks that may be corrupted or wiped without losing a quorum.
     disks_to_lose: u64,
@@ -115,7 +115,7 @@ impl Planner<'_> {
             FaultKind::Latency => self.raise_max_latency("latency_ms", at, end),
             FaultKind::Disk => self.raise_max_latency("disk_ms", at, end),
             FaultKind::OneWay => {
-                let ways = self.random_links();
+                let ways = self.random_links_to_block();
                 self.block_links(ways, at, end);
             }
             FaultKind::Pause => {
@@ -138,14 +138,14 @@ impl Planner<'_> {
             FaultKind::SnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
             FaultKind::LinkPlan => {
                 let plan = self.random_link_plan();
-                self.override_link(plan, at, end);
+                self.override_random_link(plan, at, end);
             }
             FaultKind::Clog => {
                 let plan = LinkPlan {
                     clogged: true,
                     ..LinkPlan::from_settings(self.settings)
                 };
-                self.override_link(plan, at, end);
+                self.override_random_link(plan, at, end);
             }
             FaultKind::Bandwidth => self.override_setting("bytes_per_ms", 40, at, end),
             FaultKind::StoreSnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
@@ -154,7 +154,7 @@ impl Planner<'_> {
                 let ways = self.random_scheduler_links();
                 self.block_links(ways, at, end);
             }
-            FaultKind::SchedulerRestart => self.stop_scheduler(at, end),
+            FaultKind::SchedulerRestart => self.crash_or_pause_scheduler(at, end),
             // These faults cannot be planned in advance. They are injected during the run, either
             // by the simulated host or into individual in-flight messages.
             FaultKind::HoldMessage
@@ -187,7 +187,7 @@ impl Planner<'_> {
         StoreId::new(self.rng.between(1, self.settings.stores))
     }
 
-    fn override_link(&mut self, plan: LinkPlan, at: VirtualTime, end: VirtualTime) {
+    fn override_random_link(&mut self, plan: LinkPlan, at: VirtualTime, end: VirtualTime) {
         let from = self.random_store();
         let step = self.rng.between(1, self.settings.stores - 1);
         let to = StoreId::new((from.get() - 1 + step) % self.settings.stores + 1);
@@ -274,7 +274,7 @@ impl Planner<'_> {
         let mut rest = stores.split_off(size);
         let mut groups = vec![stores];
         let count = u64::try_from(rest.len()).expect("store count fits");
-        if count > 1 && self.third_group.chance(THREE_GROUPS_PERMILLE) {
+        if count > 1 && self.third_group.chance(THREE_WAY_PARTITION_PERMILLE) {
             let size =
                 usize::try_from(self.third_group.between(1, count - 1)).expect("store count fits");
             groups.push(rest.split_off(size));
@@ -284,7 +284,7 @@ impl Planner<'_> {
     }
 
     /// Picks one-way links to block: all from one store, all to one store, or a single link.
-    fn random_links(&mut self) -> Vec<(StoreId, StoreId)> {
+    fn random_links_to_block(&mut self) -> Vec<(StoreId, StoreId)> {
         let target = StoreId::new(self.rng.between(1, self.settings.stores));
         let others = (1..=self.settings.stores).map(StoreId::new);
         let others = others.filter(|store| *store != target);
@@ -316,7 +316,7 @@ impl Planner<'_> {
         ways.collect()
     }
 
-    fn stop_scheduler(&mut self, at: VirtualTime, end: VirtualTime) {
+    fn crash_or_pause_scheduler(&mut self, at: VirtualTime, end: VirtualTime) {
         let store = StoreId::SCHEDULER;
         if self.rng.chance(600) {
             self.schedule_action(at, Action::Crash { store });

@@ -111,7 +111,7 @@ pub fn run_hash_and_last_event(seed: u64, virtual_seconds: u64) -> (u64, EventId
 
 /// Like [`run_hash`], but also returns the hash of the final state.
 #[must_use]
-pub fn end_hashes(seed: u64, virtual_seconds: u64) -> (u64, u64) {
+pub fn run_and_state_hashes(seed: u64, virtual_seconds: u64) -> (u64, u64) {
     let simulation = simulate(seed, virtual_seconds);
     (simulation.conductor().run_hash(), simulation.state_hash())
 }

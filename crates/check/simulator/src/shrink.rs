@@ -56,14 +56,15 @@ pub struct Shrunk {
     pub run: Reproduction,
     /// The number of events until the run fails.
     pub events: u64,
-    /// How many runs were tried.
+    /// Number of candidate runs that the shrinker executed.
     pub tries: u32,
 }
 
 /// Minimum cluster size.
 const MIN_STORES: u64 = 3;
-/// Number of other seeds to try with the smallest run so far.
-const ALTERNATE_SEEDS: u64 = 24;
+/// Number of alternative seeds with which the shrinker reruns the smallest failing run found so
+/// far.
+const ALTERNATE_SEED_COUNT: u64 = 24;
 /// Maximum number of consecutive unsuccessful attempts to remove random steps.
 const MAX_FAILED_TRIES: u32 = 60;
 
@@ -127,8 +128,9 @@ struct Search<F> {
 }
 
 impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
-    /// Runs a candidate and returns whether it replaced the best run. A candidate is better if it
-    /// fails after fewer events, or has fewer steps and fails after the same number of events.
+    /// Executes the candidate `run`, keeps it if it is better than the best run so far, and returns
+    /// whether it was kept. A candidate is better if it fails after fewer events, or has fewer
+    /// steps and fails after the same number of events.
     fn try_candidate(&mut self, run: Reproduction) -> bool {
         if self.tries >= self.budget {
             return false;
@@ -174,7 +176,8 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         }
     }
 
-    /// Removes steps: first halves, then smaller and smaller pieces (delta debugging).
+    /// Removes steps by delta debugging: tries to drop each half of the list, then progressively
+    /// smaller chunks.
     fn remove_steps(&mut self) {
         let mut size = self.best.steps.len().div_ceil(2);
         while size > 0 {
@@ -249,7 +252,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
 
     fn try_other_seeds(&mut self) {
         let first = self.best.seed;
-        for nth in 1..=ALTERNATE_SEEDS {
+        for nth in 1..=ALTERNATE_SEED_COUNT {
             let mut run = self.best.clone();
             run.seed = first.wrapping_add(nth) & types::id::MAX_SAFE;
             self.try_candidate(run);
@@ -330,7 +333,7 @@ mod tests {
         100 + steps + pauses + run.stores
     }
 
-    fn count_heals(run: &Reproduction) -> usize {
+    fn count_heal_steps(run: &Reproduction) -> usize {
         let heals = |step: &&Step| step.script_step == Some(ScriptStep::Act(Action::Heal));
         run.steps.iter().filter(heals).count()
     }
@@ -339,7 +342,7 @@ mod tests {
     fn shrink_keeps_only_essential_steps() {
         let start = sample_run(100, &[13, 57, 90]);
         let shrunk = shrink(start, 2_000, |run| {
-            (count_heals(run) == 3).then(|| event_count(run))
+            (count_heal_steps(run) == 3).then(|| event_count(run))
         });
         let shrunk = shrunk.expect("run should fail");
         assert_eq!(shrunk.run.steps.len(), 3);
@@ -353,7 +356,7 @@ mod tests {
         let mut tries = 0;
         let shrunk = shrink(start.clone(), 50, |run| {
             tries += 1;
-            (count_heals(run) == 3).then(|| event_count(run))
+            (count_heal_steps(run) == 3).then(|| event_count(run))
         });
         assert_eq!(shrunk.map(|shrunk| shrunk.tries), Some(tries));
         assert!(tries <= 50);
@@ -364,7 +367,7 @@ mod tests {
     fn shrink_finds_failure_with_nearby_seed() {
         let start = sample_run(10, &[3]);
         let fails = |run: &Reproduction| {
-            (run.seed.is_multiple_of(7) && count_heals(run) == 1).then(|| event_count(run))
+            (run.seed.is_multiple_of(7) && count_heal_steps(run) == 1).then(|| event_count(run))
         };
         let shrunk = shrink(start, 500, fails).expect("a nearby seed should fail");
         assert_eq!(shrunk.run.steps.len(), 1);

@@ -1,6 +1,6 @@
-//! Tests that seeds derived from the Git commit hash produce the same run hashes in two native
-//! runs. The hashes are written to `target/fresh-seeds.txt` for the WebAssembly tests to compare
-//! against.
+//! Tests that the simulation is deterministic: two native runs with the same seed must have the
+//! same hashes. The seeds are derived from the Git commit hash. The hashes are written to
+//! `target/fresh-seeds.txt` for the WebAssembly tests to compare against.
 
 // Tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -10,7 +10,7 @@ use std::process::Command;
 use simulator::fresh;
 
 /// Derives a seed from the Git commit hash. Set `FRESH_SEED=n` to reproduce a run.
-fn first_seed() -> u64 {
+fn commit_derived_seed() -> u64 {
     let from_env = std::env::var("FRESH_SEED").ok();
     if let Some(seed) = from_env.and_then(|seed| seed.parse().ok()) {
         return seed;
@@ -24,7 +24,7 @@ fn first_seed() -> u64 {
 
 #[test]
 fn commit_derived_seeds_are_deterministic() {
-    let first = first_seed();
+    let first = commit_derived_seed();
     let (runs, again) = std::thread::scope(|scope| {
         let again = scope.spawn(|| fresh::run_seeds(first));
         (

@@ -1,5 +1,5 @@
-//! Measures memory use over ten minutes of load, with a replay following the run as in the web app.
-//! This is a separate test binary because it counts all allocations.
+//! Measures memory use over ten minutes of load, while a replay keeps up with the live run, as it
+//! does in the web app. This is a separate test binary because it counts all allocations.
 
 use std::alloc::System;
 

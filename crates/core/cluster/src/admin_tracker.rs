@@ -42,7 +42,7 @@ impl AdminTracker {
         let mut tracker = Self::default();
         for action in pending {
             let id = tracker.submit(action, now);
-            tracker.fail(id, AdminError::Interrupted, now);
+            tracker.fail_request(id, AdminError::Interrupted, now);
         }
         tracker
     }
@@ -94,7 +94,7 @@ impl AdminTracker {
         }
     }
 
-    pub(crate) fn fail(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
+    pub(crate) fn fail_request(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
         if let Some(request) = self
             .pending_mut()
             .find(|request| request.operation.id == id)
@@ -123,14 +123,15 @@ impl AdminTracker {
 
     pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact, now: VirtualTime) {
         for request in self.pending_mut() {
-            if let Some(state) = request.outcome(store, fact) {
+            if let Some(state) = request.outcome_from_fact(store, fact) {
                 request.finish(state, now);
             }
         }
     }
 
-    /// Updates the pending requests after a store or the scheduler exits. The process loses its
-    /// unprocessed inputs, and the scheduler also loses its running operators.
+    /// Updates the pending requests after a store or the scheduler exits. Requests can be lost,
+    /// because an exiting process drops its unprocessed inputs and the scheduler also drops its
+    /// running operators.
     pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
         for request in self
             .pending_mut()
@@ -184,7 +185,7 @@ impl TrackedRequest {
 
     /// Returns the request's final state if `fact`, reported by `store`, shows that the request has
     /// completed or failed.
-    fn outcome(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
+    fn outcome_from_fact(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
         let before = self.accepted_in.as_ref()?;
         if fact.region != before.id {
             return None;
@@ -195,7 +196,7 @@ impl TrackedRequest {
                 FactBody::RegionChanged {
                     region, members, ..
                 },
-            ) => is_change_done(action, before.epoch, region, members),
+            ) => is_region_change_applied(action, before.epoch, region, members),
             (
                 Action::Admin {
                     store: target,
@@ -203,7 +204,13 @@ impl TrackedRequest {
                 },
                 FactBody::Raft(fact),
             ) => {
-                return raft_outcome(&request.command, before, store == *target, store, fact);
+                return raft_command_outcome(
+                    &request.command,
+                    before,
+                    store == *target,
+                    store,
+                    fact,
+                );
             }
             _ => false,
         };
@@ -213,7 +220,7 @@ impl TrackedRequest {
 
 /// Whether `region` and `members` show that the split or membership change in `action` has taken
 /// effect. `before` is the region's epoch when the request was accepted.
-fn is_change_done(
+fn is_region_change_applied(
     action: &Action,
     before: RegionEpoch,
     region: &Region,
@@ -256,7 +263,7 @@ fn is_change_done(
 /// Returns the final state of a leader transfer, compaction or snapshot command, or `None` if
 /// `fact` does not determine it. `store` reported the fact, and `is_target` is true if the command
 /// was sent to that store.
-fn raft_outcome(
+fn raft_command_outcome(
     command: &AdminCommand,
     region: &Region,
     is_target: bool,

@@ -151,7 +151,7 @@ fn record_put(row: &Row, changes: &mut Changes) {
     match &row.key {
         RowKey::RaftLog { region, .. } => {
             // The checker needs only each entry's index, term and kind.
-            let entries = LogRun::decode_briefs(&row.value.bytes).expect("a valid row");
+            let entries = LogRun::decode_entry_metadata(&row.value.bytes).expect("a valid row");
             if let Some(first) = entries.first() {
                 let log = truncate_log(*region, first.index, changes);
                 log.entries.extend(entries);
@@ -211,7 +211,7 @@ mod tests {
         RowKey::RaftLog { region, first }
     }
 
-    fn put_entries(first: u64, last: u64) -> RowOp {
+    fn put_entries_op(first: u64, last: u64) -> RowOp {
         let entry = |index| Entry {
             term: Term::new(2),
             index: LogIndex::new(index),
@@ -223,7 +223,7 @@ mod tests {
         RowOp::Put(rows::encode(log_key(REGION, first), &run))
     }
 
-    fn single_change(ops: Vec<RowOp>) -> DiskChange {
+    fn single_disk_change(ops: Vec<RowOp>) -> DiskChange {
         let cycle = Cycle::new(1);
         let mut all: Vec<DiskChange> = disk_changes(&DiskWrite { cycle, ops }).collect();
         assert_eq!(all.len(), 1);
@@ -236,7 +236,11 @@ mod tests {
             from: log_key(REGION, 7),
             to: log_key(REGION.next(), 0),
         };
-        let change = single_change(vec![conflicting, put_entries(7, 8), put_entries(9, 9)]);
+        let change = single_disk_change(vec![
+            conflicting,
+            put_entries_op(7, 8),
+            put_entries_op(9, 9),
+        ]);
         let log = change.log.expect("the log should change");
         let indexes: Vec<u64> = log.entries.iter().map(|entry| entry.index.get()).collect();
         assert_eq!((log.from.get(), indexes), (7, vec![7, 8, 9]));
@@ -254,7 +258,7 @@ mod tests {
             truncated_hash: 0,
         };
         let state_key = RowKey::ApplyState { region: REGION };
-        let change = single_change(vec![
+        let change = single_disk_change(vec![
             RowOp::DeleteRange {
                 from: log_key(REGION, 0),
                 to: log_key(REGION.next(), 0),
@@ -267,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn put_then_delete_cancels_out() {
+    fn delete_cancels_earlier_put_in_same_write() {
         let cf = types::store::ColumnFamily::Default;
         let data = |key: &'static str| RowKey::Data {
             cf,
@@ -292,7 +296,7 @@ mod tests {
         };
         let key = RowKey::ApplyState { region: REGION };
         let put = RowOp::Put(rows::encode(key.clone(), &Content::ApplyState(apply)));
-        let change = single_change(vec![put, RowOp::Delete(key)]);
+        let change = single_disk_change(vec![put, RowOp::Delete(key)]);
         assert_eq!((change.applied, change.truncated), (None, None));
     }
 
@@ -302,7 +306,7 @@ mod tests {
             from: log_key(REGION, 0),
             to: log_key(REGION, 6),
         };
-        let change = single_change(vec![compaction, put_entries(9, 9)]);
+        let change = single_disk_change(vec![compaction, put_entries_op(9, 9)]);
         let log = change.log.expect("an entry should be appended");
         assert_eq!(log.from.get(), 9);
     }

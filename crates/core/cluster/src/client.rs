@@ -40,7 +40,7 @@ use types::{
 use self::{
     rejection::Rejection,
     routes::Routes,
-    search::{LeaderSearch, has_replied_recently, may_have_moved},
+    search::{LeaderSearch, has_replied_recently, suggests_key_moved},
 };
 use crate::{
     network::sample_client_latency,
@@ -55,7 +55,7 @@ const BACKOFF_STEP_MS: u64 = 20;
 /// The maximum backoff between attempts, in milliseconds.
 const MAX_BACKOFF_MS: u64 = 200;
 /// The number of rejections after which the client stops following hints and probes for the leader.
-const REJECTIONS_PER_SEARCH: u32 = 6;
+const REJECTIONS_BEFORE_LEADER_SEARCH: u32 = 6;
 /// How long a multi-region scan keeps retrying each region after the first, in milliseconds. The
 /// value is TinyKV's request timeout.
 const SCAN_REGION_TIMEOUT_MS: u64 = 5_000;
@@ -70,8 +70,8 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
-    /// Set to `Some` by the client when an operation ends. The inner value is the store that
-    /// received the operation's last attempt, or `None` if it was never sent.
+    /// The client sets this to `Some(Some(store))` when an operation ends, where `store` received
+    /// the last attempt. It sets `Some(None)` if the operation ended without being sent.
     pub(crate) ended: Option<Option<StoreId>>,
     /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
@@ -122,13 +122,13 @@ struct Operation {
     in_flight: Option<RequestId>,
     /// Whether a store reported the outcome of an attempt as undetermined.
     is_undetermined: bool,
-    /// Whether the operation is still open past its deadline.
+    /// Whether the operation is still in progress although its deadline has passed.
     is_overdue: bool,
     deadline: Option<Key>,
     retry: Option<Key>,
     rejections: u32,
-    /// The value of `rejections` at the last leader search, plus later rejections that reported a
-    /// newer epoch. Only rejections beyond this number count toward the next search.
+    /// The number of `rejections` that do not count toward the next leader search: those before the
+    /// last search, and those that reported a newer region epoch.
     rejections_at_search: u32,
 }
 
@@ -187,7 +187,7 @@ impl Operation {
             return Some(result);
         };
         let count = u32::try_from(pairs.len()).unwrap_or(u32::MAX);
-        let rest = remaining_scan(self.command(), &self.region_end, count);
+        let rest = remaining_scan_command(self.command(), &self.region_end, count);
         let scan = self.scan.take();
         let mut found = scan.map(|scan| scan.found).unwrap_or_default();
         found.extend(pairs);
@@ -273,7 +273,7 @@ impl Client {
         self.last_operation
     }
 
-    /// The newest operations and all open ones, oldest first.
+    /// Iterates over the most recent operations and all unfinished ones, oldest first.
     pub(crate) fn operations(&self) -> impl DoubleEndedIterator<Item = &OperationFrame> {
         self.operations.values().map(|operation| &operation.frame)
     }
@@ -318,7 +318,7 @@ impl Client {
             }
             _ => self.send_with_deadline(id, ctx),
         }
-        self.evict_finished();
+        self.evict_finished_operations();
         id
     }
 
@@ -343,9 +343,10 @@ impl Client {
         (operation.region, operation.epoch) = (cached.region.id, cached.region.epoch);
         operation.region_end = cached.region.end.clone();
         let needs_probe = !has_replied_recently(&self.last_reply_at, store, ctx)
-            || operation.rejections >= operation.rejections_at_search + REJECTIONS_PER_SEARCH;
+            || operation.rejections
+                >= operation.rejections_at_search + REJECTIONS_BEFORE_LEADER_SEARCH;
         if operation.frame.via.is_none() && needs_probe {
-            self.search_leader(id, ctx);
+            self.start_leader_search(id, ctx);
             return;
         }
         let is_scan = matches!(operation.command(), Command::Scan { .. });
@@ -393,7 +394,7 @@ impl Client {
     /// Handles a reply from a store.
     pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.last_reply_at.insert(from, ctx.now);
-        let Some(id) = self.take_attempt(reply.id) else {
+        let Some(id) = self.take_operation_for_request(reply.id) else {
             self.on_probe_response(from, &reply, ctx);
             return;
         };
@@ -411,7 +412,7 @@ impl Client {
             }
             Err(error) => {
                 self.update_route(id, from, &error);
-                if may_have_moved(&error)
+                if suggests_key_moved(&error)
                     && let Some(operation) = self.operations.get(&id)
                 {
                     let key = operation.command().key().clone();
@@ -447,7 +448,7 @@ impl Client {
         ctx: &mut ClientContext<'_>,
     ) {
         self.last_reply_at.remove(&store);
-        let Some(id) = self.take_attempt(request) else {
+        let Some(id) = self.take_operation_for_request(request) else {
             self.on_leader_reported(store, request, None, ctx);
             return;
         };
@@ -455,7 +456,7 @@ impl Client {
         self.on_rejection(id, Rejection::ConnectionRefused, ctx);
     }
 
-    fn take_attempt(&mut self, request: RequestId) -> Option<OperationId> {
+    fn take_operation_for_request(&mut self, request: RequestId) -> Option<OperationId> {
         let id = self.unanswered.remove(&request)?;
         let operation = self.operations.get_mut(&id)?;
         if operation.in_flight == Some(request) {
@@ -498,7 +499,7 @@ impl Client {
     }
 
     /// Schedules the next attempt in `ms` milliseconds, replacing any scheduled retry.
-    fn send_after(&mut self, id: OperationId, ms: u64, ctx: &mut ClientContext<'_>) {
+    fn schedule_send_in_ms(&mut self, id: OperationId, ms: u64, ctx: &mut ClientContext<'_>) {
         let (client, operation) = (self.id, id);
         let event = Event::Retry { client, operation };
         if let Some(operation) = self.operations.get_mut(&id) {
@@ -509,8 +510,8 @@ impl Client {
         }
     }
 
-    /// Sends a waiting operation. Cancels its backoff and ends its leader search first, because
-    /// either could otherwise send the operation a second time.
+    /// Sends an operation that is waiting for its next attempt. First cancels its backoff timer and
+    /// ends its leader search, because either could otherwise send it a second time.
     pub(crate) fn retry(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -519,7 +520,7 @@ impl Client {
             ctx.queue.remove(key);
         }
         if operation.is_open() {
-            self.end_search(id, ctx);
+            self.end_leader_search(id, ctx);
             self.send(id, ctx);
         }
     }
@@ -565,8 +566,8 @@ impl Client {
         }
     }
 
-    /// Sends an operation with a fresh deadline: a first attempt, the next part of a scan, or a
-    /// session retry. In a session, only the first copy to arrive takes effect.
+    /// Resets an operation's deadline and sends it. Used for a first attempt, for the next part of
+    /// a scan, and for a retry within a session, which the stores deduplicate.
     fn send_with_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         self.reset_deadline(id, ctx);
         self.send(id, ctx);
@@ -594,9 +595,9 @@ impl Client {
         let scheduler_ms = ctx.settings.client_timeout_ms / 2;
         let is_overdue = ctx.now >= after_ms(operation.frame.submitted, scheduler_ms);
         if is_overdue || !ctx.settings.scheduler {
-            self.search_leader(id, ctx);
+            self.start_leader_search(id, ctx);
         } else {
-            self.send_after(id, MAX_BACKOFF_MS.min(scheduler_ms), ctx);
+            self.schedule_send_in_ms(id, MAX_BACKOFF_MS.min(scheduler_ms), ctx);
         }
         self.query_scheduler(key, ctx);
     }
@@ -691,7 +692,7 @@ impl Client {
         {
             self.send_with_deadline(next, ctx);
         }
-        self.evict_finished();
+        self.evict_finished_operations();
     }
 
     /// Schedules the next operation after a random delay, if the client belongs to a workload.
@@ -729,7 +730,7 @@ impl Client {
 
     /// Drops old finished operations, keeping the newest [`MAX_FRAME_OPERATIONS`] and all open
     /// ones.
-    fn evict_finished(&mut self) {
+    fn evict_finished_operations(&mut self) {
         if self.operations.len() <= MAX_FRAME_OPERATIONS {
             return;
         }
@@ -749,7 +750,7 @@ impl Client {
 
 /// Returns the command that continues `scan` in the next region, or `None` if the scan is complete.
 /// The region just read ends at `region_end` and returned `found` key-value pairs.
-fn remaining_scan(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
+fn remaining_scan_command(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
     let Command::Scan { cf, end, limit, .. } = scan else {
         return None;
     };

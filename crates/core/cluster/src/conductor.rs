@@ -1,6 +1,6 @@
 //! The virtual-time event loop.
 //!
-//! The conductor decides what happens next but performs no I/O. Its host executes the steps
+//! The conductor decides which event happens next but performs no I/O. Its host executes the steps
 //! returned by [`Conductor::next`] and reports store outputs, completed disk writes and process
 //! exits. The same sequence of calls produces the same run on every host.
 
@@ -263,8 +263,8 @@ impl Conductor {
         self.take_effects()
     }
 
-    /// Takes the effects that the host must execute immediately. Call this after any other call to
-    /// the conductor.
+    /// Takes the effects that the host must execute immediately. Call this after every call to
+    /// another method of the conductor.
     pub fn take_effects(&mut self) -> Vec<HostEffect> {
         std::mem::take(&mut self.effects)
     }
@@ -272,7 +272,7 @@ impl Conductor {
     /// Returns the state that [`Conductor::resume`] needs. The state is small, so save it after
     /// every action and a few times per second. Virtual time since the last save is lost on reload.
     #[must_use]
-    pub fn saved(&self) -> SavedCluster {
+    pub fn saved_state(&self) -> SavedCluster {
         let store = |slot: &Slot| SavedStore {
             id: slot.id,
             incarnation: slot.incarnation,
@@ -495,16 +495,18 @@ impl Conductor {
     /// Whether the next round boots the stores of a resumed cluster.
     #[must_use]
     pub fn is_restarting(&self) -> bool {
-        self.event.segment > 1 && self.event.seq == 0 && self.next_at() == Some(ceil_ms(self.now))
+        self.event.segment > 1
+            && self.event.seq == 0
+            && self.next_event_time() == Some(ceil_ms(self.now))
     }
 
     /// The time of the next event.
     #[must_use]
-    pub fn next_at(&self) -> Option<VirtualTime> {
+    pub fn next_event_time(&self) -> Option<VirtualTime> {
         self.queue.first().map(|(key, _)| key.due)
     }
 
-    fn record(&mut self, input: ExternalInput) {
+    fn record_input(&mut self, input: ExternalInput) {
         let at = Position {
             seq: self.event.seq,
             closed: self.round.is_none(),
@@ -555,7 +557,8 @@ impl Conductor {
         self.slots[&store].clock.reading_at(self.now)
     }
 
-    /// Calls a client with its context. Returns `None` if there is no such client.
+    /// Runs a closure on a client and its [`ClientContext`]. Returns `None` if there is no such
+    /// client.
     fn with_client<T>(
         &mut self,
         id: ClientId,
@@ -575,7 +578,7 @@ impl Conductor {
         };
         let result = call(client, &mut ctx);
         if let Some(latency_us) = ctx.latency_us {
-            self.meter.record(self.now, latency_us);
+            self.meter.record_acknowledgment(self.now, latency_us);
         }
         if let Some(store) = ctx.ended.filter(|_| id == UI_CLIENT) {
             self.projection.check_stop_event(Until {

@@ -29,9 +29,10 @@ pub struct FaultCounts {
     pub doubled: u64,
     /// Messages delivered after a later message on the same link and lane.
     pub overtaken: u64,
-    /// Messages that took longer than the initial settings allow.
+    /// Messages whose latency exceeded the maximum in the cluster's initial settings.
     pub slow: u64,
-    /// Writes of entries, votes or snapshots that took longer than the initial settings allow.
+    /// Writes of entries, votes or snapshots that took longer than the maximum disk latency in the
+    /// cluster's initial settings.
     pub slow_writes: u64,
     /// Inputs queued for a paused store.
     pub paused: u64,
@@ -58,7 +59,8 @@ pub(crate) struct FaultCounter {
 }
 
 impl FaultCounter {
-    /// Creates a counter. Delays count as faults if they exceed what `baseline` allows.
+    /// Creates a counter. A delay counts as a fault if it exceeds the maximum latency in the
+    /// `baseline` settings.
     pub(crate) fn new(baseline: Settings) -> Self {
         Self {
             baseline,

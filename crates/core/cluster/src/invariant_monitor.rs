@@ -34,8 +34,8 @@ pub(crate) struct InvariantMonitor {
 /// A store's disk state, as inferred from its outputs.
 #[derive(Debug, Clone, Default)]
 struct Disk {
-    /// The cycle of the store's newest write: the last one that it started, or the last one on its
-    /// disk at startup.
+    /// The sequence number of the last write that the store started. After a restart, it is
+    /// initially that of the last write on the disk.
     last: Cycle,
     /// Writes that may not be durable yet, and their changes.
     pending: VecDeque<(Cycle, Vec<DiskChange>)>,

@@ -52,7 +52,7 @@ impl Report {
 
 /// The stores and disks of one [`Conductor`].
 ///
-/// It can also hold just the disks of stores that run elsewhere: create each disk with
+/// The host can also hold only the disks, for stores that run elsewhere: create each disk with
 /// [`open_disk`](Self::open_disk) and pass the store's reports to [`deliver`](Self::deliver).
 #[derive(Debug, Clone)]
 pub struct MemoryHost<N: Node> {
@@ -84,7 +84,7 @@ impl<N: Node> MemoryHost<N> {
         host.machines = machines;
         for (store, load) in conductor.pending_loads() {
             let late = late.remove(&store);
-            let machine = host.machine(store);
+            let machine = host.machine_mut(store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
                 // Remove the write from the queue, because delivering the late output will queue it
                 // again.
@@ -109,7 +109,7 @@ impl<N: Node> MemoryHost<N> {
 
     /// Returns the store's disk, creating an empty one if needed.
     pub fn open_disk(&mut self, store: StoreId) -> &MemoryDisk {
-        self.machine(store).disk()
+        self.machine_mut(store).disk()
     }
 
     pub fn insert_disk(&mut self, store: StoreId, disk: MemoryDisk) {
@@ -204,7 +204,7 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    fn machine(&mut self, store: StoreId) -> &mut Machine<N> {
+    fn machine_mut(&mut self, store: StoreId) -> &mut Machine<N> {
         self.machines.entry(store).or_insert_with(Machine::new)
     }
 }

@@ -57,7 +57,7 @@ pub struct NetworkCounts {
     pub lost_full: u64,
     /// Messages dropped by the user.
     pub lost_hand: u64,
-    /// Messages whose outcome was changed by per-link settings.
+    /// Messages whose loss, latency, duplication or reordering was changed by per-link settings.
     pub own_plan: u64,
     /// Messages sent on a link with long-tail latency.
     pub long_tail: u64,
@@ -157,7 +157,7 @@ impl Network {
     }
 
     /// The effective settings of a link.
-    fn plan(&self, link_id: LinkId, settings: &Settings) -> LinkPlan {
+    fn effective_plan(&self, link_id: LinkId, settings: &Settings) -> LinkPlan {
         let own = self.plans.get(&link_id).copied();
         own.unwrap_or_else(|| LinkPlan::from_settings(settings))
     }
@@ -242,7 +242,7 @@ impl Network {
         rng: &mut Rng,
     ) -> Sent {
         let link_id = (message.from.store, message.to.store);
-        let plan = self.plan(link_id, settings);
+        let plan = self.effective_plan(link_id, settings);
         let is_cut = self.is_cut(link_id.0, link_id.1);
         let draw_default =
             || LinkOutcome::sample(&LinkPlan::from_settings(settings), &mut rng.clone());
@@ -257,7 +257,7 @@ impl Network {
             second_ms,
             is_reordered,
         } = outcome;
-        let mut frame = message_frame(&message, id, now, after_ms(now, first_ms));
+        let mut frame = build_message_frame(&message, id, now, after_ms(now, first_ms));
         let loss = if is_cut {
             Some(LossReason::Cut)
         } else {
@@ -334,7 +334,7 @@ impl Network {
             if self.is_clogged(link_id.0, link_id.1) {
                 continue;
             }
-            let plan = self.plan(link_id, settings);
+            let plan = self.effective_plan(link_id, settings);
             if let Some(link) = self.links.get_mut(&link_id) {
                 released.append(&mut link.release_all(&plan, now));
             }
@@ -344,10 +344,14 @@ impl Network {
 
     /// The links whose bandwidth has increased since their queued messages were scheduled. The
     /// caller passes those messages to [`Network::reschedule`].
-    pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<LinkId> {
+    pub(crate) fn links_with_increased_bandwidth(
+        &self,
+        now: VirtualTime,
+        settings: &Settings,
+    ) -> Vec<LinkId> {
         let is_faster = |(link_id, link): &(&LinkId, &Link)| {
             !self.is_clogged(link_id.0, link_id.1)
-                && link.has_bandwidth_increased(&self.plan(**link_id, settings), now)
+                && link.has_bandwidth_increased(&self.effective_plan(**link_id, settings), now)
         };
         let faster = self.links.iter().filter(is_faster);
         faster.map(|(link_id, _)| *link_id).collect()
@@ -362,7 +366,7 @@ impl Network {
         now: VirtualTime,
         settings: &Settings,
     ) {
-        let plan = self.plan(link_id, settings);
+        let plan = self.effective_plan(link_id, settings);
         if let Some(link) = self.links.get_mut(&link_id) {
             link.reschedule(flights, &plan, now);
         }
@@ -408,7 +412,7 @@ pub(crate) fn sample_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
     sample_latency(min, max, settings.latency_shape, rng)
 }
 
-fn message_frame(
+fn build_message_frame(
     message: &StoreMessage,
     id: OutputId,
     sent: VirtualTime,

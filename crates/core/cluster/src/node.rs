@@ -114,10 +114,12 @@ impl Node for Server {
     ) -> Result<Self, Stop> {
         if config.store == StoreId::SCHEDULER {
             let rules = rule_registries.scheduler;
-            let scheduler = Scheduler::boot_with(config, rules, image, now, event, output)?;
+            let scheduler =
+                Scheduler::boot_with_registry(config, rules, image, now, event, output)?;
             return Ok(Self::Scheduler(Box::new(scheduler)));
         }
-        let store = Store::boot_with(config, rule_registries.stores, image, now, event, output)?;
+        let store =
+            Store::boot_with_registry(config, rule_registries.stores, image, now, event, output)?;
         Ok(Self::Store(Box::new(store)))
     }
 
@@ -145,7 +147,7 @@ impl Node for Server {
         // Stores run with the default limits.
         let limits = Limits::default();
         for (region, raft) in self.store().into_iter().flat_map(Store::groups) {
-            progress_probe::with_progress(region.id, raft, &limits, &mut *check);
+            progress_probe::with_follower_progress(region.id, raft, &limits, &mut *check);
         }
     }
 
@@ -155,7 +157,10 @@ impl Node for Server {
 }
 
 /// Rejects an action that names an injected bug that nodes with this setup do not support.
-pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Misuse> {
+pub fn check_injected_bug_supported<N: Node>(
+    setup: &N::Setup,
+    action: &Action,
+) -> Result<(), Misuse> {
     match action {
         Action::Rule {
             name: Some(name), ..
@@ -164,8 +169,8 @@ pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Mis
     }
 }
 
-/// Boots `node` from the disk that `image` returns, or passes it an envelope. `output` must be
-/// empty.
+/// Executes a request: either boots `node` from the disk that `image` returns, or passes it a batch
+/// of inputs (an envelope). `output` must be empty.
 ///
 /// # Panics
 ///
@@ -203,7 +208,7 @@ pub(crate) struct Machine<N> {
     writing: Vec<Arc<DiskWrite>>,
 }
 
-/// The conductor expected a write that the node has not requested.
+/// The error returned when the conductor expects a write that the node has not requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct NoSuchWrite {
     /// The sequence number of the last write that reached the disk.

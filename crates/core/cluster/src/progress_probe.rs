@@ -6,7 +6,7 @@ use types::{id::RegionId, raft::Role};
 
 /// Calls `check` with the leader's replication progress for each follower. Returns `None` if the
 /// peer is not the leader.
-pub fn with_progress<T>(
+pub fn with_follower_progress<T>(
     region: RegionId,
     raft: &RawNode<Instrumented>,
     limits: &Limits,

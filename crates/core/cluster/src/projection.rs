@@ -68,8 +68,8 @@ struct RegionView {
     learners: Vec<PeerId>,
     /// The voters during joint consensus.
     joint: Option<JointVoters>,
-    /// The store that has just started with the newest version of the region. Its next
-    /// `ConfChanged` fact reports the membership on its disk, which updates `joint` and `learners`.
+    /// A store that has just started and loaded the newest version of the region from disk. `joint`
+    /// and `learners` are updated from that store's next `ConfChanged` fact.
     loaded_by: Option<StoreId>,
 }
 
@@ -165,14 +165,14 @@ impl Projection {
 
     /// The view of the selected region. Falls back to the region with the lowest start key if the
     /// selected one does not exist.
-    fn shown_view(&self) -> Option<&RegionView> {
+    fn shown_region_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
         chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
     }
 
     /// The region that the UI shows.
     pub(crate) fn shown_region(&self) -> Option<&Region> {
-        self.shown_view().map(|view| &view.region)
+        self.shown_region_view().map(|view| &view.region)
     }
 
     /// The newest version of a region that any store has reported.
@@ -231,7 +231,7 @@ impl Projection {
                 entry.apply_fact(&fact.body, clock, &self.store_of);
             }
         }
-        self.make_room_for_fact();
+        self.evict_fact_if_full();
         let fact = FactFrame { store, at, fact };
         let fact_before = Occurrence::Fact {
             fact: &fact,
@@ -255,13 +255,13 @@ impl Projection {
             region: self.shown,
             body: FactBody::Crashed(moment),
         };
-        self.make_room_for_fact();
+        self.evict_fact_if_full();
         self.facts.push_back(FactFrame { store, at, fact });
     }
 
     /// Evicts the oldest fact if the list is full. Rare facts are retained, up to half of the list,
     /// so that appends and commits under load do not push out election facts.
-    fn make_room_for_fact(&mut self) {
+    fn evict_fact_if_full(&mut self) {
         while self.facts.len() + self.rare_facts.len() == MAX_FRAME_FACTS {
             let oldest = self.facts.pop_front();
             if let Some(rare) = oldest.filter(|oldest| is_rare_fact(&oldest.fact.body)) {
@@ -275,8 +275,9 @@ impl Projection {
         }
     }
 
-    /// The highest term and commit index among the region's peers that the stop condition covers,
-    /// or zeros if there is no stop condition. Used for [`Occurrence::Fact`].
+    /// The highest term and commit index in `region`, considering only the peers that the stop
+    /// condition applies to. Returns zeros if there is no stop condition. Used for
+    /// [`Occurrence::Fact`].
     fn max_term_and_commit(&self, region: RegionId) -> (Term, LogIndex) {
         let Some((until, view)) = self.until.zip(self.regions.get(&region)) else {
             return Default::default();
@@ -327,7 +328,7 @@ impl Projection {
     pub(crate) fn on_durable(&mut self, store: StoreId, at: VirtualTime) {
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
-        retain_last_second(instants, at);
+        drop_times_older_than_one_second(instants, at);
     }
 
     pub(crate) fn on_arrived(&mut self, message: MessageFrame, at: VirtualTime) {
@@ -406,14 +407,16 @@ impl Projection {
     /// Builds the UI state of a store, including its peer in the displayed region. The caller fills
     /// in the process state, incarnation and in-flight write.
     pub(crate) fn store_frame(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
-        let entry = self.shown_view().and_then(|view| view.peers.get(&store));
+        let entry = self
+            .shown_region_view()
+            .and_then(|view| view.peers.get(&store));
         let mut frame = entry.map_or_else(
             || empty_store_frame(store),
             |entry| trimmed_frame(&entry.frame),
         );
         frame.members = entry.and_then(|entry| entry.members(&self.store_of));
         if let Some(instants) = self.durable_at.get_mut(&store) {
-            retain_last_second(instants, now);
+            drop_times_older_than_one_second(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
         }
         for view in self.regions.values() {
@@ -463,7 +466,7 @@ impl Projection {
     }
 }
 
-/// Copies the frame, keeping only the entries that the UI shows.
+/// Copies a store's UI state, keeping only the log entries that the UI shows.
 fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
     let surplus = frame.entries.len().saturating_sub(MAX_FRAME_ENTRIES);
     StoreFrame {
@@ -480,7 +483,7 @@ fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
     }
 }
 
-fn retain_last_second(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
+fn drop_times_older_than_one_second(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
     while instants
         .front()
         .is_some_and(|at| now.since(*at) >= US_PER_SECOND)

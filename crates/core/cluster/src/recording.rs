@@ -53,7 +53,8 @@ pub enum ExternalInput {
     Act(Action),
     /// The conductor processed a single event, as when the user steps through the run.
     Step,
-    /// A store's output for the round in progress arrived before the store crashed or stopped.
+    /// A store delivered its output for the current round, and then crashed or stopped before the
+    /// round ended.
     OutputReceived(StoreId),
     /// A store did not respond in time, so the round continued without its output.
     StoreLate(StoreId),
@@ -264,7 +265,7 @@ impl<'a> Chunk<'a> {
         Ok(Some((chunk, at + HEADER_BYTES + length)))
     }
 
-    fn records(&self) -> Result<Vec<Record>, RecordingError> {
+    fn decode_records(&self) -> Result<Vec<Record>, RecordingError> {
         let damaged = |reason: String| RecordingError::Corrupt {
             segment: self.segment,
             chunk: self.number,
@@ -284,7 +285,7 @@ impl Recording {
     }
 
     /// Appends the chunks in `bytes` to this recording. If they continue its last segment, `next`
-    /// must be the number of the first of these chunks.
+    /// must be the sequence number of the first chunk in `bytes`.
     pub fn append_chunks(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
         let last = self.segments.pop();
         Self::decode_chunks(self.segments, last.map(|last| (last.into(), next)), bytes)
@@ -327,7 +328,7 @@ impl Recording {
                 }
             }
             let (builder, _) = open.as_mut().expect("a segment is open");
-            for record in chunk.records()? {
+            for record in chunk.decode_records()? {
                 builder.push_record(record)?;
             }
         }

@@ -21,7 +21,7 @@ use types::{
 
 use crate::{
     conductor::Conductor,
-    node::{Machine, Node, check_rules},
+    node::{Machine, Node, check_injected_bug_supported},
     node::{RuleRegistries, Server},
     recording::{ENGINE_VERSION, ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
@@ -155,7 +155,7 @@ pub fn replay_segment<N: Node>(
     segment: &Segment,
     setup: &N::Setup,
 ) -> Result<SegmentEnd, Divergence> {
-    check_engine(segment)?;
+    check_engine_version(segment)?;
     let mut replayer = Replayer::<N>::new(segment, setup);
     for recorded in &segment.inputs {
         replayer.run_to(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
@@ -165,7 +165,7 @@ pub fn replay_segment<N: Node>(
     replayer.finish(segment)
 }
 
-fn check_engine(segment: &Segment) -> Result<(), Divergence> {
+fn check_engine_version(segment: &Segment) -> Result<(), Divergence> {
     if segment.engine_version == ENGINE_VERSION {
         return Ok(());
     }
@@ -328,8 +328,8 @@ impl<'a, N: Node> Replayer<'a, N> {
                 HostEffect::Wipe { store, .. } => {
                     self.machines.insert(store, Machine::new());
                 }
-                // Nothing to do: the next recorded disk load shows which writes a full disk
-                // rejected.
+                // These effects can be ignored, because the next recorded disk load shows which
+                // writes a full disk rejected.
                 HostEffect::Load { .. } | HostEffect::Fill { .. } => {}
             }
         }
@@ -362,7 +362,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn apply_input(&mut self, recorded: &RecordedInput) -> Result<(), Divergence> {
         match &recorded.input {
             ExternalInput::Act(action) => {
-                check_rules::<N>(self.setup, action)
+                check_injected_bug_supported::<N>(self.setup, action)
                     .map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
                 let acted = self.conductor.act(action.clone());
                 acted.map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;

@@ -71,15 +71,15 @@ pub enum HostEffect {
     Load {
         store: StoreId,
         incarnation: Incarnation,
-        /// Whether the report must include the full disk image. The recording needs it for the
-        /// store's first load in a segment.
+        /// Whether the host must pass the full disk image to the conductor. The recording needs it
+        /// for the store's first load in a segment.
         image: bool,
     },
     /// Start or stop rejecting a store's writes as if its disk were full. Once there is space, the
     /// rejected writes are performed first.
     Fill { store: StoreId, full: bool },
-    /// Flip a bit on the disk of a crashed store. [`raftstore::image::with_flipped_bit`] derives
-    /// the position of the bit from `nth`.
+    /// Flip a bit on the disk of a crashed store. [`raftstore::image::row_with_flipped_bit`]
+    /// derives the position of the bit from `nth`.
     Corrupt { store: StoreId, nth: u64 },
     /// Wipe a crashed store's disk, or create an empty one. If a load of `replacement` follows, the
     /// store restarts with that ID.

@@ -40,7 +40,7 @@ pub struct SavedCluster {
     pub next_store: StoreId,
     /// The UI client's newest operations, oldest first.
     pub operations: Vec<OperationFrame>,
-    /// The number of the last operation.
+    /// The sequence number of the UI client's last operation.
     pub last_operation: u64,
     /// The ID allocator, used if the cluster has no scheduler.
     pub ids: IdAllocator,
@@ -101,7 +101,7 @@ pub const SAVED_VERSION: u32 = 8;
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
 /// The maximum total size of saved commands and results, in bytes.
-const MAX_OPERATION_BYTES: usize = 4 << 20;
+const MAX_SAVED_OPERATION_BYTES: usize = 4 << 20;
 /// The maximum number of segments. The segment number is stored in the upper bits of request IDs.
 const MAX_SEGMENTS: u32 = 1 << 20;
 /// A sanity limit, far above any realistic number of restarts or operations.
@@ -268,7 +268,8 @@ pub(crate) fn is_partition(groups: &[Vec<StoreId>], stores: &[StoreId]) -> bool 
     groups.len() >= 2 && groups.iter().all(|group| !group.is_empty()) && members == stores
 }
 
-/// The newest of `operations` that fit the limits on count and size, oldest first.
+/// Returns the most recent `operations` that fit within the count and size limits, ordered oldest
+/// first.
 pub(crate) fn newest_operations<'a>(
     operations: impl DoubleEndedIterator<Item = &'a OperationFrame>,
 ) -> Vec<OperationFrame> {
@@ -277,8 +278,8 @@ pub(crate) fn newest_operations<'a>(
         .rev()
         .take(MAX_FRAME_OPERATIONS)
         .take_while(|operation| {
-            bytes += operation_bytes(operation);
-            bytes <= MAX_OPERATION_BYTES
+            bytes += operation_size_bytes(operation);
+            bytes <= MAX_SAVED_OPERATION_BYTES
         })
         .cloned()
         .collect();
@@ -286,7 +287,7 @@ pub(crate) fn newest_operations<'a>(
     newest
 }
 
-fn operation_bytes(operation: &OperationFrame) -> usize {
+fn operation_size_bytes(operation: &OperationFrame) -> usize {
     let command = match &operation.command {
         Command::Put { key, value, .. } | Command::Append { key, value } => key.len() + value.len(),
         Command::Delete { key, .. } | Command::Get { key, .. } => key.len(),

@@ -25,13 +25,13 @@ pub use script_step::{CrashPoint, ScriptStep};
 use crate::{
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
-    node::{Node, check_rules},
+    node::{Node, check_injected_bug_supported},
     replay::SegmentEnd,
     saved::SavedCluster,
 };
 use host::SimulatedHost;
 
-/// The fault settings that [`Simulation::heal`] restores.
+/// The names of the settings that [`Simulation::heal`] resets to their fault-free values.
 const FAULT_SETTINGS: [&str; 6] = [
     "loss_permille",
     "duplicate_permille",
@@ -150,7 +150,7 @@ impl<N: Node> Simulation<N> {
             let name = name.to_owned();
             actions.push(Action::Set { name, value });
         }
-        let saved = self.conductor.saved();
+        let saved = self.conductor.saved_state();
         for LinkOverride { from, to, .. } in saved.links {
             let plan = None;
             actions.push(Action::Link { from, to, plan });
@@ -229,7 +229,7 @@ impl<N: Node> Simulation<N> {
     /// Returns [`Misuse`] if the action is invalid or names an unknown injected bug. The state is
     /// left unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
-        check_rules::<N>(self.host.setup(), &action)?;
+        check_injected_bug_supported::<N>(self.host.setup(), &action)?;
         let acted = self.conductor.act(action);
         self.host.execute_effects(&mut self.conductor);
         acted
@@ -238,7 +238,7 @@ impl<N: Node> Simulation<N> {
     /// Simulates a page reload: ends all processes and resumes the saved cluster in its next
     /// segment.
     pub fn reload(&mut self) {
-        self.reload_from(self.conductor.saved());
+        self.reload_from(self.conductor.saved_state());
     }
 
     /// Like [`Simulation::reload`], but from an earlier saved state, as when the tab crashes before
@@ -278,7 +278,7 @@ impl<N: Node> Simulation<N> {
         self.host.disk(store)
     }
 
-    /// Takes the host events collected since the last call. Returns none unless
+    /// Takes the host events collected since the last call. The result is empty unless
     /// [`HostConfig::observe`] is set.
     pub fn take_observed(&mut self) -> Vec<Observed> {
         self.host.event_log_mut().take()

@@ -21,8 +21,8 @@ pub(crate) struct Slot {
     pub(crate) state: ProcessState,
     pub(crate) timer: Option<Timer>,
     pub(crate) write: Option<OpenWrite>,
-    /// Set while the store's output is overdue: from when a round stops waiting for the output
-    /// until the conductor applies it.
+    /// `Some` while the store's output is overdue. It is set when a round stops waiting for the
+    /// output, and cleared when the conductor applies the output.
     pub(crate) late: Option<Late>,
     /// Whether the store's disk image was recorded in this segment.
     pub(crate) is_image_recorded: bool,

@@ -36,16 +36,16 @@ impl<O: Instrumentation> Peer<O> {
             pending: self.pending_change,
             applied: self.applied,
         };
-        if !rule!(self.instrumentation, may_propose_change(&check)) {
+        if !rule!(self.instrumentation, may_propose_conf_change(&check)) {
             return Err(ProposeError::ChangePending {
                 index: check.pending,
             });
         }
         self.membership.with_change(change)?;
-        Ok(self.append_change(change))
+        Ok(self.append_conf_change(change))
     }
 
-    fn append_change(&mut self, change: &ConfChange) -> LogPosition {
+    fn append_conf_change(&mut self, change: &ConfChange) -> LogPosition {
         let data = codec::encode(change).into();
         let position = self.append_as_leader(EntryKind::ConfChange, data);
         self.pending_change = position.index;
@@ -131,21 +131,21 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Leaves an `auto_leave` joint configuration once the change that entered it is applied. This
-    /// is deferred while the leader rejects proposals: during a leadership transfer, a new entry
-    /// would keep the transferee from catching up. In the same situation, etcd drops the proposal
-    /// and retries later.
+    /// Proposes to leave the joint configuration if `auto_leave` is set and the change that created
+    /// it has been applied. The proposal is deferred while the leader rejects proposals, for
+    /// example during a leadership transfer, when a new entry would keep the transferee from
+    /// catching up. In the same situation, etcd drops the proposal and retries later.
     pub(crate) fn maybe_leave_joint(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change
             && self.check_accepts_proposals().is_ok();
         if is_due {
-            self.append_change(&ConfChange::leave_joint());
+            self.append_conf_change(&ConfChange::leave_joint());
         }
     }
 
-    pub(crate) fn report_progress(&mut self, at: usize) {
-        self.report(|peer| {
+    pub(crate) fn report_follower_progress(&mut self, at: usize) {
+        self.report_fact(|peer| {
             let follower = &peer.followers[at];
             RaftFact::Progressed {
                 peer: follower.id(),

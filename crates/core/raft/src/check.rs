@@ -12,9 +12,8 @@ use crate::membership::Membership;
 use crate::peer::Peer;
 
 impl<O: Instrumentation> Peer<O> {
-    // `validate_message` checks the sender and recipient IDs, numeric ranges and entry order. It
-    // does not need the log.
-
+    /// Checks the sender and recipient IDs, the numeric ranges and the order of the entries. These
+    /// checks do not need the log.
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
         if message.to != self.id || from == self.id || from == PeerId::ZERO {
@@ -51,9 +50,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    // `validate_against_log` checks a message from the current or a later term against the local
-    // log.
-
+    /// Checks a message from the current or a later term against the local log.
     pub(crate) fn validate_against_log(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
         let is_leader_of_term = self.is_leader() && term == self.term();

@@ -21,7 +21,7 @@ impl<O: Instrumentation> Peer<O> {
         let check = CampaignCheck {
             is_voter: self.membership.is_voter(self.id),
             role: self.role,
-            has_unapplied_change: self.has_unapplied_change(),
+            has_unapplied_change: self.has_unapplied_conf_change(),
             has_unapplied_snapshot: self.has_unapplied_snapshot(),
             in_lease: self.is_bound_by_lease(transfer),
         };
@@ -59,21 +59,22 @@ impl<O: Instrumentation> Peer<O> {
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
         let check = VoteLeaseCheck {
             check_quorum: false,
-            ..self.vote_lease_input(transfer)
+            ..self.build_vote_lease_check(transfer)
         };
         rule!(self.instrumentation, in_lease(&check))
     }
 
-    /// Whether a newer membership is committed locally but not yet applied.
+    /// Whether this peer has a committed membership change or a snapshot that it has not applied
+    /// yet.
     fn has_unapplied_membership(&self) -> bool {
-        self.has_unapplied_snapshot() || self.has_unapplied_change()
+        self.has_unapplied_snapshot() || self.has_unapplied_conf_change()
     }
 
     fn has_unapplied_snapshot(&self) -> bool {
         self.applied < self.log.truncated().index
     }
 
-    fn has_unapplied_change(&self) -> bool {
+    fn has_unapplied_conf_change(&self) -> bool {
         let (from, to) = (self.applied.next(), self.hard_state.commit);
         from <= to
             && self
@@ -86,7 +87,7 @@ impl<O: Instrumentation> Peer<O> {
     /// changing the current term. The peer's own pre-vote counts immediately, because pre-votes are
     /// not binding.
     fn become_pre_candidate(&mut self, reason: RoleReason) {
-        self.start_candidacy(Role::PreCandidate, reason);
+        self.enter_candidate_role(Role::PreCandidate, reason);
         let (term, last) = (self.term().next(), self.log.last());
         let commit = self.commit_position();
         for to in self.other_voters() {
@@ -100,7 +101,7 @@ impl<O: Instrumentation> Peer<O> {
     fn become_candidate(&mut self, reason: RoleReason) {
         self.enter_term(self.term().next());
         self.hard_state.vote = Some(self.id);
-        self.start_candidacy(Role::Candidate, reason);
+        self.enter_candidate_role(Role::Candidate, reason);
         let request = MessageBody::RequestVote {
             last: self.log.last(),
             transfer: reason == RoleReason::LeaderTransfer,
@@ -112,7 +113,7 @@ impl<O: Instrumentation> Peer<O> {
         self.count_own_vote();
     }
 
-    fn start_candidacy(&mut self, role: Role, reason: RoleReason) {
+    fn enter_candidate_role(&mut self, role: Role, reason: RoleReason) {
         self.role = role;
         self.leader = None;
         self.votes.clear();
@@ -183,7 +184,7 @@ impl<O: Instrumentation> Peer<O> {
         verdict: VoteVerdict,
         pre_vote: bool,
     ) {
-        self.report(|peer| RaftFact::VoteDecided {
+        self.report_fact(|peer| RaftFact::VoteDecided {
             candidate,
             term,
             verdict,
@@ -242,7 +243,7 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         self.votes.insert(voter, granted);
-        self.report(|peer| {
+        self.report_fact(|peer| {
             let yes = peer.votes.values().filter(|&&vote| vote).count();
             let conf_state = peer.membership.state();
             let largest = conf_state.voters.len().max(conf_state.outgoing.len());
@@ -321,7 +322,7 @@ impl<O: Instrumentation> Peer<O> {
             .filter(|&member| member != self.id)
             .map(|member| self.new_progress(member, next))
             .collect();
-        self.pending_change = rule!(self.instrumentation, initial_pending_change(last));
+        self.pending_change = rule!(self.instrumentation, initial_pending_change_index(last));
         self.reads.reset();
         self.uncommitted_bytes = 0;
         if self.config.no_op_on_election {
@@ -344,9 +345,9 @@ impl<O: Instrumentation> Peer<O> {
         LogPosition { index, term }
     }
 
-    /// Advances the commit index from a vote response, but only if the vote was rejected. A new
-    /// commit index can reveal a committed membership change, which makes the candidate step down
-    /// and would waste a granted vote.
+    /// Advances the commit index from a vote response, but only if the vote was rejected. If the
+    /// new commit index covers a membership change, the candidate steps down, which would waste a
+    /// granted vote.
     pub(crate) fn commit_by_vote_rejection(
         &mut self,
         from: PeerId,
@@ -371,7 +372,7 @@ impl<O: Instrumentation> Peer<O> {
             self.hard_state.commit = committed.index;
             self.report_commit(|_| CommitEvidence::Vote { from, committed });
             let is_campaigning = matches!(self.role, Role::Candidate | Role::PreCandidate);
-            if is_campaigning && self.has_unapplied_change() {
+            if is_campaigning && self.has_unapplied_conf_change() {
                 self.become_follower(self.term(), None, RoleReason::ChangeLearned);
             }
         }

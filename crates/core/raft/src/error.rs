@@ -260,7 +260,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn index_order_error_names_the_misordered_indexes() {
+    fn error_message_includes_misordered_indexes() {
         for ([truncated, applied, commit, last], expected) in [
             ([3, 4, 4, 3], "last 3 is below applied 4"),
             ([3, 4, 5, 4], "last 4 is below commit 5"),

@@ -16,9 +16,9 @@ use types::raft::{Entries, Entry, EntryKind, LogIndex, LogPosition, Term};
 
 use crate::instrumentation::{Instrumentation, Uninstrumented};
 
-/// Computes the prefix hash through `entry` from `before` (the previous entry's prefix hash) and
-/// all fields of `entry`. Two logs with the same prefix hash at an index are identical up to that
-/// index.
+/// Returns the hash of the log prefix that ends with `entry`. It combines all fields of `entry`
+/// with `before`, the prefix hash of the previous entry. Two logs with the same prefix hash at an
+/// index are identical up to that index.
 #[must_use]
 pub fn extend_prefix_hash(before: u64, entry: &Entry) -> u64 {
     let mut head = [0; 17];
@@ -195,9 +195,10 @@ impl<O: Instrumentation> Log<O> {
             .take_while(move |entry| entry.index <= to)
     }
 
-    /// Returns a prefix of `[from, to]` for one message or Ready, and its size in bytes. The prefix
-    /// is limited to `count` entries and `bytes` bytes, but always has at least one entry. The
-    /// range must be within the log. No entries are copied if a single batch holds the range.
+    /// Returns the first entries of `[from, to]` that fit in one message or Ready, and their size
+    /// in bytes. The result is limited to `count` entries and `bytes` bytes, but always has at
+    /// least one entry. The range must be within the log. No entries are copied if a single batch
+    /// holds the range.
     pub(crate) fn slice_within_limits(
         &self,
         from: LogIndex,
@@ -208,7 +209,7 @@ impl<O: Instrumentation> Log<O> {
         let mut limit = SizeLimit::new(count, bytes);
         if let Some((batch, range)) = self.batch_containing(from, to) {
             let start = range.start;
-            let taken = limit.add_prefix(&batch.entries[range]);
+            let taken = limit.add_fitting_prefix(&batch.entries[range]);
             return (batch.entries.slice(start..start + taken), limit.bytes);
         }
         let entries = self
@@ -523,7 +524,7 @@ impl SizeLimit {
         fits
     }
 
-    fn add_prefix(&mut self, entries: &[Entry]) -> usize {
+    fn add_fitting_prefix(&mut self, entries: &[Entry]) -> usize {
         entries
             .iter()
             .take_while(|entry| self.try_add(entry))

@@ -142,9 +142,9 @@ impl Membership {
         Ok(next)
     }
 
-    /// Applies one step of a change. Peer ID 0 marks a canceled step (TinyKV, etcd). An outgoing
-    /// voter cannot also be a learner, so its demotion is deferred until the group leaves the joint
-    /// configuration.
+    /// Applies one step of a membership change. As in TinyKV and etcd, a step with peer ID 0 is
+    /// treated as canceled. An outgoing voter cannot also be a learner, so its demotion is deferred
+    /// until the group leaves the joint configuration.
     fn apply_single_change(&mut self, change: SingleChange) {
         let state = &mut self.state;
         match change {

@@ -180,8 +180,8 @@ impl<O: Instrumentation> RawNode<O> {
     /// # Errors
     ///
     /// See [`RawNode::step`].
-    pub fn would_restore(&self, message: &Message) -> Result<bool, StepError> {
-        self.peer.would_restore(message)
+    pub fn would_restore_snapshot(&self, message: &Message) -> Result<bool, StepError> {
+        self.peer.would_restore_snapshot(message)
     }
 
     /// Appends a command to the leader's log (paper, section 5.3). The command is committed if a
@@ -324,7 +324,7 @@ impl<O: Instrumentation> RawNode<O> {
             || !peer.facts.is_empty()
             || peer.snapshot.is_some()
             || !peer.snapshots_wanted.is_empty()
-            || peer.reads.has_confirmed()
+            || peer.reads.has_confirmed_reads()
             || peer.reads.needs_heartbeat_round()
             || self.max_apply_index() > peer.applying
             || peer
@@ -363,7 +363,7 @@ impl<O: Instrumentation> RawNode<O> {
         ready.messages_after_persist.clear();
         if ready.must_persist {
             let last = peer.log.last_index();
-            peer.writes.start(self.number, current, last);
+            peer.writes.push_pending(self.number, current, last);
         } else if peer.writes.is_empty() {
             ready.messages.append(&mut peer.after_persist);
         }
@@ -417,7 +417,7 @@ impl<O: Instrumentation> RawNode<O> {
             "Ready {number} cannot be durable; the last one returned is {}",
             self.number
         );
-        self.peer.persisted(number);
+        self.peer.on_persisted(number);
     }
 
     /// Notifies the peer that all entries up to `to` are applied.
@@ -468,7 +468,7 @@ impl<O: Instrumentation> RawNode<O> {
 
     /// The number of reads waiting for a quorum to confirm leadership.
     #[must_use]
-    pub fn waiting_reads(&self) -> usize {
+    pub fn waiting_read_count(&self) -> usize {
         self.peer.reads.pending_count()
     }
 

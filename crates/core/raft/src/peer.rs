@@ -70,9 +70,9 @@ pub(crate) struct Peer<O: Instrumentation> {
     /// Unused if leases are disabled.
     pub(crate) no_vote_until_us: u64,
     pub(crate) writes: Writes,
-    /// Messages that can be sent immediately.
+    /// Outgoing messages that can be sent immediately.
     pub(crate) outbox: Vec<Message>,
-    /// Messages that must wait for the next disk write.
+    /// Outgoing messages that are held back until the next disk write is durable.
     pub(crate) after_persist: Vec<Message>,
     #[serde(skip)]
     pub(crate) facts: Vec<RaftFact>,
@@ -92,7 +92,7 @@ impl<O: Instrumentation> Peer<O> {
         let voters = std::mem::take(&mut config.voters);
         let conf_state = rule!(
             instrumentation,
-            members_at_start(restored.conf_state, voters)
+            membership_at_startup(restored.conf_state, voters)
         );
         let membership = Membership::new(conf_state)?;
         let log = Log::new(
@@ -134,23 +134,23 @@ impl<O: Instrumentation> Peer<O> {
             config,
         };
         peer.voter_sets = peer.voter_sets_of(peer.id);
-        peer.grant_lease();
-        peer.report_start();
+        peer.start_vote_refusal_period();
+        peer.report_initial_state();
         Ok(peer)
     }
 
-    fn report_start(&mut self) {
+    fn report_initial_state(&mut self) {
         self.report_role(RoleReason::Started);
         self.report_membership();
         let last = self.log.last_index();
-        self.report(|_| RaftFact::Durable { to: last });
+        self.report_fact(|_| RaftFact::Durable { to: last });
         if self.hard_state.commit > LogIndex::ZERO {
             self.report_commit(|_| CommitEvidence::Restart);
         }
     }
 
     /// Records the trace event that `fact` builds. If tracing is disabled, `fact` is not called.
-    pub(crate) fn report(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
+    pub(crate) fn report_fact(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
         if self.instrumentation.is_tracing() {
             let fact = fact(self);
             self.facts.push(fact);
@@ -158,7 +158,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     pub(crate) fn report_role(&mut self, reason: RoleReason) {
-        self.report(|peer| RaftFact::RoleChanged {
+        self.report_fact(|peer| RaftFact::RoleChanged {
             role: peer.role,
             leader: peer.leader,
             term: peer.hard_state.term,
@@ -167,7 +167,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     pub(crate) fn report_commit(&mut self, evidence: impl FnOnce(&Self) -> CommitEvidence) {
-        self.report(|peer| RaftFact::Committed {
+        self.report_fact(|peer| RaftFact::Committed {
             to: peer.hard_state.commit,
             prefix_hash: peer.prefix_hash(peer.hard_state.commit),
             evidence: evidence(peer),
@@ -175,7 +175,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     pub(crate) fn report_membership(&mut self) {
-        self.report(|peer| RaftFact::ConfChanged {
+        self.report_fact(|peer| RaftFact::ConfChanged {
             conf_state: peer.membership.state().clone(),
         });
     }
@@ -209,7 +209,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts the period in which this peer refuses to vote, which protects the leader's lease.
     /// Also called at startup, because the peer may have acknowledged a leader just before it
     /// crashed.
-    pub(crate) fn grant_lease(&mut self) {
+    pub(crate) fn start_vote_refusal_period(&mut self) {
         if let Some(lease) = self.config.lease {
             self.no_vote_until_us = self.clock_us.saturating_add(lease.refusal_us);
         }
@@ -217,7 +217,7 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn on_leader_contact(&mut self) {
         self.timer.reset();
-        self.grant_lease();
+        self.start_vote_refusal_period();
     }
 
     /// Returns which timers must run in this peer's current role.
@@ -266,7 +266,8 @@ impl<O: Instrumentation> Peer<O> {
         self.send_with_term(self.hard_state.term, to, body, accepts);
     }
 
-    /// Like `send`, but with an explicit term. Pre-vote messages carry the next term.
+    /// Like `send`, but the message carries `term` instead of the current term. Pre-vote messages
+    /// need this because they carry the term of the upcoming election.
     pub(crate) fn send_with_term(
         &mut self,
         term: Term,
@@ -284,7 +285,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         match rule!(
             self.instrumentation,
-            decide_release(&PersistCheck {
+            decide_message_release(&PersistCheck {
                 kind,
                 accepts,
                 current: self.hard_state,
@@ -315,11 +316,11 @@ impl<O: Instrumentation> Peer<O> {
             return Ok(());
         }
         self.maybe_become_follower(&message);
-        self.dispatch(message);
+        self.dispatch_message(message);
         Ok(())
     }
 
-    fn dispatch(&mut self, message: Message) {
+    fn dispatch_message(&mut self, message: Message) {
         let (from, term) = (message.from, message.term);
         match message.body {
             MessageBody::PreVote { last, commit } => {
@@ -360,7 +361,7 @@ impl<O: Instrumentation> Peer<O> {
                 // Drop the read request if too many reads are pending. The follower will retry.
                 let _ = self.start_leader_read(from, id);
             }
-            MessageBody::ReadIndexResponse { id, index } => self.reads.confirm(id, index),
+            MessageBody::ReadIndexResponse { id, index } => self.reads.push_confirmed(id, index),
             MessageBody::TransferLeader { .. } | MessageBody::ReadIndex { .. } => {}
         }
     }
@@ -380,7 +381,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         let in_lease = rule!(
             self.instrumentation,
-            in_lease(&self.vote_lease_input(transfer))
+            in_lease(&self.build_vote_lease_check(transfer))
         );
         if in_lease {
             let leader = self.leader;
@@ -391,7 +392,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Collects the conditions that can make this peer ignore a vote request.
-    pub(crate) fn vote_lease_input(&self, transfer: bool) -> VoteLeaseCheck {
+    pub(crate) fn build_vote_lease_check(&self, transfer: bool) -> VoteLeaseCheck {
         VoteLeaseCheck {
             transfer,
             check_quorum: self.config.check_quorum,
@@ -446,7 +447,7 @@ impl<O: Instrumentation> Peer<O> {
                 result: AppendResult::Stale,
             },
             MessageBody::Append { .. } => {
-                self.report(|_| RaftFact::AppendRefused {
+                self.report_fact(|_| RaftFact::AppendRefused {
                     leader: from,
                     reason: AppendRefusal::StaleTerm { term, own },
                 });
@@ -481,7 +482,7 @@ impl<O: Instrumentation> Peer<O> {
             self.hard_state.term = term;
             self.campaigns_once_applied = false;
             self.after_persist.clear();
-            self.report(|_| RaftFact::TermChanged { from, to: term });
+            self.report_fact(|_| RaftFact::TermChanged { from, to: term });
         }
     }
 
@@ -514,9 +515,9 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Records that Ready `number` and all earlier ones are persisted.
-    pub(crate) fn persisted(&mut self, number: u64) {
+    pub(crate) fn on_persisted(&mut self, number: u64) {
         let mut to = LogIndex::ZERO;
-        while let Some(write) = self.writes.finish(number) {
+        while let Some(write) = self.writes.pop_completed(number) {
             self.durable = write.hard_state;
             to = to.max(rule!(
                 self.instrumentation,
@@ -527,7 +528,7 @@ impl<O: Instrumentation> Peer<O> {
         if advanced {
             self.disk_stalled_ticks = 0;
             let to = self.log.persisted();
-            self.report(|_| RaftFact::Durable { to });
+            self.report_fact(|_| RaftFact::Durable { to });
         }
         match self.role {
             Role::Leader if !advanced => {}

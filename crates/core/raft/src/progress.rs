@@ -246,7 +246,7 @@ impl Progress {
 
     /// Records that the follower's log matches up to `index`. `truncated` is the leader's last
     /// compacted index. Returns `true` if the match index advanced.
-    pub(crate) fn acknowledge(&mut self, index: LogIndex, truncated: LogIndex) -> bool {
+    pub(crate) fn on_append_acked(&mut self, index: LogIndex, truncated: LogIndex) -> bool {
         if index < self.matched {
             return false;
         }
@@ -261,11 +261,11 @@ impl Progress {
             self.in_flight_bytes -= bytes;
         }
         match self.state {
-            ProgressState::Probe { .. } => self.replicate_from(index),
+            ProgressState::Probe { .. } => self.become_replicate(index),
             ProgressState::Snapshot { last } => {
-                // Appends can continue once the follower reaches the start of the leader's log,
-                // even if it got there with an older snapshot (etcd). If the snapshot is forced,
-                // they continue only after the follower acknowledges that snapshot's last index.
+                // As in etcd, replication resumes once the follower needs no compacted entries,
+                // even if it installed an older snapshot. If the snapshot is forced, replication
+                // resumes only after the follower acknowledges that snapshot's last index.
                 let awaited = last.unwrap_or(unsent);
                 let is_forced = self.forced_heartbeats_left > 0;
                 let required = if is_forced {
@@ -274,7 +274,7 @@ impl Progress {
                     awaited.min(truncated)
                 };
                 if index >= required {
-                    self.replicate_from(index);
+                    self.become_replicate(index);
                 }
             }
             ProgressState::Replicate => {}
@@ -282,7 +282,7 @@ impl Progress {
         advanced
     }
 
-    fn replicate_from(&mut self, index: LogIndex) {
+    fn become_replicate(&mut self, index: LogIndex) {
         self.state = ProgressState::Replicate;
         self.next = index.next();
         self.retransmit = RetransmitTimer::default();
@@ -341,8 +341,8 @@ impl Progress {
         self.state == ProgressState::Snapshot { last: None }
     }
 
-    /// Counts a heartbeat spent waiting for a forced snapshot. Returns `false` once the wait times
-    /// out.
+    /// Advances the timeout of a forced snapshot by one heartbeat. Returns `false` once the timeout
+    /// has expired.
     pub(crate) fn tick_forced_snapshot(&mut self) -> bool {
         self.forced_heartbeats_left = self.forced_heartbeats_left.saturating_sub(1);
         self.forced_heartbeats_left > 0
@@ -367,7 +367,8 @@ impl Progress {
         }
     }
 
-    /// Records the last index sent and the commit index at the time of a heartbeat.
+    /// Records the leader's commit index and the last index sent to the follower, as of the
+    /// heartbeat that was just sent.
     pub(crate) fn on_heartbeat_sent(&mut self, commit: LogIndex) {
         self.sent_before_heartbeat = Some((self.next.prev(), commit));
     }
@@ -436,7 +437,7 @@ mod tests {
         Progress::new(PeerId::new(2), LogIndex::new(next), voter_sets)
     }
 
-    fn test_limits() -> Limits {
+    fn limits_with_small_window() -> Limits {
         Limits {
             in_flight_bytes: 1_000,
             ..Limits::default()
@@ -448,66 +449,72 @@ mod tests {
     }
 
     #[test]
-    fn probe_sends_one_append_at_a_time() {
+    fn probe_state_allows_one_append_at_a_time() {
         let mut progress = new_progress(5);
-        assert!(progress.is_append_due(&test_limits()));
+        assert!(progress.is_append_due(&limits_with_small_window()));
         progress.on_append_sent(Some(log_index(7)), 1);
         progress.request_append();
-        assert!(!progress.is_append_due(&test_limits()));
+        assert!(!progress.is_append_due(&limits_with_small_window()));
         assert_eq!(
             progress.next(),
             log_index(5),
             "a probe must not advance next"
         );
-        progress.on_heartbeat_response(&test_limits());
-        assert!(progress.is_append_due(&test_limits()));
+        progress.on_heartbeat_response(&limits_with_small_window());
+        assert!(progress.is_append_due(&limits_with_small_window()));
     }
 
     #[test]
-    fn replicate_pipelines_until_window_is_full() {
+    fn replicate_state_pipelines_appends_until_window_is_full() {
         let mut progress = new_progress(1);
-        assert!(progress.acknowledge(log_index(1), log_index(0)));
-        for index in 2..2 + test_limits().in_flight_appends as u64 {
-            assert!(progress.may_send(&test_limits()));
+        assert!(progress.on_append_acked(log_index(1), log_index(0)));
+        for index in 2..2 + limits_with_small_window().in_flight_appends as u64 {
+            assert!(progress.may_send(&limits_with_small_window()));
             progress.on_append_sent(Some(log_index(index)), 1);
             assert_eq!(progress.next(), log_index(index + 1));
         }
-        assert!(!progress.may_send(&test_limits()));
-        progress.acknowledge(log_index(2), log_index(0));
-        assert!(progress.may_send(&test_limits()));
+        assert!(!progress.may_send(&limits_with_small_window()));
+        progress.on_append_acked(log_index(2), log_index(0));
+        assert!(progress.may_send(&limits_with_small_window()));
     }
 
     #[test]
     fn heartbeat_response_allows_one_empty_append() {
         let mut progress = new_progress(1);
-        progress.acknowledge(log_index(1), log_index(0));
-        for index in 2..2 + test_limits().in_flight_appends as u64 {
+        progress.on_append_acked(log_index(1), log_index(0));
+        for index in 2..2 + limits_with_small_window().in_flight_appends as u64 {
             progress.on_append_sent(Some(log_index(index)), 1);
         }
         progress.request_append();
-        assert!(!progress.is_append_due(&test_limits()));
-        progress.on_heartbeat_response(&test_limits());
-        assert!(progress.is_append_due(&test_limits()) && progress.must_send_empty(&test_limits()));
+        assert!(!progress.is_append_due(&limits_with_small_window()));
+        progress.on_heartbeat_response(&limits_with_small_window());
+        assert!(
+            progress.is_append_due(&limits_with_small_window())
+                && progress.must_send_empty(&limits_with_small_window())
+        );
         progress.on_append_sent(None, 0);
         progress.request_append();
         assert!(
-            !progress.is_append_due(&test_limits()),
+            !progress.is_append_due(&limits_with_small_window()),
             "only one empty append per response"
         );
-        assert_eq!(progress.in_flight(), test_limits().in_flight_appends);
+        assert_eq!(
+            progress.in_flight(),
+            limits_with_small_window().in_flight_appends
+        );
     }
 
     #[test]
     fn window_is_limited_by_bytes() {
         let mut progress = new_progress(1);
-        progress.acknowledge(log_index(1), log_index(0));
+        progress.on_append_acked(log_index(1), log_index(0));
         progress.on_append_sent(Some(log_index(2)), 999);
-        assert!(progress.may_send(&test_limits()));
+        assert!(progress.may_send(&limits_with_small_window()));
         progress.on_append_sent(Some(log_index(3)), 1);
-        assert!(!progress.may_send(&test_limits()));
-        progress.acknowledge(log_index(2), log_index(0));
+        assert!(!progress.may_send(&limits_with_small_window()));
+        progress.on_append_acked(log_index(2), log_index(0));
         assert_eq!(progress.in_flight_bytes(), 1);
-        assert!(progress.may_send(&test_limits()));
+        assert!(progress.may_send(&limits_with_small_window()));
     }
 
     #[test]
@@ -516,35 +523,35 @@ mod tests {
         progress.become_snapshot();
         progress.on_snapshot_sent(log_index(9));
         progress.request_append();
-        progress.on_heartbeat_response(&test_limits());
-        assert!(!progress.is_append_due(&test_limits()));
-        progress.acknowledge(log_index(8), log_index(9));
+        progress.on_heartbeat_response(&limits_with_small_window());
+        assert!(!progress.is_append_due(&limits_with_small_window()));
+        progress.on_append_acked(log_index(8), log_index(9));
         assert_eq!(
             progress.kind(),
             ProgressKind::Snapshot,
             "the snapshot is still in flight"
         );
-        progress.acknowledge(log_index(9), log_index(9));
+        progress.on_append_acked(log_index(9), log_index(9));
         assert_eq!(progress.kind(), ProgressKind::Replicate);
         assert_eq!(progress.next(), log_index(10));
     }
 
     #[test]
-    fn failed_snapshot_probes_after_heartbeat_response() {
+    fn probe_after_failed_snapshot_waits_for_heartbeat_response() {
         let mut progress = new_progress(3);
         progress.become_snapshot();
         progress.leave_snapshot_state(false);
-        assert!(!progress.is_append_due(&test_limits()));
-        progress.on_heartbeat_response(&test_limits());
-        assert!(progress.is_append_due(&test_limits()));
+        assert!(!progress.is_append_due(&limits_with_small_window()));
+        progress.on_heartbeat_response(&limits_with_small_window());
+        assert!(progress.is_append_due(&limits_with_small_window()));
         assert_eq!(progress.next(), log_index(1));
     }
 
     #[test]
     fn stale_ack_does_not_lower_match_index() {
         let mut progress = new_progress(1);
-        assert!(progress.acknowledge(log_index(9), log_index(0)));
-        assert!(!progress.acknowledge(log_index(4), log_index(0)));
+        assert!(progress.on_append_acked(log_index(9), log_index(0)));
+        assert!(!progress.on_append_acked(log_index(4), log_index(0)));
         assert_eq!(
             (progress.matched(), progress.next()),
             (log_index(9), log_index(10))
@@ -556,7 +563,7 @@ mod tests {
         let mut progress = new_progress(10);
         assert!(progress.is_rejection_current(log_index(9)));
         assert!(!progress.is_rejection_current(log_index(8)));
-        progress.acknowledge(log_index(9), log_index(0));
+        progress.on_append_acked(log_index(9), log_index(0));
         assert!(!progress.is_rejection_current(log_index(9)));
         assert!(progress.is_rejection_current(log_index(10)));
     }
@@ -564,12 +571,12 @@ mod tests {
     #[test]
     fn rejection_clears_in_flight_appends() {
         let mut progress = new_progress(1);
-        progress.acknowledge(log_index(1), log_index(0));
+        progress.on_append_acked(log_index(1), log_index(0));
         progress.on_append_sent(Some(log_index(2)), 1);
         progress.on_append_sent(Some(log_index(3)), 1);
         assert!(progress.probe_after_rejection(log_index(2), log_index(2)));
         assert_eq!((progress.in_flight(), progress.next()), (0, log_index(2)));
-        assert!(progress.is_append_due(&test_limits()));
+        assert!(progress.is_append_due(&limits_with_small_window()));
     }
 
     #[test]
@@ -577,8 +584,8 @@ mod tests {
         let mut progress = new_progress(6);
         progress.on_append_sent(None, 0);
         assert!(!progress.probe_after_rejection(log_index(5), log_index(6)));
-        assert!(!progress.is_append_due(&test_limits()));
-        progress.on_heartbeat_response(&test_limits());
-        assert!(progress.is_append_due(&test_limits()));
+        assert!(!progress.is_append_due(&limits_with_small_window()));
+        progress.on_heartbeat_response(&limits_with_small_window());
+        assert!(progress.is_append_due(&limits_with_small_window()));
     }
 }

@@ -38,13 +38,13 @@ const MAX_TRACKED_ROUNDS: usize = 64;
 /// A peer's pending reads and lease state.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Reads {
-    /// The last heartbeat round sent in this leader's term.
+    /// The number of the last heartbeat round that this leader sent in its term.
     round: u64,
     /// Recent rounds and their send times, in microseconds on the local clock.
     sent_us: VecDeque<(u64, u64)>,
     /// Reads waiting for a heartbeat round, ordered by round.
     waiting: VecDeque<WaitingRead>,
-    /// Reads received before the leader committed an entry in its term.
+    /// Read requests that are deferred until the leader commits an entry in its own term.
     deferred: Vec<(PeerId, ReadId)>,
     lease_until_us: Option<u64>,
     is_lease_released: bool,
@@ -74,11 +74,11 @@ impl Reads {
         self.sent_us.clear();
     }
 
-    pub(crate) fn confirm(&mut self, id: ReadId, index: LogIndex) {
+    pub(crate) fn push_confirmed(&mut self, id: ReadId, index: LogIndex) {
         self.confirmed.push(ReadState { id, index });
     }
 
-    pub(crate) fn has_confirmed(&self) -> bool {
+    pub(crate) fn has_confirmed_reads(&self) -> bool {
         !self.confirmed.is_empty()
     }
 
@@ -110,7 +110,7 @@ impl<O: Instrumentation> Peer<O> {
             return self.start_leader_read(self.id, id);
         }
         let leader = self.leader.ok_or(ReadError::NoLeader)?;
-        self.report(|peer| RaftFact::ReadAsked {
+        self.report_fact(|peer| RaftFact::ReadAsked {
             from: peer.id,
             id,
             commit: peer.hard_state.commit,
@@ -125,7 +125,7 @@ impl<O: Instrumentation> Peer<O> {
         if self.reads.pending_count() >= limit {
             return Err(ReadError::TooMany { limit });
         }
-        self.report(|peer| RaftFact::ReadAsked {
+        self.report_fact(|peer| RaftFact::ReadAsked {
             from,
             id,
             commit: peer.hard_state.commit,
@@ -134,7 +134,7 @@ impl<O: Instrumentation> Peer<O> {
             self.instrumentation,
             may_serve_reads(self.commit_term(), self.term())
         ) {
-            self.start_read(from, id);
+            self.confirm_or_queue_read(from, id);
         } else {
             self.reads.deferred.push((from, id));
         }
@@ -150,12 +150,12 @@ impl<O: Instrumentation> Peer<O> {
             )
         {
             for (from, id) in std::mem::take(&mut self.reads.deferred) {
-                self.start_read(from, id);
+                self.confirm_or_queue_read(from, id);
             }
         }
     }
 
-    fn start_read(&mut self, from: PeerId, id: ReadId) {
+    fn confirm_or_queue_read(&mut self, from: PeerId, id: ReadId) {
         let index = self.hard_state.commit;
         let check = LeaseCheck {
             now_us: self.clock_us,
@@ -191,14 +191,14 @@ impl<O: Instrumentation> Peer<O> {
         index: LogIndex,
         evidence: impl FnOnce(&Self) -> ReadEvidence,
     ) {
-        self.report(|peer| RaftFact::ReadConfirmed {
+        self.report_fact(|peer| RaftFact::ReadConfirmed {
             from,
             id,
             index,
             evidence: evidence(peer),
         });
         if from == self.id {
-            self.reads.confirm(id, index);
+            self.reads.push_confirmed(id, index);
         } else {
             self.send(from, MessageBody::ReadIndexResponse { id, index }, false);
         }

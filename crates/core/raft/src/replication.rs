@@ -78,7 +78,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Appends an entry in the current term and schedules its replication.
     pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
         let position = self.log.push_leader_entry(self.hard_state.term, kind, data);
-        self.report_appended(position.index);
+        self.report_appended_entries(position.index);
         self.request_appends();
         position
     }
@@ -161,7 +161,8 @@ impl<O: Instrumentation> Peer<O> {
         self.log.slice_within_limits(from, last, count, bytes)
     }
 
-    /// Returns the entries for a probe and their size. Empty if the first entry is too large.
+    /// Returns the entries to send in a probe, and their size in bytes. Returns no entries if the
+    /// first one exceeds the size limit for probes.
     fn entries_for_probe(&self, from: LogIndex, is_retransmitted: bool) -> (Entries, usize) {
         let max_bytes = if is_retransmitted {
             MAX_RETRANSMITTED_PROBE_BYTES
@@ -215,7 +216,7 @@ impl<O: Instrumentation> Peer<O> {
             let (to, matched) = (follower.id(), follower.matched());
             let commit = rule!(
                 self.instrumentation,
-                heartbeat_commit(matched, self.hard_state.commit)
+                heartbeat_commit_index(matched, self.hard_state.commit)
             );
             self.send(to, MessageBody::Heartbeat { commit, round }, false);
         }
@@ -224,14 +225,14 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Handles the response to an append or a snapshot.
     pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
-        let Some(at) = self.find_follower(from) else {
+        let Some(at) = self.find_follower_position(from) else {
             return;
         };
         self.followers[at].mark_active();
         match result {
             AppendResult::Matched { index } => self.handle_append_ack(at, from, index),
             AppendResult::Rejected { refused, hint } => {
-                self.handle_rejection(at, refused, hint);
+                self.handle_append_rejection(at, refused, hint);
             }
             AppendResult::Stale => {}
         }
@@ -241,12 +242,12 @@ impl<O: Instrumentation> Peer<O> {
     fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
         let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
         let follower = &mut self.followers[at];
-        let advanced = follower.acknowledge(index, truncated);
+        let advanced = follower.on_append_acked(index, truncated);
         if follower.next() <= last {
             follower.request_append();
         }
         if advanced {
-            self.report_progress(at);
+            self.report_follower_progress(at);
             if index > self.hard_state.commit {
                 self.advance_commit();
             }
@@ -257,7 +258,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Handles an append that the follower rejected because `prev` did not match its log.
-    fn handle_rejection(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
+    fn handle_append_rejection(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
         if !self.followers[at].is_rejection_current(refused) {
             return;
         }
@@ -274,7 +275,7 @@ impl<O: Instrumentation> Peer<O> {
             })
         );
         self.followers[at].probe_after_rejection(refused, next);
-        self.report_progress(at);
+        self.report_follower_progress(at);
     }
 
     /// Handles a heartbeat response, and retransmits if the follower is missing data that was sent
@@ -285,7 +286,7 @@ impl<O: Instrumentation> Peer<O> {
         follower_commit: LogIndex,
         round: u64,
     ) {
-        let Some(at) = self.find_follower(from) else {
+        let Some(at) = self.find_follower_position(from) else {
             return;
         };
         let follower = &mut self.followers[at];
@@ -314,7 +315,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn find_follower(&self, id: PeerId) -> Option<usize> {
+    pub(crate) fn find_follower_position(&self, id: PeerId) -> Option<usize> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
@@ -406,7 +407,7 @@ impl<O: Instrumentation> Peer<O> {
             if voter == self.id {
                 own
             } else {
-                self.find_follower(voter)
+                self.find_follower_position(voter)
                     .map(|at| value(&self.followers[at]))
                     .unwrap_or_default()
             }
@@ -433,7 +434,7 @@ impl<O: Instrumentation> Peer<O> {
         self.on_leader_contact();
         let verdict = rule!(
             self.instrumentation,
-            check_prev(&PrevCheck {
+            check_log_consistency(&PrevCheck {
                 prev,
                 own_term: self.log.term(prev.index),
                 truncated: self.log.truncated().index,
@@ -455,7 +456,7 @@ impl<O: Instrumentation> Peer<O> {
                 index: self.hard_state.commit,
             },
             PrevVerdict::Missing | PrevVerdict::Conflict { .. } => {
-                self.report(|peer| RaftFact::AppendRefused {
+                self.report_fact(|peer| RaftFact::AppendRefused {
                     leader: from,
                     reason: AppendRefusal::Mismatch {
                         prev,
@@ -478,7 +479,7 @@ impl<O: Instrumentation> Peer<O> {
     fn append_received_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {
         let splice = rule!(
             self.instrumentation,
-            decide_splice(&SpliceCheck {
+            decide_log_splice(&SpliceCheck {
                 first: prev.index.next(),
                 end,
                 conflict: self.log.first_conflict(&entries),
@@ -491,21 +492,21 @@ impl<O: Instrumentation> Peer<O> {
             Splice::Replace { from } => {
                 self.log.truncate_from(from);
                 self.writes.truncate_from(from);
-                self.report(|_| RaftFact::ConflictsDeleted { from });
+                self.report_fact(|_| RaftFact::ConflictsDeleted { from });
                 from
             }
         };
         let known = from.since(prev.index.next());
         let known = usize::try_from(known).map_or(entries.len(), |known| known.min(entries.len()));
-        self.log.push_batch(entries.without_first(known));
-        self.report_appended(from);
+        self.log.push_batch(entries.skip_first(known));
+        self.report_appended_entries(from);
     }
 
     fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
         let last = self.log.last_index();
         let to = rule!(
             self.instrumentation,
-            follower_commit(leader_commit, end, last)
+            follower_commit_index(leader_commit, end, last)
         );
         if to > self.hard_state.commit {
             self.hard_state.commit = to;
@@ -533,8 +534,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    fn report_appended(&mut self, from: LogIndex) {
-        self.report(|peer| {
+    fn report_appended_entries(&mut self, from: LogIndex) {
+        self.report_fact(|peer| {
             let last = peer.log.last_index();
             let entries = peer.log.entries(from, last).map(EntryBrief::from).collect();
             RaftFact::Appended {

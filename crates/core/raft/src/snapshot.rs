@@ -21,7 +21,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn request_snapshot(&mut self, at: usize) {
         self.followers[at].become_snapshot();
         let to = self.followers[at].id();
-        self.report_progress(at);
+        self.report_follower_progress(at);
         if !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
@@ -34,14 +34,14 @@ impl<O: Instrumentation> Peer<O> {
         if self.check_accepts_proposals().is_err() {
             return;
         }
-        let at = self.find_follower(to);
+        let at = self.find_follower_position(to);
         let is_waiting = |at: &usize| {
             let state = self.followers[*at].state();
             matches!(state, ProgressState::Snapshot { .. })
         };
         if let Some(at) = at.filter(|at| !is_waiting(at)) {
             self.followers[at].force_snapshot_after(self.log.last_index());
-            self.report_progress(at);
+            self.report_follower_progress(at);
             self.append_as_leader(EntryKind::NoOp, Bytes::new());
         }
     }
@@ -74,7 +74,7 @@ impl<O: Instrumentation> Peer<O> {
         to: PeerId,
         snapshot: Snapshot,
     ) -> Result<(), SnapshotError> {
-        let at = self.find_follower(to);
+        let at = self.find_follower_position(to);
         let Some(at) = at.filter(|&at| self.followers[at].is_awaiting_snapshot()) else {
             return Err(SnapshotError::NotWanted { to });
         };
@@ -87,8 +87,8 @@ impl<O: Instrumentation> Peer<O> {
         }
         self.followers[at].on_snapshot_sent(last.index);
         self.snapshots_wanted.retain(|&other| other != to);
-        self.report(|_| RaftFact::SnapshotSent { to, last });
-        self.report_progress(at);
+        self.report_fact(|_| RaftFact::SnapshotSent { to, last });
+        self.report_follower_progress(at);
         let snapshot = Box::new(snapshot);
         self.send(to, MessageBody::Snapshot { snapshot }, false);
         Ok(())
@@ -97,10 +97,10 @@ impl<O: Instrumentation> Peer<O> {
     /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
     /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
-        if let Some(at) = self.find_follower(to) {
+        if let Some(at) = self.find_follower_position(to) {
             self.followers[at].leave_snapshot_state(arrived);
             self.snapshots_wanted.retain(|&other| other != to);
-            self.report_progress(at);
+            self.report_follower_progress(at);
         }
     }
 
@@ -112,7 +112,7 @@ impl<O: Instrumentation> Peer<O> {
         if to > self.log.truncated().index {
             self.log.compact(to);
             let to = self.log.truncated();
-            self.report(|_| RaftFact::Compacted { to });
+            self.report_fact(|_| RaftFact::Compacted { to });
         }
         Ok(())
     }
@@ -122,7 +122,7 @@ impl<O: Instrumentation> Peer<O> {
 
 impl<O: Instrumentation> Peer<O> {
     /// Whether the message is a snapshot that would replace the log and the state machine.
-    pub(crate) fn would_restore(&self, message: &Message) -> Result<bool, StepError> {
+    pub(crate) fn would_restore_snapshot(&self, message: &Message) -> Result<bool, StepError> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
             return Ok(false);
         };
@@ -137,7 +137,7 @@ impl<O: Instrumentation> Peer<O> {
     fn snapshot_verdict(&self, last: LogPosition) -> SnapshotVerdict {
         rule!(
             self.instrumentation,
-            decide_snapshot(&SnapshotCheck {
+            decide_snapshot_restore(&SnapshotCheck {
                 last,
                 commit: self.hard_state.commit,
                 own_term: self.log.term(last.index),
@@ -176,11 +176,11 @@ impl<O: Instrumentation> Peer<O> {
         self.writes.truncate_from(common_index.next());
         self.log.reset(last, prefix_hash, common_index);
         self.applying = last.index;
-        self.report(|_| RaftFact::SnapshotRestored { last, prefix_hash });
+        self.report_fact(|_| RaftFact::SnapshotRestored { last, prefix_hash });
         let own = self.membership.state();
         let members = rule!(
             self.instrumentation,
-            members_after_snapshot(own, &snapshot.conf_state)
+            membership_after_snapshot(own, &snapshot.conf_state)
         );
         if let Ok(membership) = Membership::new(members) {
             self.set_membership(membership);

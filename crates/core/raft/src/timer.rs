@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timeouts_are_uniform_between_t_and_2t() {
+    fn election_timeouts_are_uniformly_distributed() {
         let mut timer = Timer::new(7, 10, 1);
         let mut counts = [0_u32; 30];
         for _ in 0..10_000 {
@@ -188,11 +188,12 @@ mod tests {
         assert_eq!(timeouts, TIMEOUTS_FOR_SEED_42);
     }
 
-    /// Replays depend on these values. If they change, bump `ENGINE_VERSION`.
+    /// The first election timeouts for seed 42. Replays depend on these values, so bump
+    /// `ENGINE_VERSION` if they change.
     const TIMEOUTS_FOR_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
 
     #[test]
-    fn timer_fires_once_after_multiple_periods() {
+    fn timer_fires_once_when_advanced_by_several_periods() {
         let mut timer = Timer::new(1, 10, 3);
         assert!(timer.advance(1_000, TimerMode::Heartbeat).heartbeat);
         assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 3);

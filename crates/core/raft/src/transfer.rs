@@ -48,8 +48,8 @@ impl<O: Instrumentation> Peer<O> {
             is_timeout_now_sent: false,
         });
         self.timer.reset();
-        self.report(|_| RaftFact::TransferStarted { to });
-        if let Some(at) = self.find_follower(to) {
+        self.report_fact(|_| RaftFact::TransferStarted { to });
+        if let Some(at) = self.find_follower_position(to) {
             self.followers[at].request_append();
         }
         self.maybe_send_timeout_now();
@@ -89,7 +89,7 @@ impl<O: Instrumentation> Peer<O> {
         else {
             return;
         };
-        let Some(at) = self.find_follower(to) else {
+        let Some(at) = self.find_follower_position(to) else {
             return;
         };
         let matched = self.followers[at].matched();
@@ -111,7 +111,7 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn end_transfer(&mut self, end: TransferEnd) {
         if let Some(Transfer { to, .. }) = self.transfer.take() {
-            self.report(|_| RaftFact::TransferEnded { to, end });
+            self.report_fact(|_| RaftFact::TransferEnded { to, end });
         }
     }
 }

@@ -13,8 +13,9 @@ pub(crate) struct Write {
     pub(crate) hard_state: HardState,
     /// The last log index at the time of this write.
     pub(crate) written: LogIndex,
-    /// The last index in this write whose entry has not since been replaced in memory. Replacement
-    /// entries belong to a later write, even if they have the same index and term.
+    /// The last index in this write whose entry has not been overwritten in the in-memory log since
+    /// the write started. Entries that overwrite others belong to a later write, even if they have
+    /// the same index and term.
     pub(crate) intact: LogIndex,
 }
 
@@ -29,7 +30,7 @@ impl Writes {
         self.pending.is_empty()
     }
 
-    pub(crate) fn start(&mut self, number: u64, hard_state: HardState, last: LogIndex) {
+    pub(crate) fn push_pending(&mut self, number: u64, hard_state: HardState, last: LogIndex) {
         self.pending.push_back(Write {
             number,
             hard_state,
@@ -46,7 +47,7 @@ impl Writes {
     }
 
     /// Removes the oldest write if it belongs to Ready `number` or an earlier one.
-    pub(crate) fn finish(&mut self, number: u64) -> Option<Write> {
+    pub(crate) fn pop_completed(&mut self, number: u64) -> Option<Write> {
         if self.pending.front()?.number <= number {
             self.pending.pop_front()
         } else {
@@ -63,12 +64,12 @@ mod tests {
     fn truncation_applies_to_all_pending_writes() {
         let mut writes = Writes::default();
         let hard_state = HardState::default();
-        writes.start(1, hard_state, LogIndex::new(5));
-        writes.start(2, hard_state, LogIndex::new(9));
+        writes.push_pending(1, hard_state, LogIndex::new(5));
+        writes.push_pending(2, hard_state, LogIndex::new(9));
         writes.truncate_from(LogIndex::new(4));
-        writes.start(3, hard_state, LogIndex::new(9));
-        assert_eq!(writes.finish(0), None);
-        let intact: Vec<u64> = std::iter::from_fn(|| writes.finish(3))
+        writes.push_pending(3, hard_state, LogIndex::new(9));
+        assert_eq!(writes.pop_completed(0), None);
+        let intact: Vec<u64> = std::iter::from_fn(|| writes.pop_completed(3))
             .map(|write| write.intact.get())
             .collect();
         assert_eq!(intact, [3, 3, 9]);

@@ -23,7 +23,7 @@ const DEFAULT_CF: ColumnFamily = ColumnFamily::Default;
 /// # Errors
 ///
 /// Returns the error to send to the client if a check fails.
-pub(crate) fn check(region: &Region, request: &Request) -> Result<(), ReplyError> {
+pub(crate) fn check_request(region: &Region, request: &Request) -> Result<(), ReplyError> {
     if request.region != region.id {
         return Err(ReplyError::RegionNotFound {
             region: request.region,
@@ -45,14 +45,15 @@ pub(crate) fn check(region: &Region, request: &Request) -> Result<(), ReplyError
 ///
 /// # Errors
 ///
-/// Fails if [`check`] fails or an append exceeds the value size limit. `data` is left unchanged.
-pub(crate) fn execute(
+/// Fails if [`check_request`] fails or an append exceeds the value size limit. `data` is left
+/// unchanged.
+pub(crate) fn execute_request(
     rules: &Rules,
     region: &Region,
     data: &mut Data,
     request: &Request,
 ) -> Result<CommandResult, ReplyError> {
-    (rules.enforce_apply_time_check)(check(region, request))?;
+    (rules.enforce_apply_time_check)(check_request(region, request))?;
     Ok(match &request.command {
         Command::Put { cf, key, value } => {
             data.put(*cf, key, value.clone());
@@ -98,13 +99,14 @@ pub(crate) fn execute(
     })
 }
 
-/// Like [`execute`], but deduplicates requests that belong to a session, so each operation takes
-/// effect at most once.
+/// Like [`execute_request`], but deduplicates requests that belong to a session, so each operation
+/// takes effect at most once.
 ///
 /// # Errors
 ///
-/// Returns the errors of [`execute`] or [`ReplyError::SessionAhead`]. The state is left unchanged.
-pub(crate) fn execute_once(
+/// Returns the errors of [`execute_request`] or [`ReplyError::SessionAhead`]. The state is left
+/// unchanged.
+pub(crate) fn execute_request_once(
     rules: &Rules,
     region: &Region,
     data: &mut Data,
@@ -112,14 +114,14 @@ pub(crate) fn execute_once(
     request: &Request,
 ) -> Result<CommandResult, ReplyError> {
     let Some(seq) = request.session else {
-        return execute(rules, region, data, request);
+        return execute_request(rules, region, data, request);
     };
     let client = request.id.client;
     match sessions.lookup(rules, client, seq) {
         SessionLookup::Repeated(result) => Ok(result),
         SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
         SessionLookup::New => {
-            let result = execute(rules, region, data, request)?;
+            let result = execute_request(rules, region, data, request)?;
             if (rules.should_record_result)(request.command.is_write()) {
                 sessions.record(client, seq, result.clone());
             }
@@ -188,36 +190,41 @@ mod tests {
         }
     }
 
-    fn put(key: &'static str, value: &'static str) -> Request {
+    fn put_request(key: &'static str, value: &'static str) -> Request {
         request(Command::put(key, value))
     }
 
     #[test]
-    fn request_failing_region_check_has_no_effect() {
+    fn request_that_fails_region_check_has_no_effect() {
         let mut data = Data::default();
-        let mut newer = put("k", "v");
+        let mut newer = put_request("k", "v");
         newer.epoch.version = 2;
-        let mut elsewhere = put("k", "v");
+        let mut elsewhere = put_request("k", "v");
         elsewhere.region = RegionId::new(2);
-        let results = [newer, elsewhere, put("a", "v"), put("y", "v")]
-            .map(|request| execute(&CORRECT, &region(), &mut data, &request));
+        let results = [
+            newer,
+            elsewhere,
+            put_request("a", "v"),
+            put_request("y", "v"),
+        ]
+        .map(|request| execute_request(&CORRECT, &region(), &mut data, &request));
         let current = vec![region()];
         assert_eq!(results[0], Err(ReplyError::EpochNotMatch { current }));
         assert!(matches!(results[1], Err(ReplyError::RegionNotFound { .. })));
         assert!(matches!(results[2], Err(ReplyError::KeyNotInRegion { .. })));
         assert!(matches!(results[3], Err(ReplyError::KeyNotInRegion { .. })));
         assert_eq!(data.len(), 0);
-        let mut other_membership = put("b", "v");
+        let mut other_membership = put_request("b", "v");
         other_membership.epoch.conf_ver = 9;
-        assert!(execute(&CORRECT, &region(), &mut data, &other_membership).is_ok());
+        assert!(execute_request(&CORRECT, &region(), &mut data, &other_membership).is_ok());
     }
 
     #[test]
     fn empty_value_is_stored() {
         let mut data = Data::default();
-        execute(&CORRECT, &region(), &mut data, &put("k", "")).expect("in range");
+        execute_request(&CORRECT, &region(), &mut data, &put_request("k", "")).expect("in range");
         let get = request(Command::get("k"));
-        let found = execute(&CORRECT, &region(), &mut data, &get);
+        let found = execute_request(&CORRECT, &region(), &mut data, &get);
         assert_eq!(
             found,
             Ok(CommandResult::Get {
@@ -226,14 +233,14 @@ mod tests {
         );
     }
 
-    fn append(key: &'static str, value: Vec<u8>) -> Request {
+    fn append_request(key: &'static str, value: Vec<u8>) -> Request {
         request(Command::Append {
             key: Bytes::from_static(key.as_bytes()),
             value: value.into(),
         })
     }
 
-    fn value(data: &Data, key: &'static str) -> Option<Bytes> {
+    fn stored_value(data: &Data, key: &'static str) -> Option<Bytes> {
         data.get(DEFAULT_CF, &Bytes::from_static(key.as_bytes()))
             .cloned()
     }
@@ -242,27 +249,43 @@ mod tests {
     fn append_extends_value_or_creates_key() {
         let mut data = Data::default();
         for piece in ["ab", "", "cd"] {
-            let done = execute(&CORRECT, &region(), &mut data, &append("k", piece.into()));
+            let done = execute_request(
+                &CORRECT,
+                &region(),
+                &mut data,
+                &append_request("k", piece.into()),
+            );
             assert_eq!(done, Ok(CommandResult::Append));
         }
-        assert_eq!(value(&data, "k"), Some(Bytes::from_static(b"abcd")));
-        execute(&CORRECT, &region(), &mut data, &append("l", Vec::new())).expect("in range");
-        assert_eq!(value(&data, "l"), Some(Bytes::new()));
+        assert_eq!(stored_value(&data, "k"), Some(Bytes::from_static(b"abcd")));
+        execute_request(
+            &CORRECT,
+            &region(),
+            &mut data,
+            &append_request("l", Vec::new()),
+        )
+        .expect("in range");
+        assert_eq!(stored_value(&data, "l"), Some(Bytes::new()));
     }
 
     #[test]
     fn append_beyond_size_limit_is_rejected() {
         let mut data = Data::default();
         let max_len = usize::try_from(MAX_VALUE_BYTES).expect("a megabyte");
-        let filled = execute(
+        let filled = execute_request(
             &CORRECT,
             &region(),
             &mut data,
-            &append("k", vec![b'x'; max_len]),
+            &append_request("k", vec![b'x'; max_len]),
         );
         assert_eq!(filled, Ok(CommandResult::Append));
         let hash = data.hash();
-        let refused = execute(&CORRECT, &region(), &mut data, &append("k", b"yz".to_vec()));
+        let refused = execute_request(
+            &CORRECT,
+            &region(),
+            &mut data,
+            &append_request("k", b"yz".to_vec()),
+        );
         let (bytes, limit) = (MAX_VALUE_BYTES + 2, MAX_VALUE_BYTES);
         assert_eq!(refused, Err(ReplyError::ValueTooLong { bytes, limit }));
         assert_eq!(data.hash(), hash);
@@ -278,7 +301,7 @@ mod tests {
                 expected: expected.map(b),
                 new: b(new),
             };
-            match execute(&CORRECT, &region(), &mut data, &request(command)) {
+            match execute_request(&CORRECT, &region(), &mut data, &request(command)) {
                 Ok(CommandResult::CompareAndSet { swapped, found }) => (swapped, found),
                 other => panic!("{other:?}"),
             }
@@ -288,14 +311,14 @@ mod tests {
         assert_eq!(swap(None, "2"), (false, Some(b("1"))));
         assert_eq!(swap(Some("2"), "3"), (false, Some(b("1"))));
         assert_eq!(swap(Some("1"), "2"), (true, Some(b("1"))));
-        assert_eq!(value(&data, "k"), Some(b("2")));
+        assert_eq!(stored_value(&data, "k"), Some(b("2")));
     }
 
     #[test]
     fn column_families_are_independent() {
         let mut data = Data::default();
         let (cf, key) = (ColumnFamily::Lock, Bytes::from_static(b"k"));
-        let mut run = |command| execute(&CORRECT, &region(), &mut data, &request(command));
+        let mut run = |command| execute_request(&CORRECT, &region(), &mut data, &request(command));
         let get_result = |value: Option<&'static str>| {
             let value = value.map(Bytes::from);
             Ok(CommandResult::Get { value })
@@ -340,7 +363,7 @@ mod tests {
         let mut run = |changes: &[Change]| {
             let changes = changes.to_vec();
             let batch = request(Command::Batch { changes });
-            let result = execute(&CORRECT, &region(), &mut data, &batch);
+            let result = execute_request(&CORRECT, &region(), &mut data, &batch);
             let pairs = data
                 .iter()
                 .map(|(_, key, value)| [key, value].map(|text| text.to_vec()));
@@ -356,15 +379,16 @@ mod tests {
     }
 
     #[test]
-    fn scan_stops_at_region_end() {
+    fn scan_stops_at_region_end_key() {
         let mut data = Data::default();
         for key in ["b", "m", "x"] {
-            execute(&CORRECT, &region(), &mut data, &put(key, "v")).expect("in range");
+            execute_request(&CORRECT, &region(), &mut data, &put_request(key, "v"))
+                .expect("in range");
         }
         data.put(DEFAULT_CF, &Bytes::from_static(b"z"), Bytes::new());
         for end in ["", "zz"] {
             let scan = request(Command::scan("m", end, 10));
-            match execute(&CORRECT, &region(), &mut data, &scan) {
+            match execute_request(&CORRECT, &region(), &mut data, &scan) {
                 Ok(CommandResult::Scan { pairs }) => assert_eq!(pairs.len(), 2),
                 other => panic!("{other:?}"),
             }

@@ -32,14 +32,15 @@ use crate::{
 };
 
 /// The ratio of the minimum election timeout to the leader lease. A follower rejects vote requests
-/// for that timeout after a message from its leader, and the lease must expire first. Clocks run at
-/// half to twice the true rate, so one can be 4 times as fast as another.
+/// for that timeout after a message from its leader, and the lease must expire first. With clock
+/// drift, a clock runs at between 0.5 and 2 times the true rate, so a follower's clock can be 4
+/// times as fast as the leader's.
 const LEASE_DIVISOR: u64 = 4;
 
 /// Flow control limits for appends from one region to one follower. All regions share the links
 /// between stores, and an overloaded link drops messages. At typical latencies, these limits allow
 /// 4 MB/s.
-const LIMITS: Limits = Limits {
+const FLOW_CONTROL_LIMITS: Limits = Limits {
     append_bytes: 64 << 10,
     in_flight_bytes: 256 << 10,
     ..Limits::DEFAULT
@@ -66,7 +67,7 @@ impl Store {
         event: EventId,
         output: &mut Output,
     ) -> Result<Self, Stop> {
-        Self::boot_with(config, RuleRegistry::default(), image, now, event, output)
+        Self::boot_with_registry(config, RuleRegistry::default(), image, now, event, output)
     }
 
     /// Like [`Store::boot`], but looks up injected bugs in `rule_registry`.
@@ -78,7 +79,7 @@ impl Store {
     /// # Panics
     ///
     /// See [`Store::boot`].
-    pub fn boot_with(
+    pub fn boot_with_registry(
         config: &BootConfig,
         rule_registry: RuleRegistry,
         image: &DiskImage,
@@ -94,7 +95,7 @@ impl Store {
         if image.rows.is_empty() {
             write = Some(store.bootstrap(config)?);
         } else {
-            store.load(image)?;
+            store.load_image(image)?;
         }
         store.report_started_peers(output);
         if store.rules_name.is_some() {
@@ -116,7 +117,7 @@ impl Store {
             version: DISK_VERSION,
             store: self.id,
         };
-        let mut ops = vec![storage::put(
+        let mut ops = vec![storage::put_row_op(
             RowKey::StoreIdent,
             &Content::StoreIdent(ident),
         )];
@@ -138,11 +139,14 @@ impl Store {
         }
         let cycle = Cycle::new(1);
         self.begin_bootstrap_write(cycle);
-        ops.push(storage::put(RowKey::LastCycle, &Content::LastCycle(cycle)));
+        ops.push(storage::put_row_op(
+            RowKey::LastCycle,
+            &Content::LastCycle(cycle),
+        ));
         Ok(DiskWrite { cycle, ops })
     }
 
-    fn load(&mut self, image: &DiskImage) -> Result<(), Stop> {
+    fn load_image(&mut self, image: &DiskImage) -> Result<(), Stop> {
         let contents = Contents::read(image)?;
         let ident = contents.ident.ok_or_else(|| Stop::CorruptRow {
             table: Table::Meta,
@@ -157,7 +161,7 @@ impl Store {
         self.written = rows::last_cycle(image)?;
         self.durable = self.written;
         self.load_ranges(&contents)?;
-        let mut data = self.data_by_region(&contents)?;
+        let mut data = self.group_data_by_region(&contents)?;
         for (id, rows) in contents.regions {
             let data = data.remove(&id).unwrap_or_default();
             self.load_region(id, rows, data)?;
@@ -185,7 +189,7 @@ impl Store {
         Ok(())
     }
 
-    fn data_by_region(&self, contents: &Contents) -> Result<SortedMap<RegionId, Data>, Stop> {
+    fn group_data_by_region(&self, contents: &Contents) -> Result<SortedMap<RegionId, Data>, Stop> {
         let mut region_data: SortedMap<RegionId, Data> = SortedMap::new();
         for ((cf, key), value) in &contents.data {
             let region = self
@@ -242,12 +246,14 @@ impl Store {
         match snapshot {
             StoredSnapshot::None => {}
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
-            StoredSnapshot::Inconsistent => peer.storage.queue_rows(vec![snapshot::delete_op(id)]),
+            StoredSnapshot::Inconsistent => {
+                peer.storage.queue_rows(vec![snapshot::delete_rows_op(id)])
+            }
             StoredSnapshot::Installing(installing) => {
                 // Restart the installation from the beginning. Key-value pairs that were written
                 // before the crash are written again.
                 peer.data = Data::default();
-                peer.restart_install(*installing, &self.ctx(&mut Output::default()));
+                peer.restart_install(*installing, &self.peer_context(&mut Output::default()));
             }
         }
         self.peers.insert(id, peer);
@@ -375,7 +381,7 @@ pub(crate) fn make_peer(
         heartbeat_ticks: options.heartbeat_ticks,
         seed: codec::chain(store.seed, &region.get().to_be_bytes()),
         lease,
-        limits: LIMITS,
+        limits: FLOW_CONTROL_LIMITS,
         clock_us: store.now.get(),
         ..Config::from_dialect(&options.dialect, meta.id, voters)
     };

@@ -158,7 +158,11 @@ impl Data {
 
     /// Encodes the pairs following `after` as rows, up to `bytes` bytes of keys and values. Always
     /// includes at least one pair if any remain.
-    pub(crate) fn next_batch(&self, after: Option<&(ColumnFamily, Bytes)>, bytes: u64) -> RowBatch {
+    pub(crate) fn encode_next_batch(
+        &self,
+        after: Option<&(ColumnFamily, Bytes)>,
+        bytes: u64,
+    ) -> RowBatch {
         let mut batch = RowBatch::default();
         let mut sum = 0;
         for (cf, key, value) in self.iter_after(after) {
@@ -177,7 +181,7 @@ impl Data {
     }
 
     /// Returns the operations that delete all data rows in the region's range, `start` to `end`.
-    pub(crate) fn delete_ops(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
+    pub(crate) fn delete_range_ops(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
         let has_rows = |cf: &ColumnFamily| {
             let pairs = self.families.get(cf);
             let has_pairs = pairs.is_some_and(|pairs| pairs.sums().len > 0);
@@ -321,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn batches_cover_all_pairs_within_limit() {
+    fn row_batches_cover_all_pairs_and_respect_size_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &static_bytes(key), static_bytes("123"));
@@ -333,7 +337,7 @@ mod tests {
         );
         let (mut keys, mut sizes, mut after) = (Vec::new(), Vec::new(), None);
         loop {
-            let batch = data.next_batch(after.as_ref(), 9);
+            let batch = data.encode_next_batch(after.as_ref(), 9);
             sizes.push(batch.rows.len());
             keys.extend(batch.rows.into_iter().map(|op| match op {
                 RowOp::Put(row) => row.key,
@@ -350,7 +354,7 @@ mod tests {
             key: key.clone(),
         });
         assert_eq!(keys, all.collect::<Vec<_>>());
-        assert!(Data::default().next_batch(None, 9).is_last);
+        assert!(Data::default().encode_next_batch(None, 9).is_last);
     }
 
     #[test]

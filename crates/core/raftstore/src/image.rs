@@ -92,10 +92,10 @@ impl MemoryDisk {
         }
     }
 
-    /// Flips one bit in the row selected by [`with_flipped_bit`]. Returns `false` if the disk is
-    /// empty.
+    /// Flips one bit in the row selected by [`row_with_flipped_bit`]. Returns `false` if the disk
+    /// is empty.
     pub fn corrupt_row(&mut self, nth: u64) -> bool {
-        let row = with_flipped_bit(&self.image(), nth);
+        let row = row_with_flipped_bit(&self.image(), nth);
         let Some(row) = row else { return false };
         self.rows.insert_mut(row.key, row.value);
         true
@@ -142,7 +142,7 @@ pub fn hash(image: &DiskImage) -> u64 {
 /// Returns a copy of one row with a bit flipped in its value, or `None` if the image is empty.
 /// `nth` selects the row, byte and bit, wrapping around in each case.
 #[must_use]
-pub fn with_flipped_bit(image: &DiskImage, nth: u64) -> Option<Row> {
+pub fn row_with_flipped_bit(image: &DiskImage, nth: u64) -> Option<Row> {
     let count = image.rows.len();
     let wrap_index = |len: usize, n: u64| {
         let len = u64::try_from(len).ok()?;

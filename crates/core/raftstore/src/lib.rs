@@ -122,4 +122,4 @@ pub use crate::apply::append_value;
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;
 pub use crate::rules::{CORRECT, Rules};
-pub use crate::store::{FLUSH_BYTES, FLUSH_KEYS, Store};
+pub use crate::store::{FORCED_FLUSH_BYTES, FORCED_FLUSH_KEYS, Store};

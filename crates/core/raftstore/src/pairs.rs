@@ -97,7 +97,7 @@ impl Pairs {
     }
 
     /// The lower bound of the block that a key belongs to.
-    fn block_start(&self, key: &Bytes) -> Option<&Bytes> {
+    fn block_start_key(&self, key: &Bytes) -> Option<&Bytes> {
         let mut before = self.blocks.range::<Bytes, _>(..=key);
         before.next_back().map(|(start, _)| start)
     }
@@ -111,7 +111,7 @@ impl Pairs {
     /// Inserts or replaces a key-value pair. `hash` is the hash of the pair, which the map adds to
     /// its totals.
     pub(crate) fn insert(&mut self, key: Bytes, value: Bytes, hash: u64) {
-        let start = self.block_start(&key).cloned().unwrap_or_default();
+        let start = self.block_start_key(&key).cloned().unwrap_or_default();
         let block = Arc::make_mut(self.blocks.entry(start).or_default());
         let found = block.find(&key);
         let pair = Pair { key, value, hash };
@@ -133,7 +133,7 @@ impl Pairs {
     }
 
     pub(crate) fn remove(&mut self, key: &Bytes) {
-        let Some(start) = self.block_start(key).cloned() else {
+        let Some(start) = self.block_start_key(key).cloned() else {
             return;
         };
         let Some(block) = self.blocks.get_mut(&start) else {
@@ -184,7 +184,7 @@ impl Pairs {
         to: Bound<&'a Bytes>,
     ) -> impl Iterator<Item = (&'a Bytes, &'a Bytes)> {
         let first = match from {
-            Bound::Included(key) | Bound::Excluded(key) => self.block_start(key),
+            Bound::Included(key) | Bound::Excluded(key) => self.block_start_key(key),
             Bound::Unbounded => None,
         };
         let first = first.map_or(Bound::Unbounded, Bound::Included);
@@ -251,16 +251,16 @@ mod tests {
     /// Derives a pseudorandom key and number from `nth`.
     fn random_key_and_number(nth: u64) -> (Bytes, u64) {
         let random = codec::hash(&nth.to_be_bytes());
-        (key(random % 2_000), random >> 32)
+        (numbered_key(random % 2_000), random >> 32)
     }
 
-    fn key(n: u64) -> Bytes {
+    fn numbered_key(n: u64) -> Bytes {
         format!("{n:05}").into_bytes().into()
     }
 
     type Model = BTreeMap<Bytes, Bytes>;
 
-    fn hash(key: &Bytes, value: &Bytes) -> u64 {
+    fn pair_hash(key: &Bytes, value: &Bytes) -> u64 {
         codec::chain(codec::hash(key), value)
     }
 
@@ -272,7 +272,7 @@ mod tests {
             sums.add(Sums {
                 len: 1,
                 bytes: (key.len() + value.len()) as u64,
-                hash: hash(key, value),
+                hash: pair_hash(key, value),
             });
         }
         assert_eq!(pairs.sums(), sums);
@@ -295,7 +295,7 @@ mod tests {
                 model.remove(&key);
             } else {
                 let value = Bytes::from(vec![b'v'; (random % 50) as usize]);
-                pairs.insert(key.clone(), value.clone(), hash(&key, &value));
+                pairs.insert(key.clone(), value.clone(), pair_hash(&key, &value));
                 model.insert(key, value);
             }
         }
@@ -308,10 +308,10 @@ mod tests {
         assert!(pairs.blocks.len() > 5 && model.len() > 1_000);
         assert_matches_model(&pairs, &model);
         for n in 0..2_000 {
-            assert_eq!(pairs.get(&key(n)), model.get(&key(n)));
+            assert_eq!(pairs.get(&numbered_key(n)), model.get(&numbered_key(n)));
         }
         for n in 0..2_000 {
-            pairs.remove(&key(n));
+            pairs.remove(&numbered_key(n));
         }
         assert_matches_model(&pairs, &Model::new());
     }
@@ -319,8 +319,8 @@ mod tests {
     #[test]
     fn split_off_preserves_sums() {
         let (pairs, model) = random_pairs_and_model();
-        let ends = [Bytes::new(), key(9_999)];
-        for at in (0..2_000).step_by(37).map(key).chain(ends) {
+        let ends = [Bytes::new(), numbered_key(9_999)];
+        for at in (0..2_000).step_by(37).map(numbered_key).chain(ends) {
             let (mut left, mut left_model) = (pairs.clone(), model.clone());
             let mut right = left.split_off(&at);
             let mut right_model = left_model.split_off(&at);
@@ -328,7 +328,7 @@ mod tests {
             assert_matches_model(&right, &right_model);
             for (pairs, model) in [(&mut left, &mut left_model), (&mut right, &mut right_model)] {
                 let (first, value) = (at.clone(), Bytes::new());
-                pairs.insert(first.clone(), value.clone(), hash(&first, &value));
+                pairs.insert(first.clone(), value.clone(), pair_hash(&first, &value));
                 model.insert(first, value);
                 assert_matches_model(pairs, model);
             }
@@ -354,7 +354,7 @@ mod tests {
                 assert!(pairs.range(first, last).eq(expected), "{first:?}, {last:?}");
             }
         }
-        let (low, high) = (key(0), key(1_999));
+        let (low, high) = (numbered_key(0), numbered_key(1_999));
         assert_eq!(pairs.range(Included(&high), Excluded(&low)).count(), 0);
     }
 
@@ -378,7 +378,7 @@ mod tests {
         let (mut pairs, model) = random_pairs_and_model();
         let copy = pairs.clone();
         for n in 0..2_000 {
-            pairs.insert(key(n), Bytes::new(), n);
+            pairs.insert(numbered_key(n), Bytes::new(), n);
         }
         assert_matches_model(&copy, &model);
     }

@@ -55,8 +55,8 @@ pub struct Rules {
     pub should_apply_conf_change: fn(bool) -> bool,
     /// See [`must_transfer_leader_first`].
     pub must_transfer_leader_first: fn(usize, bool) -> bool,
-    /// See [`tombstone_commit`].
-    pub tombstone_commit: fn(LogPosition) -> Option<LogPosition>,
+    /// See [`tombstone_commit_position`].
+    pub tombstone_commit_position: fn(LogPosition) -> Option<LogPosition>,
     /// See [`can_split_at`].
     pub can_split_at: fn(&SplitCheck<'_>) -> bool,
     /// See [`peers_of_new_region`].
@@ -101,7 +101,7 @@ pub static CORRECT: Rules = Rules {
     should_increment_conf_ver,
     should_apply_conf_change,
     must_transfer_leader_first,
-    tombstone_commit,
+    tombstone_commit_position,
     can_split_at,
     peers_of_new_region,
     should_update_range_map,

@@ -14,7 +14,7 @@ use types::{
 use crate::{
     rows::{Content, Session},
     rules::{Rules, SessionCheck, SessionVerdict},
-    storage::put,
+    storage::put_row_op,
 };
 
 /// The last operation of each client in a region.
@@ -69,7 +69,7 @@ impl Sessions {
     /// The rows of all sessions that changed since the last call.
     pub(crate) fn flush(&mut self, region: RegionId) -> Vec<RowOp> {
         let dirty = std::mem::take(&mut self.dirty);
-        let row = |client: ClientId| self.row(region, client);
+        let row = |client: ClientId| self.put_session_op(region, client);
         dirty.into_iter().map(row).collect()
     }
 
@@ -79,14 +79,14 @@ impl Sessions {
         self.flush(region)
     }
 
-    fn row(&self, region: RegionId, client: ClientId) -> RowOp {
+    fn put_session_op(&self, region: RegionId, client: ClientId) -> RowOp {
         let content = Content::Session(self.last[&client].clone());
-        put(RowKey::Session { region, client }, &content)
+        put_row_op(RowKey::Session { region, client }, &content)
     }
 }
 
 /// The operation that deletes all sessions of a region.
-pub(crate) fn delete_op(region: RegionId) -> RowOp {
+pub(crate) fn delete_all_op(region: RegionId) -> RowOp {
     let key = |region| RowKey::Session {
         region,
         client: ClientId::ZERO,

@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn chunk_check_uses_index_and_length() {
+    fn chunk_with_wrong_index_or_length_is_invalid() {
         for (bytes, chunk_bytes, lengths) in [
             (1, 1, vec![1]),
             (10, 4, vec![4, 4, 2]),

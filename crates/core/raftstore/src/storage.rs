@@ -25,7 +25,7 @@ use crate::{
 /// A new region's log starts after this position, as if 5 entries of term 5 had been compacted
 /// (TinyKV's `RaftInitLogIndex` and `RaftInitLogTerm`). This forces any peer that joins later to
 /// start from a snapshot.
-pub(crate) const INITIAL_POSITION: LogPosition = LogPosition {
+pub(crate) const INITIAL_LOG_POSITION: LogPosition = LogPosition {
     index: LogIndex::new(5),
     term: Term::new(5),
 };
@@ -33,7 +33,7 @@ pub(crate) const INITIAL_POSITION: LogPosition = LogPosition {
 /// The changes batched for the next write.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct PendingWrite {
-    /// The number of the last collected Ready. Zero if there is none.
+    /// The sequence number of the last Ready in this batch, or zero if the batch has none.
     number: u64,
     /// Whether the term or vote changed. A change to the commit index alone needs no write.
     vote: bool,
@@ -41,7 +41,7 @@ pub(crate) struct PendingWrite {
     entries: Vec<Entry>,
     /// Messages that may be sent after the write is durable.
     messages: Vec<Message>,
-    /// The event that caused the first collected Ready.
+    /// The event that caused the first Ready in this batch.
     cause: EventId,
     /// The applied index and the rows of a split, membership change or snapshot. The peer is
     /// blocked until they are durable.
@@ -73,9 +73,9 @@ pub(crate) struct PeerStorage {
     #[serde(skip)]
     rules: &'static Rules,
     region: RegionId,
-    /// The hard state after the last Ready. It may not be on disk yet.
+    /// The hard state as of the most recent Ready. It may not be on disk yet.
     hard_state: HardState,
-    /// The last log entry after the last Ready.
+    /// The position of the last log entry as of the most recent Ready.
     last: LogPosition,
     /// The applied index as of the last flush and the truncated position as of the last compaction.
     /// The truncated position may not be on disk yet.
@@ -101,28 +101,28 @@ impl PeerStorage {
         }
     }
 
-    /// Creates the storage for a new region, starting at [`INITIAL_POSITION`]. If a message created
-    /// an uninitialized peer before this store applied the split, `vote_state` holds that peer's
-    /// term and vote.
+    /// Creates the storage for a new region, starting at [`INITIAL_LOG_POSITION`]. If a message
+    /// created an uninitialized peer before this store applied the split, `vote_state` holds that
+    /// peer's term and vote.
     pub(crate) fn new_region(region: RegionId, vote_state: HardState) -> Self {
-        let is_newer = vote_state.term > INITIAL_POSITION.term;
+        let is_newer = vote_state.term > INITIAL_LOG_POSITION.term;
         let hard_state = HardState {
-            term: vote_state.term.max(INITIAL_POSITION.term),
+            term: vote_state.term.max(INITIAL_LOG_POSITION.term),
             vote: vote_state.vote.filter(|_| is_newer),
-            commit: INITIAL_POSITION.index,
+            commit: INITIAL_LOG_POSITION.index,
         };
         let apply = ApplyState {
-            applied: INITIAL_POSITION.index,
-            truncated: INITIAL_POSITION,
+            applied: INITIAL_LOG_POSITION.index,
+            truncated: INITIAL_LOG_POSITION,
             truncated_hash: 0,
         };
         Self {
             rules: &CORRECT,
             region,
             hard_state,
-            last: INITIAL_POSITION,
+            last: INITIAL_LOG_POSITION,
             apply,
-            written_commit: INITIAL_POSITION.index,
+            written_commit: INITIAL_LOG_POSITION.index,
             runs: SortedSet::new(),
             is_compacted: false,
             pending: PendingWrite::default(),
@@ -174,8 +174,8 @@ impl PeerStorage {
                 PeerRow::ApplyState,
                 RowOp::Delete(RowKey::ApplyState { region }),
             ),
-            (PeerRow::Session, sessions::delete_op(region)),
-            (PeerRow::Snapshot, snapshot::delete_op(region)),
+            (PeerRow::Session, sessions::delete_all_op(region)),
+            (PeerRow::Snapshot, snapshot::delete_rows_op(region)),
         ];
         let deleted = candidates
             .into_iter()
@@ -211,10 +211,10 @@ impl PeerStorage {
 
     /// Returns the operations that start a snapshot installation by deleting the old log and
     /// sessions. The caller adds the new rows.
-    pub(crate) fn reset_ops(&self) -> Vec<RowOp> {
+    pub(crate) fn snapshot_reset_ops(&self) -> Vec<RowOp> {
         vec![
             self.delete_log_op(),
-            sessions::delete_op(self.region),
+            sessions::delete_all_op(self.region),
             self.apply_state_op(),
         ]
     }
@@ -320,7 +320,7 @@ impl PeerStorage {
         self.hard_state
     }
 
-    /// The last index of the log after the last Ready.
+    /// The last log index as of the most recent Ready.
     pub(crate) const fn last_index(&self) -> LogIndex {
         self.last.index
     }
@@ -506,7 +506,7 @@ impl PeerStorage {
         }
         self.runs.insert(first);
         let run = Content::RaftLog(LogRun { entries });
-        ops.push(put(RowKey::RaftLog { region, first }, &run));
+        ops.push(put_row_op(RowKey::RaftLog { region, first }, &run));
     }
 
     fn raft_state_op(&self) -> RowOp {
@@ -517,25 +517,25 @@ impl PeerStorage {
         let key = RowKey::RaftState {
             region: self.region,
         };
-        put(key, &Content::RaftState(state))
+        put_row_op(key, &Content::RaftState(state))
     }
 
     pub(crate) fn region_state_op(&self, state: RegionState) -> RowOp {
         let key = RowKey::RegionState {
             region: self.region,
         };
-        put(key, &Content::RegionState(Box::new(state)))
+        put_row_op(key, &Content::RegionState(Box::new(state)))
     }
 
     fn apply_state_op(&self) -> RowOp {
         let key = RowKey::ApplyState {
             region: self.region,
         };
-        put(key, &Content::ApplyState(self.apply))
+        put_row_op(key, &Content::ApplyState(self.apply))
     }
 }
 
-pub(crate) fn put(key: RowKey, content: &Content) -> RowOp {
+pub(crate) fn put_row_op(key: RowKey, content: &Content) -> RowOp {
     RowOp::Put(rows::encode(key, content))
 }
 

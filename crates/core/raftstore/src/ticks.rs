@@ -24,7 +24,7 @@ impl TickCounter {
     }
 
     /// The number of ticks elapsed at `now`.
-    pub(crate) const fn at(&self, now: StoreTime) -> u64 {
+    pub(crate) const fn count_at(&self, now: StoreTime) -> u64 {
         let passed = now.get().saturating_sub(self.since.get());
         self.counted + passed / self.length_us
     }
@@ -41,10 +41,10 @@ impl TickCounter {
     }
 
     /// Changes the tick length starting at `now`, which restarts the current tick.
-    pub(crate) const fn set_length(&mut self, length_us: u64, now: StoreTime) {
+    pub(crate) const fn set_tick_length(&mut self, length_us: u64, now: StoreTime) {
         if length_us != self.length_us {
             *self = Self {
-                counted: self.at(now),
+                counted: self.count_at(now),
                 since: now,
                 length_us,
             };
@@ -57,17 +57,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn count_is_continuous_across_length_change() {
+    fn tick_count_is_continuous_when_tick_length_changes() {
         let time = StoreTime::new;
         let mut ticks = TickCounter::new(10);
-        assert_eq!((ticks.at(time(99)), ticks.time_of_tick(9)), (9, time(90)));
-        ticks.set_length(50, time(99));
-        assert_eq!((ticks.at(time(148)), ticks.at(time(149))), (9, 10));
+        assert_eq!(
+            (ticks.count_at(time(99)), ticks.time_of_tick(9)),
+            (9, time(90))
+        );
+        ticks.set_tick_length(50, time(99));
+        assert_eq!(
+            (ticks.count_at(time(148)), ticks.count_at(time(149))),
+            (9, 10)
+        );
         assert_eq!(
             (ticks.time_of_tick(10), ticks.time_of_tick(8)),
             (time(149), time(49))
         );
-        ticks.set_length(1, time(149));
-        assert_eq!((ticks.at(time(149)), ticks.at(time(159))), (10, 20));
+        ticks.set_tick_length(1, time(149));
+        assert_eq!(
+            (ticks.count_at(time(149)), ticks.count_at(time(159))),
+            (10, 20)
+        );
     }
 }

@@ -36,7 +36,7 @@ pub fn plan_transfer(
         return None;
     }
     let stores = ctx.cluster.stores().iter();
-    let stores = stores.filter(|store| store.can_receive(ctx.options, ctx.now));
+    let stores = stores.filter(|store| store.can_be_target(ctx.options, ctx.now));
     let mut stores: Vec<(u64, StoreId)> = stores
         .map(|store| (store.status.leaders, store.id))
         .collect();
@@ -110,7 +110,7 @@ fn pick_region<'a>(
     let map = ctx.cluster.map();
     let is_free = |id: &RegionId| {
         let is_healthy = map.get(*id).is_some_and(RegionInfo::is_healthy);
-        is_healthy && ctx.cluster.has_heartbeat(*id) && operators.get(*id).is_none()
+        is_healthy && ctx.cluster.has_heartbeat_from(*id) && operators.get(*id).is_none()
     };
     let free: Vec<RegionId> = regions.into_iter().filter(is_free).collect();
     map.get(rng.pick(&free)?)

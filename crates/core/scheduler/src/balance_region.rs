@@ -45,7 +45,7 @@ pub fn plan_move(
     let stores = stores.filter(|store| store.is_schedulable(ctx.options, ctx.now));
     let mut stores: Vec<(u64, StoreId)> = stores
         .map(|store| {
-            let (incoming, outgoing) = operators.influence(ctx.cluster, store.id);
+            let (incoming, outgoing) = operators.pending_size_changes(ctx.cluster, store.id);
             let size = store.status.region_size.saturating_add(incoming);
             (size.saturating_sub(outgoing), store.id)
         })
@@ -54,14 +54,14 @@ pub fn plan_move(
     stores.iter().rev().find_map(|(source, from)| {
         let info = pick_region(ctx, operators, rng, *from)?;
         let is_target =
-            |store: StoreId| info.region.peer_on(store).is_none() && ctx.can_receive(store);
+            |store: StoreId| info.region.peer_on(store).is_none() && ctx.can_be_target(store);
         let (target, to) = stores.iter().find(|(_, store)| is_target(*store))?;
         let check = MoveCheck {
             source: *source,
             target: *target,
             region: info.balance_size(),
         };
-        let should_move = (rules.is_worth_moving)(&check) == MoveVerdict::Worth;
+        let should_move = (rules.check_replica_move)(&check) == MoveVerdict::Worth;
         should_move.then_some(Move {
             region: info.id(),
             from: *from,
@@ -84,7 +84,7 @@ fn pick_region<'a>(
         map.get(*id).is_some_and(|info| {
             info.region.peers.len() as u64 == ctx.options.max_replicas
                 && info.leader.is_some()
-                && ctx.cluster.has_heartbeat(*id)
+                && ctx.cluster.has_heartbeat_from(*id)
                 && operators.get(*id).is_none()
         })
     };

@@ -40,7 +40,7 @@ impl Scheduler {
         event: EventId,
         output: &mut Output,
     ) -> Result<Self, Stop> {
-        Self::boot_with(config, RuleRegistry::default(), image, now, event, output)
+        Self::boot_with_registry(config, RuleRegistry::default(), image, now, event, output)
     }
 
     /// Like [`Scheduler::boot`], but uses `rules` instead of the rules named in `config`.
@@ -68,7 +68,7 @@ impl Scheduler {
     /// # Errors
     ///
     /// See [`Scheduler::boot`].
-    pub fn boot_with(
+    pub fn boot_with_registry(
         config: &BootConfig,
         rule_registry: RuleRegistry<Rules>,
         image: &DiskImage,
@@ -115,7 +115,7 @@ impl Scheduler {
     }
 
     fn bootstrap(&mut self, region: &Region) -> RowOp {
-        self.observe_ids(region);
+        self.skip_ids_used_by_region(region);
         self.ids = Ids::starting_at(self.ids.next_id());
         self.cluster
             .put(RegionInfo::without_heartbeat(region.clone()), self.now);
@@ -124,7 +124,7 @@ impl Scheduler {
             version: DISK_VERSION,
             store: self.id,
         };
-        rows::put_meta(RowKey::StoreIdent, &Content::StoreIdent(ident))
+        rows::put_meta_op(RowKey::StoreIdent, &Content::StoreIdent(ident))
     }
 
     fn load_image(&mut self, config: &BootConfig, image: &DiskImage) -> Result<(), Stop> {
@@ -153,7 +153,7 @@ impl Scheduler {
         self.durable = self.written;
         for info in regions {
             let region = info.id();
-            self.observe_ids(&info.region);
+            self.skip_ids_used_by_region(&info.region);
             let displaced = self.cluster.put(info, self.now);
             if let Some(other) = displaced.evicted.first() {
                 return Err(Stop::InconsistentDisk {

@@ -64,7 +64,7 @@ impl Cluster {
 
     /// Whether `region` has sent a heartbeat since the scheduler started.
     #[must_use]
-    pub fn has_heartbeat(&self, region: RegionId) -> bool {
+    pub fn has_heartbeat_from(&self, region: RegionId) -> bool {
         self.leader_terms.contains_key(&region)
     }
 
@@ -128,7 +128,7 @@ impl Cluster {
         }
         touched.extend(displaced.before.iter().flat_map(stores_of));
         for store in touched {
-            self.stores.get_or_add(store, now).0.status = self.map.status_of(store);
+            self.stores.get_or_add(store, now).0.status = self.map.store_status(store);
         }
         displaced
     }
@@ -140,7 +140,7 @@ impl Cluster {
         let is_enough = |reported: u64, total: u64| reported * 5 >= total * 4;
         let mut per_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
         for info in self.map.iter() {
-            let has_reported = u64::from(self.has_heartbeat(info.id()));
+            let has_reported = u64::from(self.has_heartbeat_from(info.id()));
             for peer in &info.region.peers {
                 let counts = per_store.entry(peer.store).or_default();
                 counts.0 += has_reported;

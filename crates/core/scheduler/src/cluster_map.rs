@@ -116,7 +116,7 @@ impl ClusterMap {
     }
 
     /// All regions, sorted by key.
-    pub fn in_key_order(&self) -> impl Iterator<Item = &RegionInfo> {
+    pub fn iter_in_key_order(&self) -> impl Iterator<Item = &RegionInfo> {
         let ids = self.by_start.values();
         ids.filter_map(|id| self.regions.get(id))
     }
@@ -135,7 +135,7 @@ impl ClusterMap {
 
     /// A store's region counts and total sizes in bytes. All zero for an unknown store.
     #[must_use]
-    pub fn status_of(&self, store: StoreId) -> StoreStatus {
+    pub fn store_status(&self, store: StoreId) -> StoreStatus {
         self.regions_on(store)
             .map(StoreRegions::status)
             .unwrap_or_default()

@@ -30,7 +30,7 @@ pub fn validate_heartbeat(
         learners,
         ..
     } = heartbeat;
-    check_region(region, max_id)?;
+    validate_region(region, max_id)?;
     if leader.store != from || region.peer(leader.id) != Some(*leader) {
         return Err(Refused::BadLeader);
     }
@@ -45,7 +45,7 @@ pub fn validate_heartbeat(
 }
 
 /// Rejects malformed region metadata. `max_id` is the largest valid ID.
-pub(crate) fn check_region(region: &Region, max_id: u64) -> Result<(), Refused> {
+pub(crate) fn validate_region(region: &Region, max_id: u64) -> Result<(), Refused> {
     if region.peers.is_empty() {
         return Err(Refused::NoPeers);
     }

@@ -6,7 +6,7 @@ use types::id::MAX_SAFE;
 use crate::rules::Rules;
 
 /// The number of IDs reserved at a time (TinyKV: `allocStep`).
-pub const BLOCK_SIZE: u64 = 1_000;
+pub const ID_BLOCK_SIZE: u64 = 1_000;
 /// The largest ID that an incoming message may introduce. It is half of the ID range, so a message
 /// with a huge ID cannot exhaust the allocator.
 pub const MAX_OBSERVED_ID: u64 = MAX_SAFE / 2;
@@ -68,15 +68,15 @@ impl Ids {
     }
 
     /// Advances the counter past `id`, which is already in use.
-    pub fn observe(&mut self, id: u64) {
+    pub fn skip_past(&mut self, id: u64) {
         self.next = self.next.max(id.saturating_add(1).min(MAX_OBSERVED_ID + 1));
     }
 
     /// Starts reserving the next block of IDs if less than half a block remains. Returns the end of
     /// the new block, which the caller must persist.
     pub fn reserve_next_block(&mut self) -> Option<u64> {
-        let end = (self.next + BLOCK_SIZE).min(MAX_SAFE);
-        let is_low = self.pending_reserved_to.saturating_sub(self.next) < BLOCK_SIZE / 2;
+        let end = (self.next + ID_BLOCK_SIZE).min(MAX_SAFE);
+        let is_low = self.pending_reserved_to.saturating_sub(self.next) < ID_BLOCK_SIZE / 2;
         if !is_low || end <= self.pending_reserved_to {
             return None;
         }
@@ -123,9 +123,9 @@ mod tests {
     #[test]
     fn observed_ids_are_skipped_without_overflow() {
         let mut ids = Ids::starting_at(1);
-        ids.observe(40);
+        ids.skip_past(40);
         assert_eq!((ids.next_id(), ids.reserve_next_block()), (41, Some(1_041)));
-        ids.observe(MAX_SAFE);
+        ids.skip_past(MAX_SAFE);
         assert_eq!(ids.next_id(), MAX_OBSERVED_ID + 1);
         let mut ids = Ids::starting_at(MAX_SAFE - 1);
         assert_eq!(ids.reserve_next_block(), Some(MAX_SAFE));

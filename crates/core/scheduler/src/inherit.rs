@@ -12,7 +12,7 @@ use crate::{
 /// Finds the store to which the parent's `steps` add a replica, and returns the peer of `child` on
 /// that store.
 #[must_use]
-pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta> {
+pub fn find_inherited_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta> {
     steps.iter().find_map(|step| match step {
         OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
             child.region.peer_on(peer.store)
@@ -29,7 +29,7 @@ pub fn plan_child_steps(
     steps: &[OperatorStep],
     child: &RegionInfo,
 ) -> Option<Vec<OperatorStep>> {
-    let added_peer = added_peer(steps, child)?;
+    let added_peer = find_inherited_peer(steps, child)?;
     let mut child_steps = Vec::new();
     let mut removes = false;
     for step in steps {

@@ -34,8 +34,8 @@ pub struct Operator {
     leader_step_us: u64,
     /// The deadline for the current step.
     deadline: StoreTime,
-    /// Whether the region was split and only the new region has reported so far. The operator's
-    /// region is then missing from the map, but the operator must keep running.
+    /// Whether the region was split and only the new region has sent a heartbeat so far. The
+    /// operator's region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
     /// The user requests that get a response when this operator ends.
     requests: Vec<EventId>,
@@ -207,7 +207,7 @@ impl Operator {
             OperatorStep::Split { key } => {
                 key.as_ref().is_some_and(|key| !info.region.contains(key))
             }
-            _ => (rules.is_superseded)(&check),
+            _ => (rules.is_operator_superseded)(&check),
         };
         if is_superseded {
             return NextAction::End(OperatorEnd::Superseded);

@@ -80,7 +80,7 @@ impl Operators {
 
     /// Keeps the operator of `region` running while the region is missing from the map. This
     /// happens after a split, if the new region reports first.
-    pub fn await_split_report(&mut self, region: RegionId) {
+    pub fn mark_awaiting_split_report(&mut self, region: RegionId) {
         if let Some(operator) = self.running.get_mut(&region) {
             operator.set_awaits_split_report(true);
         }
@@ -89,7 +89,7 @@ impl Operators {
     /// Returns the steps and reason of the region's running or most recently ended operator. The
     /// third value is `true` if that operator was aborted before it finished.
     #[must_use]
-    pub fn latest_steps(
+    pub fn latest_operator_steps(
         &self,
         region: RegionId,
     ) -> Option<(Vec<OperatorStep>, OperatorReason, bool)> {
@@ -139,7 +139,7 @@ impl Operators {
 
     /// Advances the region's operator after a heartbeat. Returns the message to send to the leader
     /// if a step remains.
-    pub fn dispatch(
+    pub fn advance_operator(
         &mut self,
         info: &RegionInfo,
         rules: &Rules,
@@ -156,8 +156,8 @@ impl Operators {
                 };
                 info.leader_store().map(|store| (store, message))
             }
-            // Leave a timed-out operator to the patrol, which also removes the replica it added.
-            // See [`Operators::operators_to_cancel`].
+            // Do not end a timed-out operator here. The periodic patrol cancels it and also removes
+            // the replica that it added. See [`Operators::operators_to_cancel`].
             NextAction::End(OperatorEnd::TimedOut) => None,
             NextAction::End(end) => {
                 self.end_operator(info.id(), end);
@@ -190,11 +190,11 @@ impl Operators {
         expired.collect()
     }
 
-    /// Returns the bytes that running operators have yet to add to and remove from a store (PD:
-    /// `OpInfluence`). TinyKV ignores this, but store sizes change only when a move completes, so
-    /// without it the balancer would start too many moves at once.
+    /// Returns how many bytes the running operators will still add to `store`, and how many they
+    /// will still remove from it (PD: `OpInfluence`). TinyKV ignores this, but store sizes change
+    /// only when a move completes, so without it the balancer would start too many moves at once.
     #[must_use]
-    pub fn influence(&self, cluster: &Cluster, store: StoreId) -> (u64, u64) {
+    pub fn pending_size_changes(&self, cluster: &Cluster, store: StoreId) -> (u64, u64) {
         let (mut incoming, mut outgoing) = (0_u64, 0_u64);
         for operator in self.running.values() {
             let Some(info) = cluster.map().get(operator.region()) else {

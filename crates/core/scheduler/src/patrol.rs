@@ -1,4 +1,5 @@
-//! The patrol: periodic work that cancels stuck operators, repairs replicas and runs the balancers.
+//! The scheduler's periodic background work (the "patrol"), which cancels stuck operators, repairs
+//! replicas and runs the balancers.
 
 use serde::Serialize;
 use types::{
@@ -25,9 +26,9 @@ pub const MIN_BALANCE_INTERVAL_US: u64 = 10_000;
 pub const MAX_BALANCE_INTERVAL_US: u64 = 5_000_000;
 /// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
 pub const MAX_PLAN_ATTEMPTS: u32 = 10;
-/// The time after startup, in microseconds, at which scheduling begins even if too few regions have
-/// sent a heartbeat (TinyKV: `collectTimeout`).
-pub const PREPARE_TIMEOUT_US: u64 = 300_000_000;
+/// How long to wait for region heartbeats after startup, in microseconds. After this timeout,
+/// scheduling begins even if too few regions have sent one (TinyKV: `collectTimeout`).
+pub const INITIAL_HEARTBEAT_TIMEOUT_US: u64 = 300_000_000;
 
 /// Schedules a balancer's runs with exponential backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -89,10 +90,10 @@ fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
 impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
-        for (region, end) in self.operators.operators_to_cancel(&self.context()) {
+        for (region, end) in self.operators.operators_to_cancel(&self.plan_context()) {
             self.cancel_operator(region, end, output);
         }
-        let waited = self.now >= saturating_add_us(self.started, PREPARE_TIMEOUT_US);
+        let waited = self.now >= saturating_add_us(self.started, INITIAL_HEARTBEAT_TIMEOUT_US);
         self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
         if !self.is_prepared {
             return;
@@ -102,11 +103,11 @@ impl Scheduler {
             self.repair_next_batch(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
-            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.balance_leader(output));
+            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.run_leader_balancer(output));
             self.timers.leaders.reschedule(found, self.now);
         }
         if self.options.balance_region && self.now >= self.timers.regions.at {
-            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.balance_region(output));
+            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.run_region_balancer(output));
             self.timers.regions.reschedule(found, self.now);
         }
     }
@@ -145,7 +146,7 @@ impl Scheduler {
         }
     }
 
-    /// Passes the operator of `parent` on to `child` after a split. If the operator was moving a
+    /// Makes `child` inherit the operator of `parent` after a split. If the operator was moving a
     /// replica, the child has both the old and the new replica, and gets an operator that completes
     /// the move. If the move was canceled, the child's extra replica is marked for removal.
     pub(crate) fn inherit_operator(
@@ -154,15 +155,15 @@ impl Scheduler {
         child: &RegionInfo,
         output: &mut Output,
     ) {
-        let Some((steps, reason, is_aborted)) = self.operators.latest_steps(parent) else {
+        let Some((steps, reason, is_aborted)) = self.operators.latest_operator_steps(parent) else {
             return;
         };
         if is_aborted {
-            let added_peer = inherit::added_peer(&steps, child);
+            let added_peer = inherit::find_inherited_peer(&steps, child);
             let added_peer = added_peer.filter(|_| child.region.peers.len() > self.max_replicas());
             self.orphan_peers
                 .extend(added_peer.map(|it| (child.id(), it)));
-        } else if let Some(steps) = inherit::plan_child_steps(&self.context(), &steps, child) {
+        } else if let Some(steps) = inherit::plan_child_steps(&self.plan_context(), &steps, child) {
             self.start_operator(child, reason, steps, output);
         }
     }
@@ -186,7 +187,7 @@ impl Scheduler {
             return;
         }
         self.orphan_peers.remove(&region);
-        let steps = steps::plan_remove_peer(&self.context(), info, peer.store, None);
+        let steps = steps::plan_remove_peer(&self.plan_context(), info, peer.store, None);
         if let Some(steps) = steps.filter(|_| should_remove_orphan(info, peer)) {
             self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
         }
@@ -204,11 +205,14 @@ impl Scheduler {
             let enabled = timers.iter().filter(|(is_on, _)| *is_on);
             enabled.map(|(_, at)| *at).min()
         } else {
-            Some(saturating_add_us(self.started, PREPARE_TIMEOUT_US))
+            Some(saturating_add_us(
+                self.started,
+                INITIAL_HEARTBEAT_TIMEOUT_US,
+            ))
         };
         next_patrol
             .into_iter()
-            .chain(self.operators.next_deadline(&self.context()))
+            .chain(self.operators.next_deadline(&self.plan_context()))
             .min()
     }
 
@@ -234,22 +238,25 @@ impl Scheduler {
     }
 
     fn repair_region(&mut self, region: RegionId, output: &mut Output) {
-        let is_free = self.cluster.has_heartbeat(region) && self.operators.get(region).is_none();
+        let is_free =
+            self.cluster.has_heartbeat_from(region) && self.operators.get(region).is_none();
         let Some(info) = self.cluster.map().get(region).filter(|_| is_free) else {
             return;
         };
-        let ctx = self.context();
+        let ctx = self.plan_context();
         let Some(action) = repair::plan_repair(&ctx, info) else {
             return;
         };
         let info = info.clone();
         let steps = match action {
             Repair::Replace { from, to, .. } => {
-                let new = self.new_peer_id();
-                new.and_then(|new| steps::plan_move_peer(&self.context(), &info, from, to, new))
+                let new = self.allocate_peer_id();
+                new.and_then(|new| {
+                    steps::plan_move_peer(&self.plan_context(), &info, from, to, new)
+                })
             }
             Repair::Add { to: store } => self
-                .new_peer_id()
+                .allocate_peer_id()
                 .map(|id| steps::plan_add_peer(&self.options, PeerMeta { id, store })),
             Repair::Remove { from, .. } => steps::plan_remove_peer(&ctx, &info, from, None),
             Repair::Promote { peer } => Some(vec![OperatorStep::PromoteLearner { peer }]),
@@ -259,10 +266,14 @@ impl Scheduler {
         }
     }
 
-    fn balance_leader(&mut self, output: &mut Output) -> bool {
+    fn run_leader_balancer(&mut self, output: &mut Output) -> bool {
         let mut rng = self.rng.clone();
-        let plan =
-            balance_leader::plan_transfer(&self.context(), self.table, &self.operators, &mut rng);
+        let plan = balance_leader::plan_transfer(
+            &self.plan_context(),
+            self.table,
+            &self.operators,
+            &mut rng,
+        );
         self.rng = rng;
         let info = plan.and_then(|it| self.cluster.map().get(it.region));
         let Some((plan, info)) = plan.zip(info.cloned()) else {
@@ -273,18 +284,19 @@ impl Scheduler {
         true
     }
 
-    fn balance_region(&mut self, output: &mut Output) -> bool {
+    fn run_region_balancer(&mut self, output: &mut Output) -> bool {
         let mut rng = self.rng.clone();
         let plan =
-            balance_region::plan_move(&self.context(), self.table, &self.operators, &mut rng);
+            balance_region::plan_move(&self.plan_context(), self.table, &self.operators, &mut rng);
         self.rng = rng;
         let info = plan.and_then(|it| self.cluster.map().get(it.region));
         let Some((plan, info)) = plan.zip(info.cloned()) else {
             return false;
         };
-        let new = self.new_peer_id();
-        let steps = new
-            .and_then(|new| steps::plan_move_peer(&self.context(), &info, plan.from, plan.to, new));
+        let new = self.allocate_peer_id();
+        let steps = new.and_then(|new| {
+            steps::plan_move_peer(&self.plan_context(), &info, plan.from, plan.to, new)
+        });
         let Some(steps) = steps else {
             return false;
         };
@@ -293,7 +305,7 @@ impl Scheduler {
     }
 
     /// Allocates an ID for a new peer, or returns `None` if none is reserved on disk.
-    pub(crate) fn new_peer_id(&mut self) -> Option<PeerId> {
+    pub(crate) fn allocate_peer_id(&mut self) -> Option<PeerId> {
         self.ids.allocate(self.table, 1).map(PeerId::new)
     }
 }

@@ -118,9 +118,9 @@ fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair
         return None;
     }
     let worst = info.voters().max_by_key(|peer| {
-        let is_unreachable = !ctx.can_receive(peer.store);
+        let is_unreachable = !ctx.can_be_target(peer.store);
         let is_follower = info.leader != Some(*peer);
-        let size = ctx.cluster.map().status_of(peer.store).region_size;
+        let size = ctx.cluster.map().store_status(peer.store).region_size;
         let is_pending = info.is_pending(peer.id);
         (is_unreachable, is_pending, size, is_follower, peer.store)
     })?;
@@ -133,8 +133,8 @@ fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair
 /// The reachable store with the least data that has no replica of the region.
 fn best_target_store(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<StoreId> {
     let stores = ctx.cluster.stores().iter();
-    let free =
-        stores.filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_receive(store.id));
+    let free = stores
+        .filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_be_target(store.id));
     let least = free.min_by_key(|store| (store.status.region_size, store.id))?;
     Some(least.id)
 }

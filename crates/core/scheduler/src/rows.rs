@@ -93,27 +93,27 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
     })
 }
 
-pub(crate) fn put_ids(reserved_to: u64) -> RowOp {
-    put_scheduler_row(SchedulerKey::Ids, &IdsRow { reserved_to })
+pub(crate) fn put_ids_op(reserved_to: u64) -> RowOp {
+    put_scheduler_row_op(SchedulerKey::Ids, &IdsRow { reserved_to })
 }
 
-pub(crate) fn put_store(row: StoreRow) -> RowOp {
-    put_scheduler_row(SchedulerKey::Store { store: row.store }, &row)
+pub(crate) fn put_store_op(row: StoreRow) -> RowOp {
+    put_scheduler_row_op(SchedulerKey::Store { store: row.store }, &row)
 }
 
-pub(crate) fn put_region(info: &RegionInfo) -> RowOp {
-    put_scheduler_row(SchedulerKey::Region { region: info.id() }, info)
+pub(crate) fn put_region_op(info: &RegionInfo) -> RowOp {
+    put_scheduler_row_op(SchedulerKey::Region { region: info.id() }, info)
 }
 
-pub(crate) const fn delete_region(region: RegionId) -> RowOp {
+pub(crate) const fn delete_region_op(region: RegionId) -> RowOp {
     RowOp::Delete(RowKey::Scheduler(SchedulerKey::Region { region }))
 }
 
-pub(crate) fn put_meta(key: RowKey, content: &Content) -> RowOp {
+pub(crate) fn put_meta_op(key: RowKey, content: &Content) -> RowOp {
     RowOp::Put(rows::encode(key, content))
 }
 
-fn put_scheduler_row<T: Serialize>(key: SchedulerKey, value: &T) -> RowOp {
+fn put_scheduler_row_op<T: Serialize>(key: SchedulerKey, value: &T) -> RowOp {
     let content = Content::Scheduler(codec::encode(value).into());
     RowOp::Put(rows::encode(RowKey::Scheduler(key), &content))
 }

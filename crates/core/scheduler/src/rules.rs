@@ -11,18 +11,18 @@ use types::{raft::Term, store::RegionEpoch};
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
     pub check_heartbeat: fn(&HeartbeatCheck<'_>) -> HeartbeatVerdict,
-    pub is_worth_moving: fn(&MoveCheck) -> MoveVerdict,
+    pub check_replica_move: fn(&MoveCheck) -> MoveVerdict,
     pub should_transfer_leader: fn(u64, u64) -> bool,
-    pub is_superseded: fn(&ChangeCheck) -> bool,
+    pub is_operator_superseded: fn(&ChangeCheck) -> bool,
     pub can_allocate_ids: fn(u64, u64, u64) -> bool,
 }
 
 /// The correct rules, used unless a bug is injected.
 pub static CORRECT: Rules = Rules {
     check_heartbeat,
-    is_worth_moving,
+    check_replica_move,
     should_transfer_leader,
-    is_superseded,
+    is_operator_superseded,
     can_allocate_ids,
 };
 
@@ -88,7 +88,7 @@ pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
     }
 }
 
-/// The input of [`is_worth_moving`]. All sizes are in bytes.
+/// The input of [`check_replica_move`]. All sizes are in bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MoveCheck {
     /// The total region size of the source store.
@@ -99,7 +99,7 @@ pub struct MoveCheck {
     pub region: u64,
 }
 
-/// The result of [`is_worth_moving`].
+/// The result of [`check_replica_move`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MoveVerdict {
     /// The move improves the balance.
@@ -115,7 +115,7 @@ pub enum MoveVerdict {
 /// more than twice the region's size, so that the source is still larger afterward (TinyKV 3C).
 /// Otherwise the replica would move back and forth (pitfall X22).
 #[must_use]
-pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
+pub fn check_replica_move(check: &MoveCheck) -> MoveVerdict {
     let difference = check.source.saturating_sub(check.target);
     if difference > check.region.saturating_mul(2) {
         MoveVerdict::Worth
@@ -125,17 +125,17 @@ pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
 }
 
 /// The minimum difference in leader count between two stores that triggers a transfer.
-pub const LEADER_MARGIN: u64 = 10;
+pub const LEADER_COUNT_MARGIN: u64 = 10;
 
 /// Whether to transfer a leader from a store with `source` leaders to one with `target` leaders.
-/// The source must have at least [`LEADER_MARGIN`] more leaders than the target. The margin is
-/// twice TinyKV's tolerance of five.
+/// The source must have at least [`LEADER_COUNT_MARGIN`] more leaders than the target. The margin
+/// is twice TinyKV's tolerance of five.
 #[must_use]
 pub fn should_transfer_leader(source: u64, target: u64) -> bool {
-    source.saturating_sub(target) >= LEADER_MARGIN
+    source.saturating_sub(target) >= LEADER_COUNT_MARGIN
 }
 
-/// The input of [`is_superseded`].
+/// The input of [`is_operator_superseded`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCheck {
     /// The region's `conf_ver` when the operator was created.
@@ -150,7 +150,7 @@ pub struct ChangeCheck {
 /// is canceled, because it was planned for the old membership (TinyKV:
 /// `OperatorController.Dispatch`).
 #[must_use]
-pub fn is_superseded(check: &ChangeCheck) -> bool {
+pub fn is_operator_superseded(check: &ChangeCheck) -> bool {
     check.conf_ver.saturating_sub(check.first_conf_ver) > check.own_changes
 }
 
@@ -170,7 +170,11 @@ mod tests {
         RegionEpoch { conf_ver, version }
     }
 
-    fn is_fresh(at: RegionEpoch, known: Option<RegionEpoch>, overlapped: &[RegionEpoch]) -> bool {
+    fn is_heartbeat_accepted(
+        at: RegionEpoch,
+        known: Option<RegionEpoch>,
+        overlapped: &[RegionEpoch],
+    ) -> bool {
         let check = HeartbeatCheck {
             epoch: at,
             known,
@@ -205,25 +209,31 @@ mod tests {
     #[test]
     fn known_region_epoch_must_not_decrease() {
         let known = Some(epoch(2, 2));
-        assert!(is_fresh(epoch(2, 2), known, &[]));
-        assert!(is_fresh(epoch(3, 2), known, &[]) && is_fresh(epoch(2, 3), known, &[]));
-        assert!(!is_fresh(epoch(9, 1), known, &[]) && !is_fresh(epoch(1, 9), known, &[]));
+        assert!(is_heartbeat_accepted(epoch(2, 2), known, &[]));
+        assert!(
+            is_heartbeat_accepted(epoch(3, 2), known, &[])
+                && is_heartbeat_accepted(epoch(2, 3), known, &[])
+        );
+        assert!(
+            !is_heartbeat_accepted(epoch(9, 1), known, &[])
+                && !is_heartbeat_accepted(epoch(1, 9), known, &[])
+        );
     }
 
     #[test]
     fn new_region_must_not_be_older_than_overlapped_regions() {
         let overlapped = [epoch(1, 1), epoch(2, 3), epoch(1, 2)];
-        assert!(is_fresh(epoch(2, 3), None, &overlapped));
-        assert!(!is_fresh(epoch(2, 2), None, &overlapped));
-        assert!(!is_fresh(epoch(1, 3), None, &overlapped));
-        assert!(is_fresh(epoch(0, 0), None, &[]));
+        assert!(is_heartbeat_accepted(epoch(2, 3), None, &overlapped));
+        assert!(!is_heartbeat_accepted(epoch(2, 2), None, &overlapped));
+        assert!(!is_heartbeat_accepted(epoch(1, 3), None, &overlapped));
+        assert!(is_heartbeat_accepted(epoch(0, 0), None, &[]));
     }
 
     #[test]
     fn known_region_cannot_evict_region_with_higher_version() {
         let known = Some(epoch(1, 1));
-        assert!(is_fresh(epoch(1, 3), known, &[epoch(9, 3)]));
-        assert!(!is_fresh(epoch(1, 2), known, &[epoch(1, 3)]));
+        assert!(is_heartbeat_accepted(epoch(1, 3), known, &[epoch(9, 3)]));
+        assert!(!is_heartbeat_accepted(epoch(1, 2), known, &[epoch(1, 3)]));
     }
 
     #[test]
@@ -234,7 +244,7 @@ mod tests {
                 target,
                 region,
             };
-            is_worth_moving(&check) == MoveVerdict::Worth
+            check_replica_move(&check) == MoveVerdict::Worth
         };
         assert!(worth(121, 100, 10) && !worth(120, 100, 10));
         assert!(!worth(100, 300, 0) && !worth(u64::MAX, 0, u64::MAX));

@@ -117,7 +117,7 @@ impl Scheduler {
 
     /// The number of rejected inputs, by reason.
     #[must_use]
-    pub const fn refused(&self) -> &SortedMap<Refused, u64> {
+    pub const fn refusal_counts(&self) -> &SortedMap<Refused, u64> {
         &self.refused
     }
 
@@ -142,7 +142,9 @@ impl Scheduler {
                 output.routes.push(self.find_route(request));
                 Ok(())
             }
-            Input::Operator(request) => self.handle_request(delivered.event, request, output),
+            Input::Operator(request) => {
+                self.handle_operator_request(delivered.event, request, output)
+            }
             Input::SchedulerOptions(options) => {
                 self.options = clamp_options(*options);
                 self.timers = PatrolTimers::starting_at(self.now);
@@ -185,12 +187,12 @@ impl Scheduler {
         if from == StoreId::SCHEDULER || from.get() > self.ids.max_id() {
             return Err(Refused::OutOfRange);
         }
-        self.ids.observe(from.get());
+        self.ids.skip_past(from.get());
         let silence_us = self.now.since(self.last_seen_at);
         self.last_seen_at = self.now;
         if silence_us >= self.options.disconnected_us {
             // No store has reached the scheduler for a while, so the scheduler itself was probably
-            // partitioned. Do not count this time against the stores.
+            // partitioned. Do not count this period as store downtime.
             self.cluster.stores_mut().exclude_downtime(silence_us);
         }
         let (store, is_known) = self.cluster.stores_mut().get_or_add(from, self.now);
@@ -259,7 +261,7 @@ impl Scheduler {
         output: &mut Output,
     ) -> Result<(), Refused> {
         heartbeat::validate_heartbeat(report, from, self.ids.max_id())?;
-        self.observe_ids(&report.region);
+        self.skip_ids_used_by_region(&report.region);
         let info = RegionInfo::from(report);
         let (rules, now) = (self.table, self.now);
         let displaced =
@@ -282,8 +284,9 @@ impl Scheduler {
         for evicted in displaced.evicted {
             self.changed_regions.insert(evicted.id());
             if parent == Some(evicted.id()) {
-                // This is the region that was split. It will soon report its smaller range.
-                self.operators.await_split_report(evicted.id());
+                // The evicted region is the parent of a split. Its next heartbeat will report its
+                // smaller range.
+                self.operators.mark_awaiting_split_report(evicted.id());
             } else {
                 self.orphan_peers.remove(&evicted.id());
             }
@@ -291,17 +294,17 @@ impl Scheduler {
         if let Some(parent) = parent {
             self.inherit_operator(parent, &info, output);
         }
-        let step = self.operators.dispatch(&info, rules, now);
+        let step = self.operators.advance_operator(&info, rules, now);
         output.from_scheduler.extend(step);
         self.remove_orphan_peer(&info, output);
         Ok(())
     }
 
-    pub(crate) fn observe_ids(&mut self, region: &Region) {
-        self.ids.observe(region.id.get());
+    pub(crate) fn skip_ids_used_by_region(&mut self, region: &Region) {
+        self.ids.skip_past(region.id.get());
         for peer in &region.peers {
-            self.ids.observe(peer.id.get());
-            self.ids.observe(peer.store.get());
+            self.ids.skip_past(peer.id.get());
+            self.ids.skip_past(peer.store.get());
         }
     }
 
@@ -310,7 +313,7 @@ impl Scheduler {
         region: &Region,
         key: &bytes::Bytes,
     ) -> Result<FromScheduler, Refused> {
-        heartbeat::check_region(region, self.ids.max_id())?;
+        heartbeat::validate_region(region, self.ids.max_id())?;
         let known = self.cluster.map().get(region.id);
         let known = known.ok_or(Refused::UnknownRegion)?.epoch();
         let epoch = region.epoch;
@@ -320,7 +323,7 @@ impl Scheduler {
         if !region.contains(key) || *key == region.start {
             return Err(Refused::BadSplitKey);
         }
-        self.observe_ids(region);
+        self.skip_ids_used_by_region(region);
         let peers = region.peers.len() as u64;
         let first = self.ids.allocate(self.table, 1 + peers);
         let first = first.ok_or(Refused::NoIds)?;
@@ -374,7 +377,7 @@ impl Scheduler {
 
     /// Handles a user's request and responds with whether it was accepted. If the request starts an
     /// operator, a second response follows when the operator ends.
-    fn handle_request(
+    fn handle_operator_request(
         &mut self,
         event: EventId,
         request: &OperatorRequest,
@@ -385,7 +388,7 @@ impl Scheduler {
                 self.set_store_state(store, StoreState::Offline)
             }
             OperatorRequest::BringOnline { store } => self.set_store_state(store, StoreState::Up),
-            OperatorRequest::Cancel { region } => self.handle_cancel(region, output),
+            OperatorRequest::Cancel { region } => self.handle_cancel_request(region, output),
             _ => self.start_manual_operator(event, request, output),
         };
         output.admin_replies.push(AdminReply {
@@ -395,7 +398,7 @@ impl Scheduler {
         result.map(drop).map_err(|_| Refused::InvalidRequest)
     }
 
-    fn handle_cancel(
+    fn handle_cancel_request(
         &mut self,
         region: RegionId,
         output: &mut Output,
@@ -418,8 +421,8 @@ impl Scheduler {
         let region = request.region().ok_or(AdminError::Unsupported)?;
         let info = self.cluster.map().get(region).cloned();
         let info = info.ok_or(AdminError::SchedulerNotReady)?;
-        let new = manual::needs_peer_id(request).then(|| self.new_peer_id());
-        let mut steps = manual::plan_steps(&self.context(), &info, request, new.flatten())?;
+        let new = manual::needs_peer_id(request).then(|| self.allocate_peer_id());
+        let mut steps = manual::plan_steps(&self.plan_context(), &info, request, new.flatten())?;
         let mut requests = vec![event];
         if matches!(request, OperatorRequest::Split { .. }) {
             // A split does not cancel a running replica move. The move continues in both regions
@@ -475,11 +478,11 @@ impl Scheduler {
     ) {
         self.mark_orphan_peer(info.id(), operator.added_peer());
         self.operators.start(operator);
-        let step = self.operators.dispatch(info, self.table, self.now);
+        let step = self.operators.advance_operator(info, self.table, self.now);
         output.from_scheduler.extend(step);
     }
 
-    pub(crate) const fn context(&self) -> PlanContext<'_> {
+    pub(crate) const fn plan_context(&self) -> PlanContext<'_> {
         PlanContext {
             cluster: &self.cluster,
             options: &self.options,
@@ -501,15 +504,15 @@ impl Scheduler {
             return None;
         }
         let mut ops = first;
-        ops.extend(self.ids.reserve_next_block().map(rows::put_ids));
+        ops.extend(self.ids.reserve_next_block().map(rows::put_ids_op));
         for id in std::mem::take(&mut self.changed_regions) {
             let info = self.cluster.map().get(id);
-            ops.push(info.map_or_else(|| rows::delete_region(id), rows::put_region));
+            ops.push(info.map_or_else(|| rows::delete_region_op(id), rows::put_region_op));
         }
         for id in std::mem::take(&mut self.changed_stores) {
             let store = self.cluster.stores().get(id);
             ops.extend(store.map(|it| {
-                rows::put_store(StoreRow {
+                rows::put_store_op(StoreRow {
                     store: id,
                     state: it.state,
                 })
@@ -520,7 +523,7 @@ impl Scheduler {
         }
         self.written = self.written.next();
         let cycle = self.written;
-        ops.push(rows::put_meta(
+        ops.push(rows::put_meta_op(
             RowKey::LastCycle,
             &Content::LastCycle(cycle),
         ));

@@ -21,9 +21,9 @@ pub struct PlanContext<'a> {
 impl PlanContext<'_> {
     /// Whether `store` can receive a replica or a leader.
     #[must_use]
-    pub fn can_receive(&self, store: StoreId) -> bool {
+    pub fn can_be_target(&self, store: StoreId) -> bool {
         let store = self.cluster.stores().get(store);
-        store.is_some_and(|store| store.can_receive(self.options, self.now))
+        store.is_some_and(|store| store.can_be_target(self.options, self.now))
     }
 
     /// The time at which `store` becomes unreachable if it sends no more messages, or `None` if the
@@ -43,7 +43,7 @@ impl PlanContext<'_> {
     #[must_use]
     pub fn can_lead(&self, info: &RegionInfo, peer: PeerMeta) -> bool {
         let is_voter = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
-        is_voter && !info.is_pending(peer.id) && self.can_receive(peer.store)
+        is_voter && !info.is_pending(peer.id) && self.can_be_target(peer.store)
     }
 }
 

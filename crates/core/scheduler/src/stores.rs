@@ -59,7 +59,7 @@ impl StoreInfo {
     /// Whether the store can receive a replica or a leader: it is reachable and not offline. TinyKV
     /// also selects unreachable stores, and then stalls waiting for them.
     #[must_use]
-    pub fn can_receive(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
+    pub fn can_be_target(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
         self.state == StoreState::Up && self.health(options, now) == StoreHealth::Connected
     }
 }
@@ -125,9 +125,9 @@ mod tests {
     fn offline_store_is_excluded_from_scheduling() {
         let options = SchedulerOptions::default();
         let mut store = StoreInfo::new(StoreId::new(1), StoreTime::ZERO);
-        assert!(store.can_receive(&options, StoreTime::ZERO));
+        assert!(store.can_be_target(&options, StoreTime::ZERO));
         store.state = StoreState::Offline;
-        assert!(!store.can_receive(&options, StoreTime::ZERO));
+        assert!(!store.can_be_target(&options, StoreTime::ZERO));
         assert!(!store.is_schedulable(&options, StoreTime::ZERO));
     }
 }

@@ -16,14 +16,14 @@ impl Scheduler {
             status: store.status,
             reported: store.reported,
         });
-        let regions = self.cluster.map().in_key_order();
+        let regions = self.cluster.map().iter_in_key_order();
         let regions = regions.map(|info| KnownRegion {
             region: info.region.clone(),
             leader: info.leader,
             pending: info.pending.clone(),
             learners: info.learners.clone(),
             approximate_size: info.approximate_size,
-            is_heard: self.cluster.has_heartbeat(info.id()),
+            is_heard: self.cluster.has_heartbeat_from(info.id()),
         });
         let running = self.operators.running();
         SchedulerView {

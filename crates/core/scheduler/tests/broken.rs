@@ -20,15 +20,15 @@ use crate::{
     },
 };
 
-/// Pitfall X21: every heartbeat is accepted.
+/// An injected bug that accepts every heartbeat (pitfall X21 in `docs/reference/pitfalls.md`).
 static ACCEPTS_EVERY_HEARTBEAT: Rules = Rules {
     check_heartbeat: |_| HeartbeatVerdict::Fresh,
     ..CORRECT
 };
 
-/// Pitfall X22: any size difference triggers a move.
+/// An injected bug in which any size difference triggers a replica move (pitfall X22).
 static NO_MARGIN: Rules = Rules {
-    is_worth_moving: |check| {
+    check_replica_move: |check| {
         if check.source > check.target {
             MoveVerdict::Worth
         } else {
@@ -44,7 +44,7 @@ static NO_LEADER_MARGIN: Rules = Rules {
 };
 
 static NO_CONF_VER_CHECK: Rules = Rules {
-    is_superseded: |_| false,
+    is_operator_superseded: |_| false,
     ..CORRECT
 };
 
@@ -64,13 +64,13 @@ fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
     let right = region(9, ("m", ""), epoch(2, 2), &[peer(10, 2), peer(11, 3)]);
     rig.send_heartbeat(&heartbeat(&right));
     rig.send_heartbeat(&old);
-    let stale = rig.scheduler.refused().get(&Refused::StaleHeartbeat);
+    let stale = rig.scheduler.refusal_counts().get(&Refused::StaleHeartbeat);
     assert_eq!(stale.is_some(), std::ptr::eq(rules, &CORRECT));
     rig.find_route("z").map(|route| route.region.id.get())
 }
 
 #[test]
-fn x21_stale_heartbeat_overwrites_map_without_epoch_check() {
+fn stale_heartbeat_overwrites_map_without_epoch_check() {
     assert_eq!(route_after_stale_heartbeat(&CORRECT), Some(9));
     assert_eq!(
         route_after_stale_heartbeat(&ACCEPTS_EVERY_HEARTBEAT),
@@ -83,17 +83,17 @@ fn count_steady_state_steps(rules: &'static Rules, options: SchedulerOptions) ->
     let rig = Harness::with_rules(config(options), rules);
     let mut cluster = MockLeaders::new(rig, regions_on_three_stores(5));
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     let before = cluster.steps;
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     cluster.steps - before
 }
 
 #[test]
-fn x22_replicas_oscillate_without_margin() {
+fn replicas_oscillate_without_size_margin() {
     let options = SchedulerOptions {
         balance_region: true,
         ..passive_options()
@@ -104,7 +104,7 @@ fn x22_replicas_oscillate_without_margin() {
 }
 
 #[test]
-fn leaders_oscillate_without_margin() {
+fn leaders_oscillate_without_leader_count_margin() {
     let options = SchedulerOptions {
         balance_leader: true,
         ..passive_options()
@@ -171,7 +171,8 @@ fn rules_are_selected_by_name_from_registry() {
     assert!(registry.contains("accepts_every_heartbeat") && !registry.contains("other"));
     let (mut output, now) = (Output::default(), StoreTime::ZERO);
     let (config, image) = (config(passive_options()), DiskImage::default());
-    let scheduler = Scheduler::boot_with(&config, registry, &image, now, EVENT, &mut output);
+    let scheduler =
+        Scheduler::boot_with_registry(&config, registry, &image, now, EVENT, &mut output);
     let mut scheduler = scheduler.expect("empty disk should boot");
     let mut deliver = |input: Input| {
         let inputs = vec![Delivered {

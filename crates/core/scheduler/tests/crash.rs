@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raftstore::rows::{self, Content};
-use scheduler::{Refused, Scheduler, ids::BLOCK_SIZE, rules::CORRECT};
+use scheduler::{Refused, Scheduler, ids::ID_BLOCK_SIZE, rules::CORRECT};
 use types::{
     disk::{DiskImage, RowKey, SchedulerKey},
     id::{MAX_SAFE, StoreId},
@@ -52,8 +52,8 @@ fn ids_are_not_allocated_before_reservation() {
         store: store(4),
     };
     assert_eq!(rig.request_operator(request.clone()), []);
-    assert_eq!(rig.scheduler.refused()[&Refused::NoIds], 1);
-    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], 1);
+    assert_eq!(rig.scheduler.refusal_counts()[&Refused::NoIds], 1);
+    assert_eq!(rig.scheduler.refusal_counts()[&Refused::InvalidRequest], 1);
     rig.complete_write();
     let message = rig
         .request_split(&first_region(), "m")
@@ -122,7 +122,10 @@ fn ids_start_above_bootstrap_region_ids() {
         let view = Harness::with_rules(config.clone(), &CORRECT)
             .scheduler
             .view();
-        assert_eq!((view.next_id, view.reserved_to), (next, next + BLOCK_SIZE));
+        assert_eq!(
+            (view.next_id, view.reserved_to),
+            (next, next + ID_BLOCK_SIZE)
+        );
     }
 }
 
@@ -146,7 +149,7 @@ fn ids_in_use_are_never_allocated() {
         .expect("a new block should be reserved");
     assert_eq!(
         *allocated_ids(&message).last().expect("no IDs"),
-        3_001 + BLOCK_SIZE
+        3_001 + ID_BLOCK_SIZE
     );
 }
 
@@ -228,7 +231,7 @@ fn changes_are_batched_while_write_is_pending() {
 }
 
 #[test]
-fn size_only_heartbeat_triggers_no_write() {
+fn heartbeat_that_changes_only_size_triggers_no_write() {
     let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
     rig.send_heartbeat(&heartbeat(&first_region()));
     while rig.pending_write.is_some() {

@@ -18,11 +18,11 @@ use crate::support::{
 };
 
 fn assert_rejected(rig: &mut Harness, input: &Input, reason: Refused) {
-    let before = rig.scheduler.refused().get(&reason).copied();
+    let before = rig.scheduler.refusal_counts().get(&reason).copied();
     let cluster = rig.scheduler.cluster().map().clone();
     let output = rig.deliver(vec![input.clone()]);
     assert_eq!(output.from_scheduler, [], "{input:?}");
-    let after = rig.scheduler.refused().get(&reason).copied();
+    let after = rig.scheduler.refusal_counts().get(&reason).copied();
     assert_eq!(after, Some(before.unwrap_or(0) + 1), "{input:?}");
     assert_eq!(*rig.scheduler.cluster().map(), cluster);
 }
@@ -252,14 +252,14 @@ fn random_inputs_preserve_region_map_invariants() {
             rig.deliver(vec![message]);
             assert!(rig.scheduler.view().next_id >= ids);
             let map = rig.scheduler.cluster().map();
-            let regions: Vec<&RegionInfo> = map.in_key_order().collect();
+            let regions: Vec<&RegionInfo> = map.iter_in_key_order().collect();
             assert_eq!(regions.len(), map.len());
             for pair in regions.windows(2) {
                 let (before, after) = (&pair[0].region, &pair[1].region);
                 assert!(!before.end.is_empty() && before.end <= after.start);
             }
             for known in rig.scheduler.cluster().stores().iter() {
-                assert_eq!(known.status, map.status_of(known.id));
+                assert_eq!(known.status, map.store_status(known.id));
             }
             max_regions = max_regions.max(regions.len());
             if round % 7 == 0 {

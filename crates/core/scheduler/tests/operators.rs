@@ -27,7 +27,7 @@ fn add_peer_request(on: u64) -> OperatorRequest {
 }
 
 /// Returns a scheduler that has received heartbeats from region 1 and from stores 1 to 5.
-fn ready_scheduler(options: SchedulerOptions) -> Harness {
+fn scheduler_with_five_stores(options: SchedulerOptions) -> Harness {
     let mut rig = Harness::new(options);
     rig.send_store_heartbeats(&[1, 2, 3, 4, 5]);
     assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
@@ -55,8 +55,8 @@ fn heartbeat_with_peer(peer: PeerMeta) -> RegionHeartbeat {
 }
 
 #[test]
-fn add_peer_finishes_when_peer_catches_up() {
-    let mut rig = ready_scheduler(passive_options());
+fn add_peer_operator_finishes_when_peer_catches_up() {
+    let mut rig = scheduler_with_five_stores(passive_options());
     let (to, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
@@ -82,7 +82,7 @@ fn add_peer_finishes_when_peer_catches_up() {
 
 #[test]
 fn step_is_sent_to_current_leader() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
@@ -94,7 +94,7 @@ fn step_is_sent_to_current_leader() {
 
 #[test]
 fn moving_leader_replica_transfers_leadership_first() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let request = OperatorRequest::MovePeer {
         region: R1,
         from: store(1),
@@ -133,7 +133,7 @@ fn transferee_must_be_up_to_date_and_reachable() {
         [] => None,
         messages => Some(expect_single_step(messages).1),
     };
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let first = OperatorStep::TransferLeader { to: peer(2, 2) };
     assert_eq!(transfer_to(&mut rig), Some(first));
     let mut message = heartbeat(&first_region());
@@ -150,7 +150,7 @@ fn transferee_must_be_up_to_date_and_reachable() {
 
 #[test]
 fn learner_is_promoted_after_catching_up() {
-    let mut rig = ready_scheduler(SchedulerOptions {
+    let mut rig = scheduler_with_five_stores(SchedulerOptions {
         via_learner: true,
         ..passive_options()
     });
@@ -175,7 +175,7 @@ fn learner_is_promoted_after_catching_up() {
 
 #[test]
 fn operator_timeout_depends_on_its_kind() {
-    let mut rig = ready_scheduler(SchedulerOptions {
+    let mut rig = scheduler_with_five_stores(SchedulerOptions {
         disconnected_us: 1_000 * SECOND_US,
         ..passive_options()
     });
@@ -203,7 +203,7 @@ fn operator_timeout_depends_on_its_kind() {
 
 #[test]
 fn add_peer_is_canceled_when_target_disconnects() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let added = request_new_peer(&mut rig);
     let timeout_us = passive_options().disconnected_us;
     assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
@@ -228,7 +228,7 @@ fn add_peer_is_canceled_when_target_disconnects() {
 
 #[test]
 fn replica_added_after_operator_ended_is_removed() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let added = request_new_peer(&mut rig);
     // The leader has received the step, but has not reported its result.
     assert_eq!(rig.advance_us(passive_options().disconnected_us), []);
@@ -246,7 +246,7 @@ fn replica_added_after_operator_ended_is_removed() {
 
 #[test]
 fn added_peer_is_kept_if_removal_would_not_shrink_quorum() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let mut two = first_region();
     two.peers.pop();
     two.epoch.conf_ver += 1;
@@ -264,7 +264,7 @@ fn added_peer_is_kept_if_removal_would_not_shrink_quorum() {
 
 #[test]
 fn user_request_for_unreachable_store_is_rejected() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     rig.advance_us(passive_options().disconnected_us - 1);
     rig.send_store_heartbeats(&[1, 2, 5]);
     rig.advance_us(1);
@@ -280,13 +280,13 @@ fn user_request_for_unreachable_store_is_rejected() {
     for request in [add_peer_request(4), moved, transfer] {
         assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
-    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], 3);
+    assert_eq!(rig.scheduler.refusal_counts()[&Refused::InvalidRequest], 3);
     assert_eq!(rig.request_operator(add_peer_request(5)).len(), 1);
 }
 
 #[test]
 fn move_is_canceled_when_transferee_disconnects() {
-    let mut rig = ready_scheduler(SchedulerOptions {
+    let mut rig = scheduler_with_five_stores(SchedulerOptions {
         leader_operator_us: 1_000 * SECOND_US,
         ..passive_options()
     });
@@ -318,7 +318,7 @@ fn move_is_canceled_when_transferee_disconnects() {
 
 #[test]
 fn replica_is_removed_when_catch_up_times_out() {
-    let mut rig = ready_scheduler(SchedulerOptions {
+    let mut rig = scheduler_with_five_stores(SchedulerOptions {
         disconnected_us: 1_000 * SECOND_US,
         ..passive_options()
     });
@@ -334,7 +334,7 @@ fn replica_is_removed_when_catch_up_times_out() {
 
 #[test]
 fn operator_completed_at_deadline_succeeds() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let to = store(2);
     rig.request_operator(OperatorRequest::TransferLeader { region: R1, to });
     rig.now = rig.now.plus(10 * SECOND_US);
@@ -346,7 +346,7 @@ fn operator_completed_at_deadline_succeeds() {
 
 #[test]
 fn concurrent_membership_change_cancels_operator() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));
     let foreign = heartbeat_with_peer(peer(77, 5));
     assert_eq!(rig.send_heartbeat(&foreign), []);
@@ -355,7 +355,7 @@ fn concurrent_membership_change_cancels_operator() {
 
 #[test]
 fn split_does_not_cancel_operator() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let mut message = heartbeat(&first_region());
     message.region.end = b"m".to_vec().into();
@@ -365,7 +365,7 @@ fn split_does_not_cancel_operator() {
 
 #[test]
 fn manual_split_finishes_when_version_increases() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     for key in [None, Some(b"m".to_vec().into())] {
         let split = OperatorRequest::Split {
             region: R1,
@@ -384,7 +384,7 @@ fn manual_split_finishes_when_version_increases() {
 
 #[test]
 fn user_request_replaces_running_operator() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));
     let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(5)));
     assert!(matches!(step, OperatorStep::AddPeer { peer } if peer.store == store(5)));
@@ -399,7 +399,7 @@ fn user_request_replaces_running_operator() {
 
 #[test]
 fn late_step_of_replaced_operator_does_not_cancel_new_one() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let (_, first) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let (_, second) = expect_single_step(&rig.request_operator(add_peer_request(5)));
     let OperatorStep::AddPeer { peer } = first else {
@@ -430,7 +430,7 @@ fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, Regi
 #[test]
 fn child_region_inherits_move_after_split() {
     for parent_first in [true, false] {
-        let mut rig = ready_scheduler(passive_options());
+        let mut rig = scheduler_with_five_stores(passive_options());
         let moves = OperatorRequest::MovePeer {
             region: R1,
             from: store(3),
@@ -475,7 +475,7 @@ fn child_region_inherits_move_after_split() {
 
 #[test]
 fn extra_replica_is_removed_after_cancel() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let added = request_new_peer(&mut rig);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     let removal = OperatorStep::RemovePeer { peer: added };
@@ -487,7 +487,7 @@ fn extra_replica_is_removed_after_cancel() {
 
 #[test]
 fn split_step_uses_short_timeout() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let split = OperatorRequest::Split {
         region: R1,
         key: None,
@@ -503,7 +503,7 @@ fn split_step_uses_short_timeout() {
 
 #[test]
 fn operator_ends_when_region_disappears() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));
     let other = region(9, ("", ""), epoch(2, 2), &[peer(11, 2)]);
     rig.send_heartbeat(&heartbeat(&other));
@@ -512,7 +512,7 @@ fn operator_ends_when_region_disappears() {
 
 #[test]
 fn invalid_requests_are_rejected() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let (r1, r9) = (R1, RegionId::new(9));
     let remove = |on| OperatorRequest::RemovePeer {
         region: r1,
@@ -555,13 +555,16 @@ fn invalid_requests_are_rejected() {
         }),
         []
     );
-    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], count + 1);
+    assert_eq!(
+        rig.scheduler.refusal_counts()[&Refused::InvalidRequest],
+        count + 1
+    );
     assert_eq!(rig.scheduler.operators().running().count(), 0);
 }
 
 #[test]
 fn last_voter_is_never_removed() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver = 3;
     message.region.peers.truncate(2);
@@ -585,7 +588,7 @@ fn last_voter_is_never_removed() {
 
 #[test]
 fn restart_drops_running_operators() {
-    let mut rig = ready_scheduler(passive_options());
+    let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));
     rig.restart().expect("restart should succeed");
     assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use scheduler::{
     operator::Operator,
-    rules::{CORRECT, LEADER_MARGIN},
+    rules::{CORRECT, LEADER_COUNT_MARGIN},
 };
 use types::{
     id::{RegionId, StoreId},
@@ -52,7 +52,7 @@ impl MockLeaders {
     }
 
     /// Simulates one second: stores and leaders send heartbeats, and leaders execute their steps.
-    pub(crate) fn run_second(&mut self, stores: &[u64]) {
+    pub(crate) fn run_one_second(&mut self, stores: &[u64]) {
         self.rig.now = self.rig.now.plus(SECOND_US);
         let silent = &self.silent;
         let is_reporting = |id: &StoreId| !silent.contains(id);
@@ -163,17 +163,17 @@ fn one_region_cluster(options: SchedulerOptions) -> MockLeaders {
 #[test]
 fn replica_is_replaced_only_after_store_is_down() {
     let mut cluster = one_region_cluster(repair_only_options());
-    cluster.run_second(&[1, 2, 3, 4]);
+    cluster.run_one_second(&[1, 2, 3, 4]);
     cluster.silent = vec![store(3)];
     for _ in 0..1_799 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(
         (cluster.replica_stores(1), cluster.steps),
         (vec![1, 2, 3], 0)
     );
     for _ in 0..5 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 2, 4]);
     assert_eq!(
@@ -186,20 +186,20 @@ fn replica_is_replaced_only_after_store_is_down() {
 #[test]
 fn partitioned_scheduler_does_not_mark_stores_down() {
     let mut cluster = one_region_cluster(repair_only_options());
-    cluster.run_second(&[1, 2, 3, 4]);
+    cluster.run_one_second(&[1, 2, 3, 4]);
     cluster.rig.advance_us(3_600 * SECOND_US);
     // After the partition, only the leader's store and the empty store have sent a heartbeat.
-    cluster.run_second(&[1, 4]);
+    cluster.run_one_second(&[1, 4]);
     assert_eq!(cluster.steps, 0);
     assert_eq!(cluster.rig.scheduler.operators().running().count(), 0);
     // The other two stores are still marked down after the normal timeout.
     cluster.silent = vec![store(2), store(3)];
     for _ in 0..1_796 {
-        cluster.run_second(&[1, 4]);
+        cluster.run_one_second(&[1, 4]);
     }
     assert_eq!(cluster.steps, 0);
     for _ in 0..5 {
-        cluster.run_second(&[1, 4]);
+        cluster.run_one_second(&[1, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 3, 4]);
 }
@@ -207,12 +207,12 @@ fn partitioned_scheduler_does_not_mark_stores_down() {
 #[test]
 fn offline_store_transfers_leader_before_removal() {
     let mut cluster = one_region_cluster(repair_only_options());
-    cluster.run_second(&[1, 2, 3, 4]);
+    cluster.run_one_second(&[1, 2, 3, 4]);
     cluster
         .rig
         .request_operator(OperatorRequest::TakeOffline { store: store(1) });
     for _ in 0..5 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [2, 3, 4]);
     assert_eq!(
@@ -243,7 +243,7 @@ fn missing_replicas_go_to_emptiest_stores() {
     let lone = heartbeat(&region(1, ("", "m"), epoch(1, 2), &[peer(1, 1)]));
     let mut cluster = MockLeaders::new(rig, vec![lone, full]);
     for _ in 0..6 {
-        cluster.run_second(&[1, 2, 3, 4, 5]);
+        cluster.run_one_second(&[1, 2, 3, 4, 5]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 4, 5]);
     assert_eq!(cluster.replica_stores(2), [1, 2, 3]);
@@ -261,7 +261,7 @@ fn extra_follower_is_removed_from_fullest_store() {
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
     let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![crowded, other]);
     for _ in 0..5 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     // Stores 1, 2 and 4 are the same size. Store 1 is skipped because it has the leader. Of the
     // other two, the store with the higher ID loses its replica.
@@ -281,7 +281,7 @@ fn planned_removal(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, Operator
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
     let mut cluster = MockLeaders::new(Harness::new(passive_options()), vec![crowded, other]);
     change(&mut cluster);
-    cluster.run_second(&[1, 2, 3, 4, 5]);
+    cluster.run_one_second(&[1, 2, 3, 4, 5]);
     let switch = Input::SchedulerOptions(repair_only_options());
     cluster.rig.deliver(vec![switch]);
     let running = cluster.rig.scheduler.operators().get(RegionId::new(1));
@@ -316,7 +316,7 @@ fn removal_prefers_unreachable_then_pending_replica() {
             pending(cluster);
             cluster.silent = vec![store(2)];
             for _ in 0..seconds {
-                cluster.run_second(&[1, 3, 4, 5]);
+                cluster.run_one_second(&[1, 3, 4, 5]);
             }
         }
     };
@@ -334,7 +334,7 @@ fn extra_learner_is_not_promoted() {
     message.learners = vec![peer(4, 4).id];
     let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![message]);
     for _ in 0..3 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(
         (cluster.steps, cluster.replica_stores(1)),
@@ -348,7 +348,7 @@ fn leftover_learner_is_promoted() {
     message.learners = vec![first_region().peers[2].id];
     let mut cluster = MockLeaders::new(Harness::new(repair_only_options()), vec![message]);
     for _ in 0..3 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert!(
         cluster
@@ -368,7 +368,7 @@ fn only_enabled_patrol_tasks_run() {
     heartbeats[0].region.peers.truncate(1);
     let mut cluster = MockLeaders::new(Harness::new(passive_options()), heartbeats);
     for _ in 0..60 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!((cluster.steps, cluster.rig.wake_at), (0, None));
     for (on, reason) in [
@@ -389,7 +389,7 @@ fn only_enabled_patrol_tasks_run() {
         ),
     ] {
         cluster.rig.deliver(vec![Input::SchedulerOptions(on)]);
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
         let running = cluster.rig.scheduler.operators().running();
         let reasons: Vec<OperatorReason> = running.map(Operator::reason).collect();
         assert!(reasons.contains(&reason), "{reason:?}: {reasons:?}");
@@ -421,38 +421,38 @@ fn leader_counts(cluster: &MockLeaders) -> [u64; 3] {
 }
 
 #[test]
-fn leader_balancing_stops_within_margin() {
+fn leader_balancing_stops_once_counts_are_within_margin() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
         ..passive_options()
     };
     let mut cluster = MockLeaders::new(
         Harness::new(balance_leader),
-        regions_on_three_stores(LEADER_MARGIN - 1),
+        regions_on_three_stores(LEADER_COUNT_MARGIN - 1),
     );
     for _ in 0..60 {
-        cluster.run_second(&[1, 2, 3]);
+        cluster.run_one_second(&[1, 2, 3]);
     }
     assert_eq!((leader_counts(&cluster), cluster.steps), ([9, 0, 0], 0));
     let mut cluster = MockLeaders::new(
         Harness::new(balance_leader),
-        regions_on_three_stores(LEADER_MARGIN),
+        regions_on_three_stores(LEADER_COUNT_MARGIN),
     );
     for _ in 0..60 {
-        cluster.run_second(&[1, 2, 3]);
+        cluster.run_one_second(&[1, 2, 3]);
     }
     assert!(cluster.steps > 0);
     let mut cluster = MockLeaders::new(Harness::new(balance_leader), regions_on_three_stores(40));
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3]);
+        cluster.run_one_second(&[1, 2, 3]);
     }
     let counts = leader_counts(&cluster);
     let (most, fewest) = (counts.iter().max(), counts.iter().min());
     let difference = most.expect("no stores") - fewest.expect("no stores");
-    assert!(difference < LEADER_MARGIN, "{counts:?}");
+    assert!(difference < LEADER_COUNT_MARGIN, "{counts:?}");
     let steps = cluster.steps;
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3]);
+        cluster.run_one_second(&[1, 2, 3]);
     }
     assert_eq!(cluster.steps, steps, "leader balancing did not converge");
 }
@@ -483,7 +483,7 @@ fn leaders_move_to_reachable_store_with_fewest_leaders() {
     let mut cluster = MockLeaders::new(Harness::new(passive_options()), heartbeats);
     cluster.silent = vec![store(3)];
     for _ in 0..21 {
-        cluster.run_second(&[1, 2]);
+        cluster.run_one_second(&[1, 2]);
     }
     cluster
         .rig
@@ -532,7 +532,7 @@ fn balancer_ignores_down_store() {
         MockLeaders::new(Harness::new(passive_options()), regions_on_three_stores(20));
     cluster.silent = vec![store(3)];
     for _ in 0..1_801 {
-        cluster.run_second(&[1, 2, 4]);
+        cluster.run_one_second(&[1, 2, 4]);
     }
     let balance_region = SchedulerOptions {
         balance_region: true,
@@ -542,7 +542,7 @@ fn balancer_ignores_down_store() {
         .rig
         .deliver(vec![Input::SchedulerOptions(balance_region)]);
     for _ in 0..50 {
-        cluster.run_second(&[1, 2, 4]);
+        cluster.run_one_second(&[1, 2, 4]);
     }
     let sizes = store_sizes(&cluster, 4);
     assert_eq!(sizes[2], 2_000);
@@ -567,7 +567,7 @@ fn region_balancing_converges() {
     };
     let mut cluster = MockLeaders::new(Harness::new(balance_region), regions_on_three_stores(20));
     for _ in 0..200 {
-        cluster.run_second(&[1, 2, 3, 4, 5]);
+        cluster.run_one_second(&[1, 2, 3, 4, 5]);
     }
     let even = store_sizes(&cluster, 5);
     let (most, least) = (even.iter().max(), even.iter().min());
@@ -583,7 +583,7 @@ fn region_balancing_converges() {
     assert!((20..=26).contains(&moved), "{moved} moves");
     let steps = cluster.steps;
     for _ in 0..200 {
-        cluster.run_second(&[1, 2, 3, 4, 5]);
+        cluster.run_one_second(&[1, 2, 3, 4, 5]);
     }
     assert_eq!(cluster.steps, steps, "region balancing did not converge");
     assert!(
@@ -612,23 +612,23 @@ fn unreachable_store_receives_no_replicas() {
         .rig
         .deliver(vec![Input::SchedulerOptions(held_back)]);
     for _ in 0..21 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     cluster.rig.deliver(vec![Input::SchedulerOptions(options)]);
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(store_sizes(&cluster, 4), [2_000, 2_000, 2_000, 0]);
     cluster.silent.clear();
     for _ in 0..100 {
-        cluster.run_second(&[1, 2, 3, 4]);
+        cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert!(store_sizes(&cluster, 4)[3] > 0);
 }
 
 #[test]
 fn scheduling_waits_for_heartbeats_or_timeout() {
-    // Each region has one replica too few.
+    // Each region is missing one replica.
     let heartbeats = regions_on_three_stores(10);
     let mut rig = Harness::new(SchedulerOptions {
         max_replicas: 4,
@@ -705,7 +705,7 @@ fn scheduling_is_deterministic() {
             regions_on_three_stores(30),
         );
         for _ in 0..50 {
-            cluster.run_second(&[1, 2, 3, 4]);
+            cluster.run_one_second(&[1, 2, 3, 4]);
         }
         let regions: Vec<Region> = cluster
             .heartbeats

@@ -77,7 +77,7 @@ fn current_or_joining_peer_gets_no_response() {
             []
         );
     }
-    assert_eq!(rig.scheduler.refused().len(), 0);
+    assert_eq!(rig.scheduler.refusal_counts().len(), 0);
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn unknown_region_or_wrong_store_is_rejected() {
         responses_to(&mut rig, validate_peer_input(9, epoch(1, 1), removed)),
         []
     );
-    let refused = rig.scheduler.refused().get(&Refused::UnknownRegion);
+    let refused = rig.scheduler.refusal_counts().get(&Refused::UnknownRegion);
     assert_eq!(refused, Some(&1));
     let Input::ToScheduler { message, .. } = validate_peer_input(1, epoch(1, 1), removed) else {
         unreachable!()
@@ -98,7 +98,7 @@ fn unknown_region_or_wrong_store_is_rejected() {
         responses_to(&mut rig, Input::ToScheduler { from, message }),
         []
     );
-    let refused = rig.scheduler.refused().get(&Refused::UnknownMember);
+    let refused = rig.scheduler.refusal_counts().get(&Refused::UnknownMember);
     assert_eq!(refused, Some(&1));
 }
 
@@ -113,6 +113,6 @@ fn stale_leader_is_notified_only_if_removed() {
     );
     message.leader = peer(2, 2);
     assert_eq!(rig.send_heartbeat(&message), []);
-    let refused = rig.scheduler.refused().get(&Refused::StaleHeartbeat);
+    let refused = rig.scheduler.refusal_counts().get(&Refused::StaleHeartbeat);
     assert_eq!(refused, Some(&2));
 }

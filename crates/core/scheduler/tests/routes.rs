@@ -43,7 +43,7 @@ fn deposed_leader_heartbeat_does_not_change_route() {
         rig.find_route("k").and_then(|it| it.leader),
         Some(peer(2, 2))
     );
-    assert_eq!(rig.scheduler.refused()[&Refused::StaleHeartbeat], 1);
+    assert_eq!(rig.scheduler.refusal_counts()[&Refused::StaleHeartbeat], 1);
     // The old leader can have a higher `conf_ver` if it changed the membership before its successor
     // was elected. Its heartbeat must still be rejected.
     let mut grown = old;
@@ -63,7 +63,7 @@ fn deposed_leader_heartbeat_does_not_change_route() {
 }
 
 #[test]
-fn unreported_split_half_has_no_route() {
+fn split_region_has_no_route_until_it_sends_heartbeat() {
     let mut rig = Harness::new(passive_options());
     rig.send_heartbeat(&heartbeat(&first_region()));
     let peers = first_region().peers;
@@ -88,7 +88,10 @@ fn stale_leader_does_not_restore_evicted_region() {
     rig.send_heartbeat(&heartbeat(&right));
     let cluster = rig.scheduler.cluster();
     assert_eq!(
-        (cluster.map().len(), cluster.has_heartbeat(old.region.id)),
+        (
+            cluster.map().len(),
+            cluster.has_heartbeat_from(old.region.id)
+        ),
         (1, false)
     );
     assert_eq!(rig.find_route("a"), None);
@@ -100,7 +103,7 @@ fn stale_leader_does_not_restore_evicted_region() {
     grown.region.epoch.conf_ver = 9;
     rig.send_heartbeat(&grown);
     assert_eq!(
-        (rig.find_route("a"), rig.scheduler.refused().len()),
+        (rig.find_route("a"), rig.scheduler.refusal_counts().len()),
         (None, 1)
     );
 }

@@ -116,7 +116,7 @@ impl TestCluster {
 
     /// Looks up the leader for a command through the scheduler and sends the command to it,
     /// retrying until it succeeds.
-    fn call(&mut self, command: &Command) -> CommandResult {
+    fn execute_command(&mut self, command: &Command) -> CommandResult {
         for _ in 0..60 {
             let key = String::from_utf8(command.key().to_vec()).expect("key should be UTF-8");
             let route = self.rig.find_route(&key);
@@ -147,7 +147,10 @@ impl TestCluster {
     fn put_keys(&mut self, count: u64) {
         for at in 0..count {
             let (key, value) = key_value_pair(at);
-            assert_eq!(self.call(&Command::put(key, value)), CommandResult::Put);
+            assert_eq!(
+                self.execute_command(&Command::put(key, value)),
+                CommandResult::Put
+            );
         }
     }
 
@@ -155,7 +158,10 @@ impl TestCluster {
         for at in 0..count {
             let (key, value) = key_value_pair(at);
             let value = Some(value);
-            assert_eq!(self.call(&Command::get(key)), CommandResult::Get { value });
+            assert_eq!(
+                self.execute_command(&Command::get(key)),
+                CommandResult::Get { value }
+            );
         }
     }
 
@@ -163,7 +169,7 @@ impl TestCluster {
     /// and that peer IDs are unique.
     fn region_stores(&self) -> Vec<BTreeSet<u64>> {
         let map = self.rig.scheduler.cluster().map();
-        let regions: Vec<&RegionInfo> = map.in_key_order().collect();
+        let regions: Vec<&RegionInfo> = map.iter_in_key_order().collect();
         assert!(regions.first().is_some_and(|it| it.region.start.is_empty()));
         assert!(regions.last().is_some_and(|it| it.region.end.is_empty()));
         for pair in regions.windows(2) {

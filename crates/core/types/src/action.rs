@@ -172,7 +172,7 @@ impl Action {
         }
     }
 
-    /// The region of an administrative request, or `None` for any other action.
+    /// The region that an administrative request targets, or `None` for any other action.
     #[must_use]
     pub const fn region(&self) -> Option<RegionId> {
         match self {
@@ -211,8 +211,8 @@ impl Action {
         }
     }
 
-    /// The store that this action may make unresponsive by stopping its process or its disk, or
-    /// `None` for any other action.
+    /// Returns the store whose process or disk this action stops, or `None` if the action stops
+    /// neither.
     #[must_use]
     pub const fn stalled_store(&self) -> Option<StoreId> {
         match self {
@@ -322,7 +322,7 @@ pub enum Misuse {
     /// The message is held, so it can only be released, dropped or duplicated.
     #[error("message {id} is held")]
     MessageHeld { id: OutputId },
-    /// The message is not held by the user.
+    /// The action requires a held message, but the user has not held this one.
     #[error("message {id} is not held")]
     MessageNotHeld { id: OutputId },
     /// The message has already been duplicated, and both copies are in flight.
@@ -356,7 +356,7 @@ pub enum Misuse {
         name: String,
     },
     /// The command specifies the ID of a new peer or region, but these IDs are allocated
-    /// automatically. See [`AdminCommand::has_new_ids`].
+    /// automatically. See [`AdminCommand::has_preallocated_ids`].
     #[error("new peer and region IDs are assigned automatically; specify only the stores")]
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]

@@ -17,8 +17,8 @@ number! {
     AdminId, "admin "
 }
 
-/// The time after which a pending request fails with [`AdminError::TimedOut`], in milliseconds of
-/// virtual time.
+/// How long a request may stay pending before it fails with [`AdminError::TimedOut`], in
+/// milliseconds of virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
 
 /// An [`Action::Admin`] or [`Action::Operator`] and its outcome.

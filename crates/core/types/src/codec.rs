@@ -32,7 +32,7 @@ pub enum DecodeError {
 /// Panics if `value` contains a map or sequence of unknown length. No type in this workspace does.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(INITIAL_CAPACITY);
-    encode_to(value, &mut bytes);
+    encode_into(value, &mut bytes);
     bytes
 }
 
@@ -41,7 +41,7 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
 /// # Panics
 ///
 /// See [`encode`].
-pub fn encode_to<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
+pub fn encode_into<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
     bytes.clear();
     postcard::serialize_with_flavor(value, VecFlavor(bytes)).expect("failed to encode value");
 }
@@ -64,8 +64,8 @@ pub fn with_encoded<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -
 const INITIAL_CAPACITY: usize = 64;
 /// The size of the stack buffer in [`with_encoded`].
 const STACK_BUFFER_BYTES: usize = 96;
-/// Up to this length, copying byte by byte is faster than `memcpy`. Almost all writes are integers
-/// of one to five bytes.
+/// Up to this length, copying byte by byte is faster than `memcpy`. Almost all values that the
+/// encoder emits are integers of one to five bytes.
 const MAX_BYTEWISE_COPY_LEN: usize = 10;
 
 /// A postcard serialization target (a "flavor") that appends to a vector.
@@ -204,14 +204,14 @@ mod tests {
     }
 
     #[test]
-    fn all_encoders_match_postcard() {
+    fn all_encoders_produce_same_bytes_as_postcard() {
         let strings = ["", "a word", "a longer word", &"a long word ".repeat(20)];
         for string in strings {
             let value = (7_u8, u64::MAX, Some(string), vec![1_u32, 300, 70_000]);
             let expected = postcard::to_allocvec(&value).expect("encoding failed");
             assert_eq!(encode(&value), expected);
             let mut reused = vec![9; 500];
-            encode_to(&value, &mut reused);
+            encode_into(&value, &mut reused);
             assert_eq!(reused, expected);
             assert!(with_encoded(&value, |bytes| bytes == expected));
         }

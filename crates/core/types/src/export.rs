@@ -64,13 +64,16 @@ pub fn decode(bytes: &[u8]) -> Result<Vec<(StoreId, DiskImage)>, ExportError> {
 mod tests {
     use super::*;
 
-    fn one_empty_disk() -> Vec<(StoreId, DiskImage)> {
+    fn single_empty_disk_fixture() -> Vec<(StoreId, DiskImage)> {
         vec![(StoreId::new(3), DiskImage::default())]
     }
 
     #[test]
     fn export_round_trips() {
-        assert_eq!(decode(&encode(&one_empty_disk())), Ok(one_empty_disk()));
+        assert_eq!(
+            decode(&encode(&single_empty_disk_fixture())),
+            Ok(single_empty_disk_fixture())
+        );
         assert_eq!(decode(&encode(&[])), Ok(Vec::new()));
     }
 
@@ -78,11 +81,11 @@ mod tests {
     fn invalid_export_is_rejected() {
         assert_eq!(decode(b"RPDISK"), Err(ExportError::NotAnExport));
         assert_eq!(decode(&MAGIC), Err(ExportError::NotAnExport));
-        let mut newer = encode(&one_empty_disk());
+        let mut newer = encode(&single_empty_disk_fixture());
         newer[MAGIC.len()] += 1;
         let found = VERSION + 1;
         assert_eq!(decode(&newer), Err(ExportError::OtherVersion { found }));
-        let encoded = encode(&one_empty_disk());
+        let encoded = encode(&single_empty_disk_fixture());
         let truncated = &encoded[..encoded.len() - 1];
         assert!(matches!(decode(truncated), Err(ExportError::Damaged(_))));
     }

@@ -26,7 +26,7 @@ use crate::{
 /// The state of the cluster at one instant, and what happened since the previous frame.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Frame {
-    /// The last event before this instant.
+    /// The ID of the last event that was processed before this frame was built.
     pub event: EventId,
     pub now: VirtualTime,
     /// The cumulative hash of all events and outputs so far. Identical runs have the same hash.
@@ -152,10 +152,10 @@ pub struct StoreFrame {
     /// known values.
     pub life: ProcessStatus,
     pub incarnation: Incarnation,
-    /// The name of the injected bug, or `None` if no bug is injected.
+    /// The name of the bug that the user injected into this store, or `None` if there is none.
     pub rules: Option<String>,
-    /// The injected bug that the store last reported. Differs from `rules` while the store is down
-    /// or a change is in flight.
+    /// The injected bug that the store last reported. It differs from `rules` while the store is
+    /// down or has not yet received the new value.
     pub rules_in_force: Option<String>,
     /// The store's peer of the displayed region, if any.
     pub peer: Option<PeerId>,
@@ -199,7 +199,7 @@ pub struct StoreFrame {
     /// Whether the disk is full. While it is, the pending write fails and is retried.
     pub disk_full: bool,
     pub clock_rate: ClockRate,
-    /// The point at which the store is scheduled to crash, if any.
+    /// The crash point that is armed on this store, or `None` if no crash is scheduled.
     pub crashes_at: Option<CrashMoment>,
 }
 
@@ -302,7 +302,7 @@ pub enum TimelineItem {
     },
 }
 
-/// The subject of a *Why?* query.
+/// What the user asks the page to explain with a *Why?* button.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WhyTopic {
     /// Why a store has its current role, is down, or has no replica.
@@ -314,7 +314,7 @@ pub enum WhyTopic {
     Report(StoreId, EventId),
     /// Why the region has no leader.
     NoLeader,
-    /// Why a store cannot reach others.
+    /// Why a store cannot reach other stores over the network.
     Cut(StoreId),
     /// Why an entry in a store's log is in its current state.
     Entry(StoreId, LogIndex),
@@ -337,7 +337,7 @@ pub struct OperationFrame {
     pub state: OperationState,
 }
 
-/// An operation that a leader has appended to its log.
+/// A client operation that a leader has appended to its Raft log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedOperation {
     pub operation: OperationId,

@@ -37,7 +37,7 @@ pub enum EntryKind {
     Normal,
     /// An empty entry. A leader appends one at the start of its term (paper, section 8), and when a
     /// client's region epoch is newer than its own. It also appends one when the user forces a
-    /// snapshot, so that the snapshot includes an entry that the follower lacks.
+    /// snapshot. This ensures that the snapshot is ahead of the follower's log.
     NoOp,
     /// A membership change.
     ConfChange,

@@ -30,7 +30,7 @@ pub struct SchedulerOptions {
     /// A store is considered down after this long without a message from it. Its replicas are then
     /// replaced.
     pub store_down_us: u64,
-    /// The interval between patrols, each of which checks all regions.
+    /// The interval at which the scheduler checks the replicas of all regions (PD: region patrol).
     pub patrol_us: u64,
     /// The timeout for a leadership transfer or split step of an operator.
     pub leader_operator_us: u64,
@@ -419,7 +419,7 @@ pub struct KnownRegion {
     pub is_heard: bool,
 }
 
-/// The state of the scheduler, for the inspector.
+/// The state of the scheduler, as shown in the UI's inspector panel.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchedulerView {
     /// The scheduler's local time.
@@ -431,8 +431,8 @@ pub struct SchedulerView {
     pub options: SchedulerOptions,
     /// The name of the injected bug, or `None` if no bug is injected.
     pub rules: Option<String>,
-    /// Whether repair and balancing may run. They start once enough regions have sent a heartbeat,
-    /// or after a timeout.
+    /// Whether the scheduler may repair and balance replicas. It starts to do so once enough
+    /// regions have sent a heartbeat, or after a timeout.
     pub is_prepared: bool,
     /// The next ID to allocate.
     pub next_id: u64,

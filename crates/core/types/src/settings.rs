@@ -136,7 +136,7 @@ settings! {
     check_quorum: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a leader steps down when it is no longer a voter.
     step_down_on_removal: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether membership changes are rejected.
+    /// Whether the membership is fixed, so that all membership changes are rejected.
     fixed_membership: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether each peer decides when to compact its log. Otherwise the leader proposes compaction
     /// for all peers.
@@ -512,7 +512,7 @@ mod tests {
     }
 
     #[test]
-    fn choice_settings_name_every_valid_value() {
+    fn every_choice_value_has_a_name() {
         let choices = TABLE.iter().filter(|spec| !spec.option_names().is_empty());
         for spec in choices {
             assert_eq!(

@@ -394,8 +394,8 @@ pub enum AdminCommand {
     /// election timeout (etcd: `ForgetLeader`).
     ForgetLeader,
     /// Executes an operator step as if it came from the scheduler. If the step adds a peer, it must
-    /// supply the peer's ID. Standalone Raft groups (without stores) ignore this variant and all
-    /// variants after it.
+    /// supply the peer's ID. A standalone Raft group, which has no stores or regions, ignores this
+    /// command and those declared below it.
     Step(OperatorStep),
     /// Changes several peers at once, with joint consensus. Steps that do not change the membership
     /// are ignored.
@@ -421,7 +421,7 @@ impl AdminCommand {
     /// Whether the command supplies the ID of a new peer or region. Only hosts that allocate IDs
     /// themselves, such as single-store tests, may send such a command.
     #[must_use]
-    pub const fn has_new_ids(&self) -> bool {
+    pub const fn has_preallocated_ids(&self) -> bool {
         matches!(
             self,
             Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })
@@ -537,8 +537,9 @@ pub enum PeerMessage {
     /// The receiver was removed from its group in the message's epoch (TinyKV: a message with
     /// `is_tombstone`).
     Tombstone {
-        /// The last entry that the sender knows to be committed. The removed peer passes this
-        /// position on to peers that still request its vote, so that they can commit the removal.
+        /// The last entry that the sender knows to be committed. If other peers still request the
+        /// removed peer's vote, it responds with this position, so that they learn that the removal
+        /// is committed.
         committed: LogPosition,
     },
     /// Transfers a snapshot in chunks.
@@ -589,8 +590,9 @@ pub enum TransferMessage {
         /// CRC-32 (IEEE) over `bytes`.
         crc: u32,
     },
-    /// The response to a repeated request for a chunk that was already sent. This message cannot
-    /// overtake the chunk, so the receiver treats a chunk that is still missing as lost.
+    /// The response to a repeated request for a chunk that was already sent. This message never
+    /// arrives before the chunk. If the receiver still lacks the chunk, the chunk must have been
+    /// lost.
     Sent {
         /// Echoed from the request.
         nth: u32,

@@ -90,7 +90,9 @@ impl StoreClock {
     #[must_use]
     pub fn reading_at(&self, now: VirtualTime) -> StoreTime {
         let elapsed = now.get().saturating_sub(self.since.get());
-        StoreTime::new(self.reading.get() + scale(elapsed, self.rate.numer, self.rate.denom, false))
+        StoreTime::new(
+            self.reading.get() + scale_duration(elapsed, self.rate.numer, self.rate.denom, false),
+        )
     }
 
     /// The earliest virtual time at which the clock reads at least `at`, assuming a constant rate.
@@ -98,7 +100,7 @@ impl StoreClock {
     pub fn virtual_time_at(&self, at: StoreTime) -> VirtualTime {
         let remaining = at.get().saturating_sub(self.reading.get());
         VirtualTime::new(
-            self.since.get() + scale(remaining, self.rate.denom, self.rate.numer, true),
+            self.since.get() + scale_duration(remaining, self.rate.denom, self.rate.numer, true),
         )
     }
 
@@ -113,7 +115,7 @@ impl StoreClock {
 }
 
 /// Computes `us * numer / denom`, rounding up if `round_up` is set and saturating at `u64::MAX`.
-fn scale(us: u64, numer: u32, denom: u32, round_up: bool) -> u64 {
+fn scale_duration(us: u64, numer: u32, denom: u32, round_up: bool) -> u64 {
     if numer == denom {
         return us;
     }

@@ -37,10 +37,11 @@ pub enum UntilEvent {
     Members,
     /// A region is split.
     Split,
-    /// A region first reaches this term. If a store is specified, only its peer is considered.
-    Term(Term),
-    /// A region's commit index first reaches this index. If a store is specified, only its peer is
+    /// A region first reaches this term. If [`Until::store`] is set, only the peer on that store is
     /// considered.
+    Term(Term),
+    /// A region's commit index first reaches this index. If [`Until::store`] is set, only the peer
+    /// on that store is considered.
     Index(LogIndex),
     /// A store sends a message of this kind, whether or not it is delivered.
     Sent(MessageKind),
@@ -60,8 +61,8 @@ pub enum Occurrence<'a> {
     /// A store reported a fact.
     Fact {
         fact: &'a FactFrame,
-        /// The region's highest term and commit index before this fact. If a store is specified,
-        /// only its peer is considered.
+        /// The region's highest term and commit index before this fact. If the breakpoint specifies
+        /// a store, these are the values of that store's peer.
         before: (Term, LogIndex),
     },
     /// An event that stores do not report as a fact, such as a message delivery. Its store and
@@ -175,7 +176,7 @@ mod tests {
         raft_fact(store, RaftFact::TermChanged { from, to })
     }
 
-    const fn message_event(event: UntilEvent, store: StoreId) -> Occurrence<'static> {
+    const fn message_occurrence(event: UntilEvent, store: StoreId) -> Occurrence<'static> {
         Occurrence::Other(Until {
             event,
             store: Some(store),
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn term_and_index_match_only_when_first_reached() {
+    fn term_and_index_breakpoints_match_only_when_first_reached() {
         let facts = [
             term_change_fact(S1, 6, 7),
             term_change_fact(S1, 7, 9),
@@ -226,15 +227,15 @@ mod tests {
     }
 
     #[test]
-    fn message_event_filters_by_kind_store_and_region() {
+    fn message_breakpoint_filters_by_kind_store_and_region() {
         let (append, heartbeat) = (MessageKind::Append, MessageKind::Heartbeat);
         let run = [
-            message_event(UntilEvent::Sent(append), S1),
-            message_event(UntilEvent::Received(heartbeat), S2),
-            message_event(UntilEvent::Received(append), S2),
-            message_event(UntilEvent::Received(append), S1),
-            message_event(UntilEvent::Received(append), S2),
-            message_event(UntilEvent::Received(append), S1),
+            message_occurrence(UntilEvent::Sent(append), S1),
+            message_occurrence(UntilEvent::Received(heartbeat), S2),
+            message_occurrence(UntilEvent::Received(append), S2),
+            message_occurrence(UntilEvent::Received(append), S1),
+            message_occurrence(UntilEvent::Received(append), S2),
+            message_occurrence(UntilEvent::Received(append), S1),
         ];
         let anywhere = UntilEvent::Received(append).anywhere();
         assert_eq!(first_and_last_match(anywhere, &run), (Some(2), Some(5)));
@@ -247,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn operation_event_filters_by_store_but_not_region() {
+    fn operation_breakpoint_filters_by_store_but_not_region() {
         let ended = Until {
             store: Some(S1),
             ..UntilEvent::Operation.anywhere()

@@ -367,7 +367,7 @@ pub struct Checks {
     /// The number of facts, messages and disk changes that were checked since the cluster was
     /// opened.
     pub checked: u64,
-    /// The first violation. Nothing is checked after it.
+    /// The first violation. The invariant checks stop once a violation is found.
     pub broken: Option<Broken>,
     /// Whether the clients' history is linearizable.
     pub history: HistoryCheck,

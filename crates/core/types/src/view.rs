@@ -18,8 +18,8 @@ use crate::{
 pub struct Fact {
     /// The event that triggered this fact.
     pub cause: EventId,
-    /// The event that had to occur before this change could happen, such as the completion of a
-    /// disk write.
+    /// The event that this change had to wait for, such as the completion of a disk write, or
+    /// `None` if it did not wait.
     pub waited_for: Option<EventId>,
     pub region: RegionId,
     pub body: FactBody,
@@ -125,7 +125,7 @@ pub enum RegionChange {
     Snapshot,
 }
 
-/// The state of a store, for the inspector.
+/// The state of a store, as shown in the UI's inspector panel.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreView {
     pub store: StoreId,
@@ -140,7 +140,7 @@ pub struct StoreView {
     pub peers: Vec<PeerView>,
 }
 
-/// The state of a peer, for the inspector.
+/// The state of a peer, as shown in the UI's inspector panel.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerView {
     /// The region's metadata in this peer's applied state.

@@ -49,7 +49,7 @@ fn print_report(report: &Report) {
     if report.is_clean() {
         println!(
             "all rows are intact, all logs are contiguous, and {}",
-            describe_agreement(report)
+            describe_replica_comparison(report)
         );
     }
     for finding in &report.findings {
@@ -59,7 +59,7 @@ fn print_report(report: &Report) {
 
 /// Describes the outcome of comparing replicas across disks, for a report without findings. The
 /// comparison is only possible if at least two disks share a region.
-fn describe_agreement(report: &Report) -> &'static str {
+fn describe_replica_comparison(report: &Report) -> &'static str {
     let mut seen = BTreeSet::new();
     let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
     match replicas.any(|replica| !seen.insert(replica.region)) {
@@ -140,8 +140,11 @@ mod tests {
     #[test]
     fn replica_comparison_is_skipped_for_single_disk() {
         let disks = simulated_disks();
-        assert_eq!(describe_agreement(&audit::check(&disks)), "the disks agree");
-        assert!(describe_agreement(&audit::check(&disks[..1])).contains("not checked"));
+        assert_eq!(
+            describe_replica_comparison(&audit::check(&disks)),
+            "the disks agree"
+        );
+        assert!(describe_replica_comparison(&audit::check(&disks[..1])).contains("not checked"));
     }
 
     #[test]

@@ -104,5 +104,5 @@ fn check_submission(exercise: &Exercise, submission: &Submission, locale: &Local
     let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
     let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
     let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
-    report::result_row(submission, &outcome, locale)
+    report::build_result_row(submission, &outcome, locale)
 }

@@ -138,7 +138,7 @@ fn format_report(report: &Report, lang: Lang) -> String {
 mod tests {
     use super::*;
 
-    fn check_text(text: &str) -> (u8, String) {
+    fn run_check_log_on(text: &str) -> (u8, String) {
         let dir = tempfile::tempdir().expect("failed to create temp dir");
         let path = dir.path().join("raft.log");
         std::fs::write(&path, text).expect("failed to write file");
@@ -154,9 +154,9 @@ mod tests {
         };
         let own = "{\"id\":0,\"life\":1,\"term\":4}\n{\"id\":1,\"life\":1,\"term\":4}\n";
         let votes = format!("{own}{}", vote(4, 0));
-        let (code, text) = check_text(&votes);
+        let (code, text) = run_check_log_on(&votes);
         assert_eq!(code, EXIT_CLEAN, "{text}");
-        let (code, text) = check_text(&format!("{votes}{}", vote(4, 1)));
+        let (code, text) = run_check_log_on(&format!("{votes}{}", vote(4, 1)));
         assert_eq!(code, EXIT_VIOLATION);
         let expected = "S2 votes twice in term 4: for S0, then for S1";
         assert!(text.contains(expected), "{text}");
@@ -168,7 +168,7 @@ mod tests {
             "S0 becomes leader in term 1\n",
             &format!("{votes}--- FAIL: TestA\n"),
         ] {
-            let (code, text) = check_text(inconclusive);
+            let (code, text) = run_check_log_on(inconclusive);
             assert_eq!(code, EXIT_INCONCLUSIVE, "{text}");
             assert!(
                 text.contains("“Run your own Raft” tests your code"),

@@ -29,7 +29,8 @@ use self::runner::Runner;
 pub(crate) struct CheckRaft {
     /// The file built by `go run raftkit.go ./raft`.
     program: PathBuf,
-    /// The total number of runs. Each test runs once, then all tests get equal time.
+    /// The total number of runs. Each test runs once, and then the remaining runs are divided so
+    /// that all tests get equal CPU time.
     #[arg(long, default_value_t = 600, value_name = "RUNS")]
     schedules: u32,
     /// Run only tests whose name contains this text, such as 3B.
@@ -226,7 +227,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         .tests
         .clone();
     let search = Mutex::new(Search::new(&program, None));
-    lock(&search).set_planned_runs(options.schedules);
+    lock_ignoring_poison(&search).set_planned_runs(options.schedules);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let jobs = options.jobs.unwrap_or(cores).max(1);
     let bar = indicatif::ProgressBar::new(options.schedules.into());
@@ -238,7 +239,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
             scope.spawn(|| {
                 let on_result = |result: &RunResult, spent_ms: u64| {
                     bar.inc(1);
-                    lock(&runs).push(RunSummary {
+                    lock_ignoring_poison(&runs).push(RunSummary {
                         test: result.schedule.test,
                         schedule: result.schedule.number,
                         verdict: result.verdict(),
@@ -353,7 +354,7 @@ fn run_worker(
     on_result: impl Fn(&RunResult, u64),
 ) -> Result<()> {
     loop {
-        let Some(schedule) = lock(search).next_run() else {
+        let Some(schedule) = lock_ignoring_poison(search).next_run() else {
             return Ok(());
         };
         let mut current = match runner.take() {
@@ -382,7 +383,7 @@ fn run_worker(
         };
         let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
         on_result(&result, elapsed_ms);
-        let mut search = lock(search);
+        let mut search = lock_ignoring_poison(search);
         let bugs = &search.progress().bugs;
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
         if let Some(cause) = result.cause.as_ref().filter(is_new) {

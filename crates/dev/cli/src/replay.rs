@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_corrupted_recording() {
+    fn replay_detects_corrupted_recording() {
         let mut bytes = simulate_run_with_reload().recording().to_vec();
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;

@@ -22,7 +22,7 @@ use strum::VariantArray;
 #[derive(Debug, Args)]
 pub(crate) struct Soak {
     /// The seeds from A up to, but not including, B.
-    #[arg(long, value_name = "A..B", value_parser = parse_range)]
+    #[arg(long, value_name = "A..B", value_parser = parse_seed_range)]
     seeds: Range<u64>,
     /// What each seed runs: `store`, `raft`, `multiraft`, `page`, or `all` for the first three.
     #[arg(long, value_name = "NAME", default_value = "all", value_parser = parse_profile)]
@@ -41,7 +41,7 @@ pub(crate) struct Soak {
     shrink: bool,
     /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or `docs/reference/pitfalls.md`
     /// (stores and the scheduler).
-    #[arg(long, value_name = "NAME", value_parser = find_rule)]
+    #[arg(long, value_name = "NAME", value_parser = parse_bug_name)]
     rule: Option<&'static str>,
 }
 
@@ -49,7 +49,7 @@ pub(crate) struct Soak {
 /// was missed.
 pub(crate) fn run(options: &Soak) -> Result<()> {
     if let Some(name) = options.rule {
-        ensure_profile_supports(options.profile, &injected_bug(name))?;
+        ensure_profile_supports(options.profile, &build_injected_bug(name))?;
     }
     let totals = run::run_seeds(options);
     println!("\n{}", document::format_table(&totals));
@@ -90,7 +90,7 @@ fn check_totals(totals: &Totals) -> Result<()> {
     Ok(())
 }
 
-fn parse_range(text: &str) -> Result<Range<u64>> {
+fn parse_seed_range(text: &str) -> Result<Range<u64>> {
     let (from, to) = text
         .split_once("..")
         .context("expected a range such as 0..100")?;
@@ -105,7 +105,7 @@ fn parse_range(text: &str) -> Result<Range<u64>> {
     Ok(from..to)
 }
 
-fn find_rule(name: &str) -> Result<&'static str> {
+fn parse_bug_name(name: &str) -> Result<&'static str> {
     mutants::static_bug_name(name).ok_or_else(|| {
         anyhow!(
             "unknown injected bug `{name}`; see docs/reference/injected-bugs.md for Raft bugs and \
@@ -126,7 +126,7 @@ fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
 }
 
 /// Returns the injected bug with this name. Raft bugs also apply to stores.
-fn injected_bug(name: &'static str) -> InjectedBug {
+fn build_injected_bug(name: &'static str) -> InjectedBug {
     let raft = mutants::find_raft_bug(name).map(|mutant| InjectedRaftBug {
         preset: mutant.preset,
         rules: mutant.rules,

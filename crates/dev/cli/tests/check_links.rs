@@ -5,12 +5,12 @@ use std::process::Command;
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 
-const EXERCISE_PREFIX: &str =
+const EXERCISE_SETUP: &str =
     "settings = { stores = 3 }\nallow = 'crash'\nbefore = ['campaign S1', 'leads(S1)'";
 
 /// Returns the share link of a submission that runs `lines` after the exercise's setup.
 fn share_link(lines: &str) -> String {
-    let scenario = Scenario::read("file", &format!("{EXERCISE_PREFIX}, {lines}]"))
+    let scenario = Scenario::read("file", &format!("{EXERCISE_SETUP}, {lines}]"))
         .expect("scenario should parse");
     let (recording, _) =
         scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("scenario should run");
@@ -31,7 +31,7 @@ fn prints_verdicts_in_input_order_and_sets_exit_code() {
         share_link("'run 1 s'"),
         share_link("'run 100 ms', 'transfer S2', 'leads(S2)'"),
     );
-    write("week5.toml", format!("{EXERCISE_PREFIX}]"));
+    write("week5.toml", format!("{EXERCISE_SETUP}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
     write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
     write("one.csv", solved);

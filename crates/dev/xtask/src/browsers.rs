@@ -62,7 +62,7 @@ impl Browser {
             }
             Self::Firefox => {
                 let found = system_packages::prepare(&[FIREFOX], steps)?;
-                (found[0].clone(), tools.program("geckodriver")?)
+                (found[0].clone(), tools.program_path("geckodriver")?)
             }
         };
         Ok(InstalledBrowser {

@@ -32,14 +32,14 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
             );
         }
     }
-    let reveal = tools.program("reveal.js")?.with_file_name("");
+    let reveal = tools.program_path("reveal.js")?.with_file_name("");
     for name in REVEAL_FILES {
         site.add_from_disk(&format!("reveal/{name}"), &reveal.join(name))?;
     }
     site.write(&dir.join("site"))?;
     // Only `--all` installs mdBook, because it may have to be compiled.
-    if let Ok(mdbook) = tools.program("mdbook") {
-        book.add_by_base_name(&dist.join("embed.js"))?;
+    if let Ok(mdbook) = tools.program_path("mdbook") {
+        book.add_file_by_base_name(&dist.join("embed.js"))?;
         book.write(&dir.join("book"))?;
         let mut command = exec::command(mdbook);
         command.arg("build").arg(dir.join("book"));

@@ -13,7 +13,7 @@ use anyhow::{Context, Result, bail};
 use crate::steps::Progress;
 
 /// Minimum interval between progress lines during a long step.
-const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(60);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Maximum number of log lines printed for a failed step.
 const MAX_LOG_LINES: usize = 60;
@@ -36,8 +36,8 @@ pub(crate) fn target_dir() -> PathBuf {
     root().join(dir)
 }
 
-/// Creates and returns a directory for logs, screenshots or measurements. It is always inside the
-/// working tree.
+/// Creates and returns a directory for logs, screenshots or measurements. The directory is always
+/// inside the working tree, even if Cargo's target directory is not.
 pub(crate) fn report_dir(name: &str) -> Result<PathBuf> {
     let dir = root().join("target").join(name);
     std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
@@ -98,7 +98,7 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress)
             .context("cannot write log")?;
         let text = String::from_utf8_lossy(&line).trim_end().to_owned();
         progress.set_detail(&text);
-        if last_heartbeat.elapsed() > HEARTBEAT_INTERVAL {
+        if last_heartbeat.elapsed() > PROGRESS_INTERVAL {
             last_heartbeat = Instant::now();
             progress.println(&format!("  … {}", text.trim()));
         }

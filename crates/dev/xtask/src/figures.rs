@@ -30,7 +30,7 @@ struct Goal {
     limit: Option<f64>,
 }
 
-const fn goal(name: &'static str, goal: f64) -> Goal {
+const fn goal_without_limit(name: &'static str, goal: f64) -> Goal {
     let limit = None;
     Goal { name, goal, limit }
 }
@@ -42,50 +42,50 @@ const fn goal_with_limit(name: &'static str, goal: f64, limit: f64) -> Goal {
 
 /// The target values of all measurements, in display order.
 const GOALS: [Goal; 39] = [
-    goal_with_limit(INITIAL_DOWNLOAD_SIZE, 480.0, 480.0),
-    goal_with_limit(DEFERRED_DOWNLOAD_SIZE, 378.0, 378.0),
-    goal(REQUEST_COUNT, 40.0),
-    goal("stage drawn", 350.0),
-    goal("cluster open", 700.0),
-    goal("leader seen", 1_400.0),
-    goal("restart of a crashed store", 100.0),
-    goal("CPU, idle", 40.0),
-    goal("CPU, paused", 1.0),
-    goal("CPU, hidden", 2.0),
-    goal("frames", 30.0),
-    goal("frames, during student tests", 30.0),
-    goal("main thread per frame, 5 stores", 4.0),
-    goal("main thread per frame, 9 stores", 6.0),
-    goal("layouts, idle", 10.0),
-    goal("layouts, paused", 0.0),
-    goal("style recalculations, paused", 0.0),
-    goal("long tasks after the first second", 0.0),
-    goal("longest task", 50.0),
-    goal("memory, at the start", 120.0),
-    goal("memory, after writes", 120.0),
-    goal("memory, after seeks", 120.0),
-    goal("workload, writes in ten minutes", 29_000.0),
-    goal("workload, memory after two minutes", 120.0),
-    goal("workload, memory after ten minutes", 120.0),
-    goal("workload, retained after two minutes", 120.0),
-    goal("workload, retained after ten minutes", 120.0),
-    goal("workload, frames", 30.0),
-    goal("first seek", 400.0),
-    goal("seek within the last ten seconds", 100.0),
-    goal("random seek", 400.0),
-    goal("one step back", 50.0),
-    goal("own run of 60 s, open", 1_000.0),
-    goal("own run of 60 s, memory", 150.0),
-    goal("own run of 60 s, frames", 30.0),
-    goal("own run of 60 s, random seek", 100.0),
-    goal("own run of 120 s, random seek", 100.0),
-    goal("a log of 10 MB", 1_000.0),
-    goal("a log of 100 MB", 10_000.0),
+    goal_with_limit(INITIAL_DOWNLOAD_LABEL, 480.0, 480.0),
+    goal_with_limit(DEFERRED_DOWNLOAD_LABEL, 378.0, 378.0),
+    goal_without_limit(REQUEST_COUNT_LABEL, 40.0),
+    goal_without_limit("stage drawn", 350.0),
+    goal_without_limit("cluster open", 700.0),
+    goal_without_limit("leader seen", 1_400.0),
+    goal_without_limit("restart of a crashed store", 100.0),
+    goal_without_limit("CPU, idle", 40.0),
+    goal_without_limit("CPU, paused", 1.0),
+    goal_without_limit("CPU, hidden", 2.0),
+    goal_without_limit("frames", 30.0),
+    goal_without_limit("frames, during student tests", 30.0),
+    goal_without_limit("main thread per frame, 5 stores", 4.0),
+    goal_without_limit("main thread per frame, 9 stores", 6.0),
+    goal_without_limit("layouts, idle", 10.0),
+    goal_without_limit("layouts, paused", 0.0),
+    goal_without_limit("style recalculations, paused", 0.0),
+    goal_without_limit("long tasks after the first second", 0.0),
+    goal_without_limit("longest task", 50.0),
+    goal_without_limit("memory, at the start", 120.0),
+    goal_without_limit("memory, after writes", 120.0),
+    goal_without_limit("memory, after seeks", 120.0),
+    goal_without_limit("workload, writes in ten minutes", 29_000.0),
+    goal_without_limit("workload, memory after two minutes", 120.0),
+    goal_without_limit("workload, memory after ten minutes", 120.0),
+    goal_without_limit("workload, retained after two minutes", 120.0),
+    goal_without_limit("workload, retained after ten minutes", 120.0),
+    goal_without_limit("workload, frames", 30.0),
+    goal_without_limit("first seek", 400.0),
+    goal_without_limit("seek within the last ten seconds", 100.0),
+    goal_without_limit("random seek", 400.0),
+    goal_without_limit("one step back", 50.0),
+    goal_without_limit("own run of 60 s, open", 1_000.0),
+    goal_without_limit("own run of 60 s, memory", 150.0),
+    goal_without_limit("own run of 60 s, frames", 30.0),
+    goal_without_limit("own run of 60 s, random seek", 100.0),
+    goal_without_limit("own run of 120 s, random seek", 100.0),
+    goal_without_limit("a log of 10 MB", 1_000.0),
+    goal_without_limit("a log of 100 MB", 10_000.0),
 ];
 
-const DEFERRED_DOWNLOAD_SIZE: &str = "fetched afterward, with Brotli";
-const INITIAL_DOWNLOAD_SIZE: &str = "fetched until the stage is drawn, with Brotli";
-const REQUEST_COUNT: &str = "requests";
+const DEFERRED_DOWNLOAD_LABEL: &str = "fetched afterward, with Brotli";
+const INITIAL_DOWNLOAD_LABEL: &str = "fetched until the stage is drawn, with Brotli";
+const REQUEST_COUNT_LABEL: &str = "requests";
 
 /// Options of `figures`.
 #[derive(Debug, Args)]
@@ -141,7 +141,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
         format_table(&figures),
         path.display()
     );
-    let exceeded = exceeded_limits(&figures);
+    let exceeded = describe_exceeded_limits(&figures);
     if options.check {
         ensure!(
             exceeded.is_empty(),
@@ -211,9 +211,9 @@ fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
         bail!("no browser requests were recorded");
     }
     Ok(vec![
-        Figure::new(DEFERRED_DOWNLOAD_SIZE, size(&(&all - &until_stage))?, "KB"),
-        Figure::new(INITIAL_DOWNLOAD_SIZE, size(&until_stage)?, "KB"),
-        Figure::new(REQUEST_COUNT, fetched.all.len() as f64, "in 30 s"),
+        Figure::new(DEFERRED_DOWNLOAD_LABEL, size(&(&all - &until_stage))?, "KB"),
+        Figure::new(INITIAL_DOWNLOAD_LABEL, size(&until_stage)?, "KB"),
+        Figure::new(REQUEST_COUNT_LABEL, fetched.all.len() as f64, "in 30 s"),
     ])
 }
 
@@ -255,7 +255,7 @@ fn find_goal(name: &str) -> Option<&'static Goal> {
 }
 
 /// Describes the measurements that exceed their limits.
-fn exceeded_limits(figures: &[Figure]) -> Vec<String> {
+fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
     let describe = |figure: &Figure| {
         let limit = find_goal(&figure.name)?.limit?;
         let Figure {
@@ -286,14 +286,14 @@ mod tests {
     #[test]
     fn size_limits_are_enforced_but_timing_goals_are_not() {
         let figures = [
-            Figure::new(DEFERRED_DOWNLOAD_SIZE, 9_999.0, "KB"),
-            Figure::new(INITIAL_DOWNLOAD_SIZE, 1.0, "KB"),
+            Figure::new(DEFERRED_DOWNLOAD_LABEL, 9_999.0, "KB"),
+            Figure::new(INITIAL_DOWNLOAD_LABEL, 1.0, "KB"),
             Figure::new("stage drawn", 9_999.0, "ms"),
         ];
-        let exceeded = exceeded_limits(&figures);
+        let exceeded = describe_exceeded_limits(&figures);
         assert_eq!(exceeded.len(), 1, "{exceeded:?}");
         assert!(
-            exceeded[0].starts_with(DEFERRED_DOWNLOAD_SIZE),
+            exceeded[0].starts_with(DEFERRED_DOWNLOAD_LABEL),
             "{exceeded:?}"
         );
     }
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn node_compresses_each_file() {
+    fn compressed_sizes_returns_one_size_per_file() {
         let file = exec::root().join("index.html");
         let sizes =
             compressed_sizes(&[file.clone(), file.clone()]).expect("failed to compress files");

@@ -38,7 +38,7 @@ impl Files {
     }
 
     /// Adds the file at `path` under its base name.
-    pub(crate) fn add_by_base_name(&mut self, path: &Path) -> Result<()> {
+    pub(crate) fn add_file_by_base_name(&mut self, path: &Path) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         self.add_from_disk(&name, path)
     }

@@ -123,7 +123,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
         Command::WasmRunner(command) => return wasm_runner::run(&command, steps),
-        Command::FinishPage => page::post_process(),
+        Command::FinishPage => page::post_process_page(),
         Command::AddTarget => tools::add_wasm_target(),
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),

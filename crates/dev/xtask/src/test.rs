@@ -184,7 +184,7 @@ impl TestSite {
         trunk.build_test_hooks(steps)?;
         let mut asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
-            ("E2E_AXE", tools.program(AXE.program)?),
+            ("E2E_AXE", tools.program_path(AXE.program)?),
         ];
         if options.all {
             asset_paths.push((
@@ -373,7 +373,8 @@ impl TestEnvironment {
                     steps,
                 )
             }
-            // Skip the ignored tests. They only add seeds, which the native run covers.
+            // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already
+            // run natively.
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
                 let mut outcome = run_test_command("core", core.args(&options.rest), steps)?;

@@ -142,7 +142,8 @@ pub(crate) struct InstalledTools {
     dirs: Vec<PathBuf>,
 }
 
-/// Installs the WebAssembly target and `tools` if they are missing. Runs as one step.
+/// Installs the WebAssembly target and `tools` if they are missing. The installation is reported as
+/// a single step in `steps`.
 pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<InstalledTools> {
     steps.run("tools", |progress| {
         add_wasm_target()?;
@@ -458,7 +459,7 @@ impl InstalledTools {
     }
 
     /// Returns the full path of an installed program.
-    pub(crate) fn program(&self, name: &str) -> Result<PathBuf> {
+    pub(crate) fn program_path(&self, name: &str) -> Result<PathBuf> {
         let mut paths = self.dirs.iter().map(|dir| dir.join(name));
         let found = paths.find(|path| path.exists());
         found.with_context(|| format!("{name} was not found in any tool directory"))

@@ -34,7 +34,7 @@ pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
     };
     let tools = tools::prepare(needed, steps)?.with_test_runner(steps)?;
     let browser = browser.prepare(&tools, steps)?;
-    let mut command = exec::command(tools.program("wasm-bindgen-test-runner")?);
+    let mut command = exec::command(tools.program_path("wasm-bindgen-test-runner")?);
     // Keep the package directory as the working directory, because the runner serves files from
     // there.
     command.current_dir(std::env::current_dir()?);
@@ -53,7 +53,7 @@ pub(crate) fn configure(
     tools: &InstalledTools,
     browser: &InstalledBrowser,
 ) -> Result<()> {
-    let runner = tools.program("wasm-bindgen-test-runner")?;
+    let runner = tools.program_path("wasm-bindgen-test-runner")?;
     let capabilities = exec::root().join("tests/webdriver.json");
     command
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)

@@ -24,8 +24,8 @@ pub enum ToLab {
     /// The user opened (`true`) or left the *Run your own Raft* page. The search pauses while that
     /// page is hidden.
     Visible(bool),
-    /// A request for the run whose ID ([`Watch::run`]) is the first field. It is ignored if that
-    /// run has been closed.
+    /// A request about the displayed run. The first field is the run's ID ([`Watch::run`]). The
+    /// worker ignores the request if that run has been closed.
     Stage(u32, StageRequest),
 }
 
@@ -88,7 +88,7 @@ pub enum Topic {
 pub enum Fold {
     /// The tests that trigger the bug.
     Tests(ScheduleId),
-    /// The schedules in which the test with this index triggers the bug.
+    /// The schedules in which one test triggers the bug. The second field is the test's index.
     Schedules(ScheduleId, u16),
 }
 
@@ -118,7 +118,7 @@ pub struct Watch {
     pub moments: Vec<WatchedMoment>,
     /// The virtual time to show first.
     pub at: VirtualTime,
-    /// The server that acted at time `at`.
+    /// The server whose event is shown at time `at`, if any.
     pub server: Option<StoreId>,
     /// The index of the log entry that the key events concern, or 0 if there is none.
     pub entry: u64,

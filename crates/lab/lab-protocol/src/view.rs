@@ -26,7 +26,7 @@ pub struct View {
 pub enum FileStatus {
     /// The file with this name is being opened.
     Opening(String),
-    /// What went wrong, and what to do about it.
+    /// The file could not be opened. The fields are the error message and a suggested fix.
     Failed(Text, Text),
 }
 
@@ -72,7 +72,7 @@ pub struct Tests {
     /// The bugs of the previous build.
     pub earlier: Vec<Status>,
     pub bugs: Vec<Bug>,
-    /// The heading above the list of lab parts. `notes` is shown with it.
+    /// The heading above the test list, which is grouped by lab part (such as 3A).
     pub heading: Text,
     pub notes: Vec<Text>,
     pub parts: Vec<Part>,
@@ -255,7 +255,7 @@ pub enum Panel {
     /// The most recent faults that the test injected.
     Faults(Vec<Step>),
     Output(Output),
-    /// Invites the user to load a new build.
+    /// A prompt to rebuild the program and load the new build.
     Reload,
     Save,
 }
@@ -288,7 +288,7 @@ pub struct Operation {
     /// The state of the operation: `open`, `done`, `unknown` or `failed`.
     pub state: Name,
     pub state_label: Text,
-    /// What was read, or why the operation failed.
+    /// The values that the operation read, or the reason why it failed.
     pub result: Option<Text>,
     pub has_value: bool,
     pub details: Text,
@@ -336,14 +336,14 @@ pub struct Field {
     pub since_us: u64,
 }
 
-/// The code of the lesson. The chosen line is marked.
+/// The source listing of the lesson *Find the line*, with the user's guess highlighted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listing {
     pub functions: Vec<Vec<SourceLine>>,
     pub guess: Option<Guess>,
 }
 
-/// The feedback on the chosen line.
+/// The feedback on the source line that the user guessed to be the bug.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Guess {
     pub status: Status,

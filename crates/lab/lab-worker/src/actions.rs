@@ -18,11 +18,11 @@ impl TraceRun {
         let mut actions = Vec::new();
         let mut blocked = SortedSet::new();
         let mut started = SortedSet::new();
-        for place in 0..self.end() {
-            let action = match self.line(place) {
+        for place in 0..self.end_position() {
+            let action = match self.line_at(place) {
                 // In TinyKV, these trace lines refer to individual peers. Crashes and restarts of
                 // whole stores come from `store_actions` instead.
-                Some(Line::Crash { .. } | Line::Start { .. }) if self.has_stores() => continue,
+                Some(Line::Crash { .. } | Line::Start { .. }) if self.is_tinykv() => continue,
                 Some(Line::Crash { server, .. }) => Action::Crash {
                     store: store_id(server),
                 },
@@ -40,7 +40,8 @@ impl TraceRun {
                     if !is_new {
                         continue;
                     }
-                    // A test cuts all links of a server at once, so merge the cuts into one action.
+                    // A test disconnects a server by cutting all of its network links at once, so
+                    // merge these cuts into one action.
                     if self.is_simultaneous_cut(place, actions.last()) {
                         actions.pop();
                     }

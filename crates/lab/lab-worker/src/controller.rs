@@ -50,7 +50,8 @@ impl Controller {
         self.player.set_program(program);
     }
 
-    /// Handles a request from the page and returns a task for the caller, if any.
+    /// Handles a request from the page and returns the browser-side task that the caller must
+    /// perform, if any.
     pub fn handle_request(&mut self, request: ToLab) -> Option<Task> {
         match request {
             ToLab::Command(Command::Why(topic)) => {
@@ -69,11 +70,11 @@ impl Controller {
             ToLab::Stage(run, request) if run == self.run => self.handle_stage_request(request),
             ToLab::Stage(..) => {}
         }
-        self.flush();
+        self.flush_replies();
         None
     }
 
-    /// Handles an event and returns a task for the caller, if any.
+    /// Handles an event and returns the browser-side task that the caller must perform, if any.
     pub fn handle(&mut self, event: Event) -> Option<Task> {
         let mut task = None;
         for effect in self.state.update(event) {
@@ -87,11 +88,11 @@ impl Controller {
                 Effect::Watch(watch, lines) => self.open_run(watch, lines),
             }
         }
-        self.flush();
+        self.flush_replies();
         task
     }
 
-    fn flush(&mut self) {
+    fn flush_replies(&mut self) {
         let view = FromLab::View(Box::new(view(&self.state)));
         self.replies.push(view);
         (self.send)(std::mem::take(&mut self.replies));
@@ -100,9 +101,9 @@ impl Controller {
     fn open_run(&mut self, watch: Watch, lines: Vec<u8>) {
         self.run += 1;
         let run = if watch.is_live {
-            // Starting the student's servers may hang, so first send a view that has the back
-            // button.
-            self.flush();
+            // Starting the student's servers may hang this worker. Send the view first, so that the
+            // user can still click the back button.
+            self.flush_replies();
             INTERACTIVE_CLUSTER
         } else {
             OtherRun::Trace {
@@ -124,7 +125,7 @@ impl Controller {
         };
         self.replies.push(FromLab::Watch(watch, Box::new(result)));
         // Reply now, so that the page can draw the run while a long trace is being indexed.
-        self.flush();
+        self.flush_replies();
         if let Some(shown) = self.state.playback_run_mut() {
             shown.index_trace(self.player.trace());
         }

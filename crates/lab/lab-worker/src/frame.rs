@@ -48,9 +48,9 @@ impl TraceRun {
     /// messages that arrived after trace position `since`.
     pub(crate) fn build_frame(&self, at: PlaybackPoint, since: Place, group: u32) -> Frame {
         let world = self.world_at(at.place);
-        let mut frame = self.base_frame(&world, at, group);
+        let mut frame = self.build_base_frame(&world, at, group);
         self.add_messages(&mut frame, &world, at, since);
-        self.add_entries(&mut frame, &world, group);
+        self.add_log_entries(&mut frame, &world, group);
         // The page interpolates a message's position between its send and arrival times, so a
         // message with almost no latency needs an artificial duration.
         for message in &mut frame.messages {
@@ -80,19 +80,20 @@ impl TraceRun {
         frame.arrived = self.arrivals_between(since, at.place);
     }
 
-    fn add_entries(&self, frame: &mut Frame, world: &World, group: u32) {
+    fn add_log_entries(&self, frame: &mut Frame, world: &World, group: u32) {
         let servers = world
             .groups
             .get(&group)
             .map_or(&[][..], |group| &group.servers);
         for (id, store) in self.stores().iter().zip(&mut frame.stores) {
             let server = servers.get(*id as usize);
-            store.entries = server.map_or_else(Vec::new, |server| entry_briefs(server, self.entry));
+            store.entries =
+                server.map_or_else(Vec::new, |server| summarize_entries(server, self.entry));
         }
     }
 
     /// Builds a frame from the cluster state `world`, without messages or log entries.
-    pub(crate) fn base_frame(&self, world: &World, at: PlaybackPoint, group: u32) -> Frame {
+    pub(crate) fn build_base_frame(&self, world: &World, at: PlaybackPoint, group: u32) -> Frame {
         let regions: Vec<RegionFrame> = world
             .groups
             .iter()
@@ -153,7 +154,7 @@ impl TraceRun {
         frame
     }
 
-    /// The messages that arrived or were lost between two positions, in order.
+    /// Returns the messages that arrived or were lost between two trace positions, in trace order.
     fn messages_ended_between(
         &self,
         from: Place,
@@ -186,7 +187,9 @@ impl TraceRun {
         let mut links = SortedSet::new();
         let lost =
             lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));
-        let mut lost: Vec<_> = lost.filter_map(|record| self.lost_frame(record)).collect();
+        let mut lost: Vec<_> = lost
+            .filter_map(|record| self.lost_message_frame(record))
+            .collect();
         lost.reverse();
         lost
     }
@@ -199,7 +202,7 @@ fn count_peers(world: &World, store: u32, is_match: impl Fn(&Server) -> bool) ->
     peers.filter(|server| is_match(server)).count() as u64
 }
 
-/// Maps a Raft group to a region ID. The servers of a lab are shown as region 1.
+/// Maps a Raft group to a region ID. The single Raft group of a 6.824 lab is shown as region 1.
 pub(crate) fn region_id(group: u32) -> RegionId {
     RegionId::new(u64::from(group.max(1)))
 }
@@ -320,7 +323,7 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
 
 /// Returns summaries of the server's latest log entries. If `focus` is not 0, the entries around
 /// that index are included too.
-fn entry_briefs(server: &Server, focus: u64) -> Vec<EntryBrief> {
+fn summarize_entries(server: &Server, focus: u64) -> Vec<EntryBrief> {
     let log = &server.state.log;
     let newest = log.last.saturating_sub(MAX_FRAME_ENTRIES as u64 - 1);
     let first = newest.max(server.first_index());

@@ -13,7 +13,7 @@ const LISTED_FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElec
 /// The text that the buggy source line starts with.
 const BUGGY_LINE_PREFIX: &str = "isUpToDate :=";
 /// The source line that the bug report points to. It grants the vote but is not the root cause.
-const BLAMED_LINE: &str = "rf.votedFor = args.CandidateId";
+const REPORTED_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The correct replacement for the buggy line.
 pub(crate) const CORRECTED_LINE: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
     args.LastLogTerm == rf.lastTerm() &&
@@ -26,7 +26,7 @@ pub(crate) struct Lesson {
     pub guesses: Vec<u32>,
 }
 
-/// How close a guess is.
+/// How the source line that the user guessed relates to the bug.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Guess {
     /// The buggy line.
@@ -52,14 +52,14 @@ pub(crate) fn buggy_line(program: &Program) -> Option<u32> {
 }
 
 impl Lesson {
-    /// The most recently chosen line and how close it is.
+    /// Returns the line number of the user's latest guess, and how that line relates to the bug.
     pub(crate) fn last_guess(&self, program: &Program) -> Option<(u32, Guess)> {
         let number = *self.guesses.last()?;
         let mut lines = listed_source_lines(program).into_iter().flatten();
         let line = lines.find(|line| line.number == number)?;
         let guess = match line.text.trim() {
             text if text.starts_with(BUGGY_LINE_PREFIX) => Guess::Found,
-            text if text == BLAMED_LINE || text.contains("isUpToDate") => Guess::Near,
+            text if text == REPORTED_LINE || text.contains("isUpToDate") => Guess::Near,
             _ => Guess::Missed,
         };
         Some((number, guess))

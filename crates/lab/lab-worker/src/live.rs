@@ -68,7 +68,7 @@ impl Session {
     /// Runs the servers until pending store starts and stops have completed.
     fn wait_for_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
         let until = self.now().plus(STORE_TIMEOUT_US);
-        while is_changing(run) && self.now() < until && self.stopped().is_none() {
+        while is_changing(run) && self.now() < until && self.stop_reason().is_none() {
             self.run_until(run, self.now().plus(SETTLE_US));
         }
     }
@@ -87,16 +87,16 @@ impl Session {
     /// Returns the latest playback point of the run. Some TinyKV trace lines are not indexed, so
     /// the servers' clock may be ahead of the last indexed line.
     pub(crate) fn latest_playback_point(&self, run: &TraceRun) -> PlaybackPoint {
-        let mut at = run.playback_point_at(run.end());
-        if run.has_stores() {
+        let mut at = run.playback_point_at(run.end_position());
+        if run.is_tinykv() {
             at.now = at.now.max(self.now());
         }
         at
     }
 
     /// Why the servers have stopped, if they have.
-    pub(crate) const fn stopped(&self) -> Option<&Stopped> {
-        self.live.stopped()
+    pub(crate) const fn stop_reason(&self) -> Option<&Stopped> {
+        self.live.stop_reason()
     }
 
     /// Runs the servers up to `until`, unless they stop earlier.
@@ -109,15 +109,15 @@ impl Session {
 
     /// Runs the servers until the next visible event, and returns its position.
     pub(crate) fn step(&mut self, run: &mut TraceRun) -> Place {
-        let (end, until) = (run.end(), self.now().plus(MAX_STEP_US));
-        while self.now() < until && self.stopped().is_none() {
+        let (end, until) = (run.end_position(), self.now().plus(MAX_STEP_US));
+        while self.now() < until && self.stop_reason().is_none() {
             let next = self.now().plus(1);
             self.run_until(run, next);
             if let Some(place) = run.next_step_position(end) {
                 return place;
             }
         }
-        run.end()
+        run.end_position()
     }
 
     /// Executes an action at `now`, rewinding first if that is in the past.
@@ -132,9 +132,11 @@ impl Session {
             *run = TraceRun::default();
             self.run_until(run, now);
         }
-        let order = to_order(run, action)?;
+        let order = action_to_order(run, action)?;
         let is_command = matches!(action, Action::Submit { .. });
-        self.live.submit_order(order).map_err(to_misuse)?;
+        self.live
+            .submit_order(order)
+            .map_err(order_error_to_misuse)?;
         self.live.ignore_violation();
         self.run_until(run, self.now().plus(SETTLE_US));
         self.wait_for_stores(run, |run| run.is_store_change_pending(action));
@@ -148,7 +150,7 @@ impl Session {
 
 /// Returns the invariant violation that stopped the servers, in the form that the page displays.
 /// Returns `None` if they are running or stopped for another reason.
-pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
+pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Violation> {
     let Some(Stopped::Broken { rule, .. }) = stopped else {
         return None;
     };
@@ -171,7 +173,7 @@ pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
 }
 
 /// Translates a UI action into an [`Order`], the command format of the user's servers.
-pub(crate) fn to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
+pub(crate) fn action_to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
     if let Some(order) = run.tinykv_order(action) {
         return order;
     }
@@ -250,7 +252,7 @@ fn command_text(command: &Command) -> Result<String, Misuse> {
     })
 }
 
-pub(crate) fn to_misuse(refused: OrderError) -> Misuse {
+pub(crate) fn order_error_to_misuse(refused: OrderError) -> Misuse {
     match refused {
         OrderError::NoSuchServer(server) => Misuse::NoSuchStore {
             store: store_id(server),
@@ -287,6 +289,6 @@ impl TraceRun {
             .records
             .get(record)
             .filter(|record| record.end.is_none())?;
-        self.request(record).map(|request| request.rpc)
+        self.request_of(record).map(|request| request.rpc)
     }
 }

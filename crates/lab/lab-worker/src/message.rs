@@ -14,9 +14,9 @@ use crate::{
     run::{MessageRecord, Place, TraceRun},
 };
 
-/// The latency below which a message counts as instant, in microseconds. Messages on the labs'
-/// reliable network have no latency, so they are drawn halfway between sender and receiver until
-/// their arrival is shown.
+/// The latency below which a message counts as instant, in microseconds. The reliable network of
+/// the 6.824 labs has no latency. To make its messages visible, the page draws them halfway between
+/// sender and receiver until they are delivered.
 pub(crate) const INSTANT_LATENCY_US: u64 = 1_000;
 
 impl MessageRecord {
@@ -28,13 +28,14 @@ impl MessageRecord {
 }
 
 impl TraceRun {
-    /// The frame data of a message, or `None` if its request cannot be parsed.
+    /// Converts `record` to the form that the page draws. Returns `None` if the trace line of its
+    /// request cannot be parsed.
     pub(crate) fn message_frame(&self, record: &MessageRecord) -> Option<MessageFrame> {
-        let request = self.request(record)?;
+        let request = self.request_of(record)?;
         let reply = record
             .end
             .filter(|_| record.is_response && record.loss.is_none());
-        let reply = reply.and_then(|(place, _)| match self.line(place)? {
+        let reply = reply.and_then(|(place, _)| match self.line_at(place)? {
             Line::Progress {
                 step: Step::Returned(fields),
                 ..
@@ -53,7 +54,7 @@ impl TraceRun {
             id: output_id(record.sent.0),
             from: store_id(record.from),
             to: store_id(record.to),
-            region: region_id(self.group(record.request)),
+            region: region_id(self.group_of_line(record.request)),
             kind: match request.call {
                 "MsgTimeoutNow" => MessageKind::TimeoutNow,
                 "MsgTransferLeader" => MessageKind::TransferLeader,
@@ -68,7 +69,8 @@ impl TraceRun {
         })
     }
 
-    /// The frame data of a message at `at`, or `None` if the message is no longer in flight.
+    /// Converts `record` to the form that the page draws at playback point `at`. Returns `None` if
+    /// the message is no longer in flight.
     pub(crate) fn in_flight_frame(
         &self,
         record: &MessageRecord,
@@ -92,8 +94,8 @@ impl TraceRun {
         Some(message)
     }
 
-    /// The frame data of a lost message.
-    pub(crate) fn lost_frame(&self, record: &MessageRecord) -> Option<LostMessage> {
+    /// Converts the record of a lost message to the form that the page draws.
+    pub(crate) fn lost_message_frame(&self, record: &MessageRecord) -> Option<LostMessage> {
         let mut message = self.message_frame(record)?;
         let (_, at) = record.end?;
         // Delay the expected arrival, so that the animation shows the loss before the message

@@ -62,7 +62,7 @@ impl Player {
     pub fn handle_message(&mut self, message: ToConductor) -> Option<FromConductor> {
         let (id, result) = match message {
             ToConductor::Watch { id, run } => (id, self.open_run(run)),
-            ToConductor::Replay { id, job } => (id, self.run_job(&job)),
+            ToConductor::Replay { id, job } => (id, self.run_replay_job(&job)),
             ToConductor::Act { id, action } => {
                 let result = self.apply_action(&action);
                 return Some(FromConductor::Acted { id, result });
@@ -114,7 +114,7 @@ impl Player {
                     return Err(replay_error("no server started"));
                 }
                 self.at = session.latest_playback_point(run);
-                self.group = u32::from(run.has_stores());
+                self.group = u32::from(run.is_tinykv());
                 Ok(initial_replay_result(run, self.at, self.group))
             }
             _ => Err(replay_error("unsupported kind of run")),
@@ -127,7 +127,7 @@ impl Player {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
         // Validate the action first, because taking over requires a slow rerun of the test. Message
         // IDs can be checked only after that rerun.
-        match live::to_order(run, action) {
+        match live::action_to_order(run, action) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
         }
@@ -146,7 +146,7 @@ impl Player {
         result
     }
 
-    fn run_job(&mut self, job: &ReplayJob) -> Result<ReplayResult, ReplayError> {
+    fn run_replay_job(&mut self, job: &ReplayJob) -> Result<ReplayResult, ReplayError> {
         let (to, region) = match job {
             ReplayJob::Go { to, region } => (to, region),
             ReplayJob::Frames => {
@@ -162,9 +162,9 @@ impl Player {
             self.group = u32::try_from(region.get()).unwrap_or(self.group);
         }
         let frame = Some(Box::new(self.seek(*to)?));
-        let stopped = self.session.as_ref().and_then(Session::stopped);
+        let stopped = self.session.as_ref().and_then(Session::stop_reason);
         let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
-        let violation = live::to_violation(stopped).filter(is_shown);
+        let violation = live::violation_from_stop_reason(stopped).filter(is_shown);
         let blamed = self.run.as_ref().zip(violation);
         let violation = blamed.map(|(run, violation)| run.attribute_to_store(violation));
         Ok(ReplayResult {
@@ -214,17 +214,18 @@ impl Player {
                 None => end_of_instant(now),
             },
             Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
-                run.playback_point_at(usize::try_from(event.seq).unwrap_or(run.end()))
+                run.playback_point_at(usize::try_from(event.seq).unwrap_or(run.end_position()))
             }
-            Goal::Forward => {
-                run.playback_point_at(run.next_step_position(before.place).unwrap_or(run.end()))
-            }
+            Goal::Forward => run.playback_point_at(
+                run.next_step_position(before.place)
+                    .unwrap_or(run.end_position()),
+            ),
             Goal::Back => run.playback_point_at(run.previous_step_position(before.place)),
             Goal::Search { until, is_later } => {
                 return Err(ReplayError::NotFound { until, is_later });
             }
         };
-        self.at.place = self.at.place.min(run.end());
+        self.at.place = self.at.place.min(run.end_position());
         // Animate message arrivals only during normal playback, not when seeking past them.
         let is_jump =
             !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > MAX_PLAYBACK_STEP_US;
@@ -253,13 +254,13 @@ fn initial_replay_result(run: &TraceRun, at: PlaybackPoint, group: u32) -> Repla
 }
 
 impl TraceRun {
-    /// Returns the playback point just after the last state change of `server` at time `at`, and
-    /// after any reply that it sends in that step. If `server` is `None` or its state did not
-    /// change, returns the point after all events at that time.
+    /// Returns the playback point just after the last state change of `server` at time `at`. If the
+    /// server then sends a message, the point also includes that message. If `server` is `None` or
+    /// its state did not change, the point includes all events at time `at`.
     fn playback_point_after_step(&self, at: VirtualTime, server: Option<StoreId>) -> PlaybackPoint {
         let end = self.position_after_time(at);
         let is_match = |place: &Place| {
-            let state = match self.line(*place) {
+            let state = match self.line_at(*place) {
                 Some(Line::State(state)) => Some(store_id(state.server)),
                 _ => None,
             };
@@ -277,8 +278,8 @@ impl TraceRun {
     /// The Raft group of the last state line before `place`.
     fn group_at(&self, place: Place) -> u32 {
         let states = (0..place).rev();
-        let mut states = states.filter(|line| matches!(self.line(*line), Some(Line::State(_))));
-        states.next().map_or(0, |line| self.group(line))
+        let mut states = states.filter(|line| matches!(self.line_at(*line), Some(Line::State(_))));
+        states.next().map_or(0, |line| self.group_of_line(line))
     }
 
     /// Whether the trace line at `place` records the sending of a message.
@@ -288,8 +289,8 @@ impl TraceRun {
             .is_ok()
     }
 
-    /// Finds the next message from position `from` on that is delivered instantly. Returns the
-    /// trace position just after it is sent, or `None` if it is sent later than `until`.
+    /// Finds the first zero-latency message that is sent at or after trace position `from`. Returns
+    /// the trace position just after it is sent, or `None` if it is sent later than `until`.
     fn next_instant_send_position(&self, from: Place, until: VirtualTime) -> Option<Place> {
         let first = self.records.partition_point(|record| record.sent.0 < from);
         let mut later = self.records[first..].iter();
@@ -299,20 +300,22 @@ impl TraceRun {
 
     /// Whether the trace line causes a change that is visible in the cluster diagram.
     fn is_visible_change(&self, line: Place) -> bool {
-        match self.line(line) {
+        match self.line_at(line) {
             Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
                 true
             }
             Some(Line::Progress { .. }) => self.is_send_event(line),
-            // A test cuts many links at once, so only the last cut counts as a step.
-            Some(Line::Link { .. }) => !matches!(self.line(line + 1), Some(Line::Link { .. })),
+            // A test cuts many network links at once, so only the last of these lines counts as a
+            // visible change.
+            Some(Line::Link { .. }) => !matches!(self.line_at(line + 1), Some(Line::Link { .. })),
             _ => false,
         }
     }
 
-    /// The position after the next visible change.
+    /// Returns the trace position just after the next change that is visible in the cluster
+    /// diagram.
     pub(crate) fn next_step_position(&self, place: Place) -> Option<Place> {
-        let next = (place..self.end()).find(|line| self.is_visible_change(*line));
+        let next = (place..self.end_position()).find(|line| self.is_visible_change(*line));
         next.map(|line| line + 1)
     }
 

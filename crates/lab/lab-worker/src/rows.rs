@@ -74,18 +74,20 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
             return DecodedRow { meaning, fields };
         }
         RowKind::RaftState(region) => {
-            let mut fields = value.message(1).named_integers(&["term", "vote", "commit"]);
-            fields.push(("last_index", value.integer(2).to_string()));
-            fields.push(("last_term", value.integer(3).to_string()));
+            let mut fields = value
+                .nested_message(1)
+                .named_integers(&["term", "vote", "commit"]);
+            fields.push(("last_index", value.integer_field(2).to_string()));
+            fields.push(("last_term", value.integer_field(3).to_string()));
             (format!("R{region} raft state"), fields)
         }
         RowKind::ApplyState(region) => {
             let mut fields = value.named_integers(&["applied_index"]);
             let truncated = ["truncated.index", "truncated.term"];
-            fields.extend(value.message(2).named_integers(&truncated));
+            fields.extend(value.nested_message(2).named_integers(&truncated));
             (format!("R{region} apply state"), fields)
         }
-        RowKind::RegionState(region) if value.integer(1) == TOMBSTONE => {
+        RowKind::RegionState(region) if value.integer_field(1) == TOMBSTONE => {
             (format!("R{region} tombstone"), region_fields(&value))
         }
         RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
@@ -117,34 +119,45 @@ fn decode_data_row(row: &DiskRow) -> DecodedRow {
 }
 
 fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
-    let region = state.message(2);
-    let (start, end) = display_bounds(region.bytes(2), region.bytes(3));
+    let region = state.nested_message(2);
+    let (start, end) = display_bounds(region.bytes_field(2), region.bytes_field(3));
     let mut fields = vec![("start_key", start), ("end_key", end)];
-    fields.extend(region.message(4).named_integers(&["conf_ver", "version"]));
-    let peers: Vec<String> = region.messages(5).map(|one| format_peer(&one)).collect();
+    fields.extend(
+        region
+            .nested_message(4)
+            .named_integers(&["conf_ver", "version"]),
+    );
+    let peers: Vec<String> = region
+        .nested_messages(5)
+        .map(|one| format_peer(&one))
+        .collect();
     fields.push(("peers", peers.join(" ")));
     fields
 }
 
 /// Formats a peer as its ID and its store.
 fn format_peer(peer: &Message<'_>) -> String {
-    format!("{}@S{}", peer.integer(1), peer.integer(2))
+    format!("{}@S{}", peer.integer_field(1), peer.integer_field(2))
 }
 
 /// Returns the displayed fields of a log entry. Students choose the format of the entry's data, so
 /// this tries `RaftCmdRequest`, which most use, and falls back to raw bytes.
 fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
-    let term = ("term", entry.integer(2).to_string());
+    let term = ("term", entry.integer_field(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
         // The term is encoded before the data, so a truncated value may still contain it.
-        return Vec::from_iter((entry.integer(2) > 0 && !row.is_whole()).then_some(term));
+        return Vec::from_iter((entry.integer_field(2) > 0 && !row.is_whole()).then_some(term));
     }
-    let (bytes, data) = (entry.bytes(4), entry.message(4));
-    let description = match entry.integer(1) {
+    let (bytes, data) = (entry.bytes_field(4), entry.nested_message(4));
+    let description = match entry.integer_field(1) {
         _ if bytes.is_empty() => Some("no-op".to_owned()),
         _ if !data.is_whole => None,
         0 => describe_request(&data),
-        _ => Some(format!("{} peer {}", change_type(&data), data.integer(2))),
+        _ => Some(format!(
+            "{} peer {}",
+            change_type(&data),
+            data.integer_field(2)
+        )),
     };
     let description = description.map_or_else(
         || ("data", display_bytes(bytes)),
@@ -155,7 +168,7 @@ fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String
 
 /// Returns `add` or `remove` for a `ConfChange` or a `ChangePeerRequest`.
 fn change_type(change: &Message<'_>) -> &'static str {
-    match change.integer(1) {
+    match change.integer_field(1) {
         0 => "add",
         _ => "remove",
     }
@@ -164,9 +177,9 @@ fn change_type(change: &Message<'_>) -> &'static str {
 /// Describes a `RaftCmdRequest`, or returns `None` if the bytes are something else.
 fn describe_request(request: &Message<'_>) -> Option<String> {
     let command = |one: Message<'_>| {
-        let key = |field| display_bytes(one.message(field).bytes(2));
-        let value = || display_bytes(one.message(4).bytes(3));
-        Some(match one.integer(1) {
+        let key = |field| display_bytes(one.nested_message(field).bytes_field(2));
+        let value = || display_bytes(one.nested_message(4).bytes_field(3));
+        Some(match one.integer_field(1) {
             1 if one.has_field(2) => format!("get {}", key(2)),
             3 if one.has_field(4) => format!("put {} = {}", key(4), value()),
             4 if one.has_field(5) => format!("delete {}", key(5)),
@@ -174,25 +187,30 @@ fn describe_request(request: &Message<'_>) -> Option<String> {
             _ => return None,
         })
     };
-    let commands: Vec<String> = request.messages(2).map(command).collect::<Option<_>>()?;
-    let admin = request.message(3);
-    Some(match admin.integer(1) {
+    let commands: Vec<String> = request
+        .nested_messages(2)
+        .map(command)
+        .collect::<Option<_>>()?;
+    let admin = request.nested_message(3);
+    Some(match admin.integer_field(1) {
         _ if !commands.is_empty() => commands.join(", "),
         1 if admin.has_field(2) => {
-            let change_peer = admin.message(2);
+            let change_peer = admin.nested_message(2);
             format!(
                 "{} peer {}",
                 change_type(&change_peer),
-                format_peer(&change_peer.message(2))
+                format_peer(&change_peer.nested_message(2))
             )
         }
-        3 if admin.has_field(4) => format!("compact up to {}", admin.message(4).integer(1)),
+        3 if admin.has_field(4) => {
+            format!("compact up to {}", admin.nested_message(4).integer_field(1))
+        }
         10 if admin.has_field(10) => {
-            let split = admin.message(10);
+            let split = admin.nested_message(10);
             format!(
                 "split at {} → R{}",
-                display_bytes(split.bytes(1)),
-                split.integer(2)
+                display_bytes(split.bytes_field(1)),
+                split.integer_field(2)
             )
         }
         _ => return None,
@@ -225,25 +243,26 @@ impl<'a> Message<'a> {
         self.get(number).is_some()
     }
 
-    fn integer(&self, number: u64) -> u64 {
+    fn integer_field(&self, number: u64) -> u64 {
         self.get(number).map_or(0, |field| field.1)
     }
 
     /// Reads consecutive integer fields, starting at field 1, and pairs them with `names`.
     fn named_integers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
-        let named = |(nth, name): (u64, &&'static str)| (*name, self.integer(nth).to_string());
+        let named =
+            |(nth, name): (u64, &&'static str)| (*name, self.integer_field(nth).to_string());
         (1..).zip(names).map(named).collect()
     }
 
-    fn bytes(&self, number: u64) -> &'a [u8] {
+    fn bytes_field(&self, number: u64) -> &'a [u8] {
         self.get(number).map_or(&[], |field| field.2)
     }
 
-    fn message(&self, number: u64) -> Self {
-        Self::parse(self.bytes(number))
+    fn nested_message(&self, number: u64) -> Self {
+        Self::parse(self.bytes_field(number))
     }
 
-    fn messages(&self, number: u64) -> impl Iterator<Item = Self> {
+    fn nested_messages(&self, number: u64) -> impl Iterator<Item = Self> {
         let found = self.fields.iter().filter(move |field| field.0 == number);
         found.map(|field| Self::parse(field.2))
     }

@@ -108,14 +108,14 @@ impl TraceRun {
         self.indexer.ends.sort_unstable();
         self.ends.append(&mut self.indexer.ends);
         let mut world = std::mem::take(&mut self.latest);
-        let mut before: Vec<_> = world.roles().collect();
+        let mut before: Vec<_> = world.server_statuses().collect();
         for place in first..self.lines.len() {
             if place.is_multiple_of(CHECKPOINT_INTERVAL) {
                 self.checkpoints.push(world.clone());
             }
             self.apply_line(place, &mut world);
-            if !world.roles().eq(before.iter().copied()) {
-                before = world.roles().collect();
+            if !world.server_statuses().eq(before.iter().copied()) {
+                before = world.server_statuses().collect();
                 self.changes.push(place + 1);
             }
         }
@@ -132,8 +132,8 @@ impl TraceRun {
         &self.text
     }
 
-    /// The position after the last line.
-    pub(crate) fn end(&self) -> Place {
+    /// Returns the trace position after the last line, which equals the number of lines.
+    pub(crate) fn end_position(&self) -> Place {
         self.lines.len()
     }
 
@@ -148,13 +148,13 @@ impl TraceRun {
         self.lines.partition_point(|line| line.us <= at.get())
     }
 
-    /// Parses the line at `place`.
-    pub(crate) fn line(&self, place: Place) -> Option<Line<'_>> {
+    /// Parses the trace line at position `place`.
+    pub(crate) fn line_at(&self, place: Place) -> Option<Line<'_>> {
         self.timed_line(place).map(|timed| timed.line)
     }
 
-    /// The Raft group that a line belongs to.
-    pub(crate) fn group(&self, place: Place) -> u32 {
+    /// Returns the ID of the Raft group that the trace line at `place` belongs to.
+    pub(crate) fn group_of_line(&self, place: Place) -> u32 {
         self.timed_line(place).map_or(0, |timed| timed.group)
     }
 
@@ -163,9 +163,9 @@ impl TraceRun {
         Timed::parse(self.text[at.start..at.end].trim_ascii_end())
     }
 
-    /// The request that a message belongs to.
-    pub(crate) fn request(&self, record: &MessageRecord) -> Option<Request<'_>> {
-        match self.line(record.request)? {
+    /// Returns the RPC request for `record`, which is either that request or its reply.
+    pub(crate) fn request_of(&self, record: &MessageRecord) -> Option<Request<'_>> {
+        match self.line_at(record.request)? {
             Line::Request(request) => Some(request),
             _ => None,
         }
@@ -173,7 +173,7 @@ impl TraceRun {
 
     /// Returns the state of all servers at `place`.
     pub(crate) fn world_at(&self, place: Place) -> World {
-        let place = place.min(self.end());
+        let place = place.min(self.end_position());
         let nth = (place / CHECKPOINT_INTERVAL).min(self.checkpoints.len().saturating_sub(1));
         let mut world = self.checkpoints.get(nth).cloned().unwrap_or_default();
         for line in nth * CHECKPOINT_INTERVAL..place {
@@ -337,7 +337,8 @@ impl Indexer {
                 };
                 self.record_send(request.rpc, record, records);
             }
-            // TinyKV messages have no reply, so ignore `Lost` for one that was delivered.
+            // TinyKV messages have no reply that could get lost, so ignore a `Lost` step if the
+            // message has already been delivered.
             Line::Progress {
                 rpc,
                 step: Step::Lost,

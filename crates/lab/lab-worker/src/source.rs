@@ -90,12 +90,12 @@ pub(crate) fn method_lines(program: &Program, name: &str) -> Vec<SourceLine> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{code, program};
+    use crate::tests::{code_at, sample_program};
 
     #[test]
     fn excerpt_includes_context_and_is_dedented() {
-        let program = program();
-        let quoted = source_excerpt(&program, &code(4), 1);
+        let program = sample_program();
+        let quoted = source_excerpt(&program, &code_at(4), 1);
         let texts: Vec<_> = quoted
             .iter()
             .map(|line| (line.number, line.text.as_str(), line.is_marked))
@@ -107,7 +107,7 @@ mod tests {
         ];
         assert_eq!(texts, expected);
         assert_eq!(
-            source_excerpt(&program, &code(4), 0)[0].text,
+            source_excerpt(&program, &code_at(4), 0)[0].text,
             "rf.votedFor = -1"
         );
     }
@@ -115,11 +115,11 @@ mod tests {
     #[test]
     fn excerpt_extends_to_enclosing_condition() {
         let first = |head: &str, between: usize| {
-            let mut program = program();
+            let mut program = sample_program();
             let steps = "\t\tstep()\n".repeat(between);
             program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
             let line = u32::try_from(between).expect("line number should fit in u32") + 2;
-            source_excerpt(&program, &code(line), 1)[0].text.clone()
+            source_excerpt(&program, &code_at(line), 1)[0].text.clone()
         };
         assert_eq!(first("if isFree", 6), "if isFree {");
         assert_eq!(first("if isFree", 7).trim(), "step()");
@@ -128,12 +128,12 @@ mod tests {
 
     #[test]
     fn excerpt_of_missing_line_is_empty() {
-        let program = program();
-        assert_eq!(source_excerpt(&program, &code(0), 2), []);
-        assert_eq!(source_excerpt(&program, &code(99), 2), []);
+        let program = sample_program();
+        assert_eq!(source_excerpt(&program, &code_at(0), 2), []);
+        assert_eq!(source_excerpt(&program, &code_at(99), 2), []);
         let other = Code {
             file: "log.go".to_owned(),
-            ..code(4)
+            ..code_at(4)
         };
         assert_eq!(source_excerpt(&program, &other, 2), []);
     }

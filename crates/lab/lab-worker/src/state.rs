@@ -20,7 +20,7 @@ use crate::lesson::Lesson;
 
 pub(crate) use self::{
     earlier::{BugStatus, OldBug, PreviousBuild},
-    parts::{Part, parts, short_name},
+    parts::{Part, group_tests_by_part, short_test_name},
 };
 
 /// A file that the user chose.
@@ -85,7 +85,7 @@ pub(crate) struct ShownRun {
     pub stage_us: Option<u64>,
     /// The selected server.
     pub server: Option<u32>,
-    /// The selected region. The servers of a lab are region 1.
+    /// The ID of the selected region. The single Raft group of a 6.824 lab counts as region 1.
     pub region: u32,
     /// The time of the most recent *Why?* question, and its answer.
     pub why: Option<(u64, Explanation)>,
@@ -93,9 +93,9 @@ pub(crate) struct ShownRun {
     pub questions: u32,
     /// The faults that the test injected.
     pub actions: TestActions,
-    /// The evidence from the trace for each event in [`Cause::moments`].
+    /// For each event in [`Cause::moments`], what the server received, changed, persisted and sent.
     pub evidence: Vec<Option<Evidence>>,
-    /// The history of the servers' fields.
+    /// The values of the traced fields of each server over time.
     pub fields: FieldHistory,
     /// The store starts, store stops and client operations in a TinyKV run.
     pub stores: StoreHistory,
@@ -192,7 +192,7 @@ impl State {
         shown.filter(|shown| shown.is_staged)
     }
 
-    /// The bug that a run exposes.
+    /// Returns the bug that the search found with the schedule `run`, if any.
     pub(crate) fn find_bug(&self, run: Schedule) -> Option<&Bug> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         bugs.iter().find(|bug| exposes_bug(bug, run))
@@ -209,7 +209,7 @@ impl State {
 
     /// The next failing run to show, cycling through the bugs in round-robin order. Returns `None`
     /// if there is no other failure.
-    pub(crate) fn next_failure(&self) -> Option<Schedule> {
+    pub(crate) fn next_failed_run(&self) -> Option<Schedule> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         let runs = |bug: &Bug| -> Vec<Schedule> { bug_schedules(bug).collect() };
         let runs: Vec<_> = bugs.iter().map(runs).collect();
@@ -257,12 +257,12 @@ pub(crate) const fn schedule_id(schedule: Schedule) -> ScheduleId {
     (schedule.test, schedule.number)
 }
 
-/// Whether this run exposes the bug.
+/// Whether `run` is one of the schedules that reproduce `bug`.
 fn exposes_bug(bug: &Bug, run: Schedule) -> bool {
     bug.first == run || bug.shortest.1 == run || bug_schedules(bug).any(|other| other == run)
 }
 
-/// The runs that expose a bug.
+/// Returns the schedules that reproduce `bug`.
 fn bug_schedules(bug: &Bug) -> impl Iterator<Item = Schedule> {
     bug.tests.iter().flat_map(|bug_test| {
         let test = bug_test.test;

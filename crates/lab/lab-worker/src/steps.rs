@@ -24,7 +24,7 @@ pub(crate) struct Step {
 }
 
 /// Returns the steps that explain `cause`, in chronological order.
-pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
+pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
     let at = |title: Text, code: &Code| Step {
         title,
         us: None,
@@ -70,7 +70,7 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
 /// Returns the index of the step that is selected when a run is opened. Only steps with a known
 /// time qualify. The last step that proves the violation is preferred, then the last step at the
 /// source line of `cause`, and then the last step.
-pub(crate) fn initial_step(steps: &[Step], cause: &Cause) -> Option<usize> {
+pub(crate) fn initial_step_index(steps: &[Step], cause: &Cause) -> Option<usize> {
     let last = |is_match: &dyn Fn(&Step) -> bool| {
         let mut steps = steps.iter();
         steps.rposition(|step| step.us.is_some() && is_match(step))
@@ -96,38 +96,38 @@ pub(crate) fn timeline_markers(steps: &[Step]) -> Vec<WatchedMoment> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::code;
+    use crate::tests::code_at;
 
-    fn step(us: Option<u64>, line: u32) -> Step {
+    fn make_step(us: Option<u64>, line: u32) -> Step {
         Step {
             title: "".into(),
             us,
             server: Some(3),
             is_proof: false,
-            code: Some(code(line)),
+            code: Some(code_at(line)),
             moment: None,
         }
     }
 
     #[test]
-    fn run_opens_at_violation_or_responsible_step() {
+    fn initial_step_prefers_violation_then_failing_line() {
         let panic = |line| {
             Cause::Crash(Crash::Panic {
                 message: String::new(),
-                code: Some(code(line)),
+                code: Some(code_at(line)),
             })
         };
         let mut steps = [
-            step(None, 4),
-            step(Some(5), 1),
-            step(Some(8), 4),
-            step(Some(9), 2),
+            make_step(None, 4),
+            make_step(Some(5), 1),
+            make_step(Some(8), 4),
+            make_step(Some(9), 2),
         ];
-        assert_eq!(initial_step(&steps, &panic(4)), Some(2));
-        assert_eq!(initial_step(&steps, &panic(7)), Some(3));
-        assert_eq!(initial_step(&steps[..1], &panic(4)), None);
+        assert_eq!(initial_step_index(&steps, &panic(4)), Some(2));
+        assert_eq!(initial_step_index(&steps, &panic(7)), Some(3));
+        assert_eq!(initial_step_index(&steps[..1], &panic(4)), None);
         (steps[1].is_proof, steps[3].is_proof) = (true, true);
-        assert_eq!(initial_step(&steps, &panic(4)), Some(3));
+        assert_eq!(initial_step_index(&steps, &panic(4)), Some(3));
         let numbers = timeline_markers(&steps)
             .into_iter()
             .map(|moment| moment.number);

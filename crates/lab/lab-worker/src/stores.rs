@@ -10,7 +10,7 @@ use types::{
 };
 
 use crate::{
-    live::to_misuse,
+    live::order_error_to_misuse,
     message::{INSTANT_LATENCY_US, clamp_for_js, event_id, store_id},
     run::{MessageRecord, TraceRun},
     world::{Group, World},
@@ -18,14 +18,14 @@ use crate::{
 
 impl TraceRun {
     /// Whether this is a TinyKV run.
-    pub(crate) fn has_stores(&self) -> bool {
+    pub(crate) fn is_tinykv(&self) -> bool {
         !self.history.status_changes.is_empty()
     }
 
     /// Adds TinyKV-specific state to `frame`: the scheduler, and whether each store is running. A
     /// store can be running even if it has no peers.
     pub(crate) fn add_tinykv_state(&self, frame: &mut Frame, world: &World) {
-        if !self.has_stores() {
+        if !self.is_tinykv() {
             return;
         }
         frame.scheduler = Some(ProcessStatus::Up);
@@ -59,7 +59,7 @@ impl TraceRun {
     /// its expected arrival time.
     pub(crate) fn is_in_flight(&self, record: &MessageRecord, now: VirtualTime) -> bool {
         let due = record.sent.1 + record.latency_us.unwrap_or(INSTANT_LATENCY_US);
-        !self.has_stores() || record.end.is_some() || now.get() <= due
+        !self.is_tinykv() || record.end.is_some() || now.get() <= due
     }
 
     /// Store crashes and restarts, and the user's region operations, in no particular order.
@@ -89,9 +89,9 @@ impl TraceRun {
     /// other actions, or if this is not a TinyKV run.
     pub(crate) fn tinykv_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
         match action {
-            _ if !self.has_stores() => None,
+            _ if !self.is_tinykv() => None,
             Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. } => {
-                Some(Order::operation(action).map_err(to_misuse))
+                Some(Order::operation(action).map_err(order_error_to_misuse))
             }
             _ => None,
         }

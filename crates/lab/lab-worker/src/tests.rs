@@ -29,7 +29,7 @@ const RAFT_SOURCE: &str = "package raft
 \t}
 ";
 
-pub(crate) fn program() -> Program {
+pub(crate) fn sample_program() -> Program {
     Program {
         tests: ["TestInitialElection3A", "TestBackup3B"]
             .map(str::to_owned)
@@ -42,7 +42,7 @@ pub(crate) fn program() -> Program {
     }
 }
 
-pub(crate) fn code(line: u32) -> Code {
+pub(crate) fn code_at(line: u32) -> Code {
     Code {
         file: "raft.go".to_owned(),
         line,
@@ -51,20 +51,20 @@ pub(crate) fn code(line: u32) -> Code {
     }
 }
 
-const fn run(test: u16, number: u32) -> Schedule {
+const fn make_schedule(test: u16, number: u32) -> Schedule {
     Schedule { test, number }
 }
 
 /// Returns a bug that causes a panic on `line` in the given schedules of `test`.
-fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
+fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
         cause: Cause::Crash(Crash::Panic {
             message: "index out of range".to_owned(),
-            code: Some(code(line)),
+            code: Some(code_at(line)),
         }),
         reason: None,
-        first: run(test, schedules[0]),
-        shortest: (Length::default(), run(test, schedules[0])),
+        first: make_schedule(test, schedules[0]),
+        shortest: (Length::default(), make_schedule(test, schedules[0])),
         tests: vec![BugTest {
             test,
             runs: u32::try_from(schedules.len()).expect("count should fit in u32"),
@@ -75,7 +75,7 @@ fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
 }
 
 /// A search that has finished `runs` of 600 runs.
-fn search(runs: u32, bugs: Vec<Bug>) -> Search {
+fn make_search(runs: u32, bugs: Vec<Bug>) -> Search {
     let mut search = Search {
         is_running: true,
         workers: 2,
@@ -96,7 +96,7 @@ fn search(runs: u32, bugs: Vec<Bug>) -> Search {
     search
 }
 
-fn file(name: &str) -> File {
+fn make_file(name: &str) -> File {
     File {
         name: name.to_owned(),
         time: "23:41".to_owned(),
@@ -118,7 +118,7 @@ fn current_page(state: &State) -> View {
     }
 }
 
-const fn show_event(schedule: Schedule) -> Event {
+const fn show_run_event(schedule: Schedule) -> Event {
     Event::Command(Command::Show(schedule_id(schedule)))
 }
 
@@ -127,8 +127,8 @@ const fn rerun_effect(schedule: Schedule) -> Effect {
 }
 
 fn load_build(state: &mut State, found: Search) {
-    state.update(Event::Chosen(file("raft.wasm")));
-    state.update(Event::Opened(Rc::new(program())));
+    state.update(Event::Chosen(make_file("raft.wasm")));
+    state.update(Event::Opened(Rc::new(sample_program())));
     state.update(Event::Searched(found));
 }
 
@@ -136,7 +136,7 @@ fn load_build(state: &mut State, found: Search) {
 fn invalid_file_reports_error_and_keeps_state() {
     let mut state = State::default();
     let refuse = |state: &mut State| {
-        state.update(Event::Chosen(file("lab.wasm")));
+        state.update(Event::Chosen(make_file("lab.wasm")));
         assert!(state.opening.is_some() && state.failure.is_none());
         state.update(Event::Refused(Refusal::NoKit));
         let failure = Failure::Refused("lab.wasm".to_owned(), Refusal::NoKit);
@@ -144,7 +144,10 @@ fn invalid_file_reports_error_and_keeps_state() {
     };
     refuse(&mut state);
     assert_eq!(current_page(&state), View::Start);
-    load_build(&mut state, search(10, vec![bug(4, 0, &[3])]));
+    load_build(
+        &mut state,
+        make_search(10, vec![make_panic_bug(4, 0, &[3])]),
+    );
     assert_eq!((current_page(&state), &state.failure), (View::Tests, &None));
     let before = state.build.clone();
     refuse(&mut state);
@@ -152,23 +155,26 @@ fn invalid_file_reports_error_and_keeps_state() {
 }
 
 #[test]
-fn title_summarizes_search_state() {
+fn search_title_summarizes_progress() {
     let locale = english_locale();
     let title_for = |search: &Search| locale.translate(&search_title(search));
     assert_eq!(title_for(&Search::default()), "Running the first schedules");
     assert_eq!(
-        title_for(&search(1, Vec::new())),
+        title_for(&make_search(1, Vec::new())),
         "Running the first schedules"
     );
-    assert_eq!(title_for(&search(90, Vec::new())), "No bugs yet");
+    assert_eq!(title_for(&make_search(90, Vec::new())), "No bugs yet");
     assert_eq!(
-        title_for(&search(600, Vec::new())),
+        title_for(&make_search(600, Vec::new())),
         "No bugs in 600 schedules"
     );
-    assert_eq!(title_for(&search(9, vec![bug(4, 0, &[3])])), "1 bug found");
-    let two = vec![bug(4, 0, &[3]), bug(9, 1, &[1])];
-    assert_eq!(title_for(&search(600, two)), "2 bugs found");
-    assert_eq!(search(100, Vec::new()).remaining_ms(), Some(250_000));
+    assert_eq!(
+        title_for(&make_search(9, vec![make_panic_bug(4, 0, &[3])])),
+        "1 bug found"
+    );
+    let two = vec![make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1])];
+    assert_eq!(title_for(&make_search(600, two)), "2 bugs found");
+    assert_eq!(make_search(100, Vec::new()).remaining_ms(), Some(250_000));
     for (ms, text) in [
         (900, "1 second"),
         (119_000, "119 seconds"),
@@ -180,10 +186,10 @@ fn title_summarizes_search_state() {
 }
 
 #[test]
-fn title_reports_inconclusive_and_pending_tests() {
+fn search_title_reports_inconclusive_and_pending_tests() {
     let locale = english_locale();
     let title_for = |passed, unclear| {
-        let mut search = search(600, Vec::new());
+        let mut search = make_search(600, Vec::new());
         search.is_running = false;
         let second = &mut search.progress.tests[1];
         (second.passed, second.inconclusive) = (passed, unclear);
@@ -195,15 +201,18 @@ fn title_reports_inconclusive_and_pending_tests() {
 }
 
 #[test]
-fn next_failure_cycles_through_bugs() {
+fn next_failed_run_cycles_through_bugs() {
     let mut state = State::default();
     load_build(
         &mut state,
-        search(90, vec![bug(4, 0, &[3, 5]), bug(9, 1, &[1])]),
+        make_search(
+            90,
+            vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1])],
+        ),
     );
     assert_eq!(
-        state.update(show_event(run(0, 3))),
-        [rerun_effect(run(0, 3))]
+        state.update(show_run_event(make_schedule(0, 3))),
+        [rerun_effect(make_schedule(0, 3))]
     );
     // The cause is known before the rerun, because the search stores it for a bug's first run.
     assert!(
@@ -212,7 +221,11 @@ fn next_failure_cycles_through_bugs() {
             .as_ref()
             .is_some_and(|shown| shown.cause.is_some())
     );
-    for next in [run(1, 1), run(0, 5), run(0, 3)] {
+    for next in [
+        make_schedule(1, 1),
+        make_schedule(0, 5),
+        make_schedule(0, 3),
+    ] {
         assert_eq!(
             state.update(Event::Command(Command::Next)),
             [rerun_effect(next)]
@@ -220,23 +233,26 @@ fn next_failure_cycles_through_bugs() {
     }
     state.update(Event::Command(Command::Back));
     assert_eq!(current_page(&state), View::Tests);
-    load_build(&mut state, search(90, vec![bug(4, 0, &[3])]));
-    state.update(show_event(run(0, 3)));
-    assert_eq!(state.next_failure(), None);
+    load_build(
+        &mut state,
+        make_search(90, vec![make_panic_bug(4, 0, &[3])]),
+    );
+    state.update(show_run_event(make_schedule(0, 3)));
+    assert_eq!(state.next_failed_run(), None);
 }
 
 #[test]
-fn shorter_run_of_shown_bug_is_offered() {
-    let (mut state, mut bug) = (State::default(), bug(4, 0, &[3, 5]));
+fn offers_shorter_run_with_same_bug() {
+    let (mut state, mut bug) = (State::default(), make_panic_bug(4, 0, &[3, 5]));
     let length = |faults| Length { faults, ms: 900 };
-    bug.shortest = (length(1), run(0, 5));
-    load_build(&mut state, search(90, vec![bug.clone()]));
+    bug.shortest = (length(1), make_schedule(0, 5));
+    load_build(&mut state, make_search(90, vec![bug.clone()]));
     for (number, faults, shorter) in [(3, 2, Some(bug.shortest)), (5, 1, None)] {
-        state.update(show_event(run(0, number)));
+        state.update(show_run_event(make_schedule(0, number)));
         state.update(Event::Ran(Box::new(RunResult {
             cause: Some(bug.cause.clone()),
             length: length(faults),
-            ..RunResult::hung(run(0, number), 900)
+            ..RunResult::hung(make_schedule(0, number), 900)
         })));
         assert_eq!(state.shorter_run(), shorter);
     }
@@ -247,32 +263,35 @@ fn new_build_reports_status_of_old_bugs() {
     let mut state = State::default();
     load_build(
         &mut state,
-        search(90, vec![bug(4, 0, &[3, 5]), bug(9, 1, &[1, 2])]),
+        make_search(
+            90,
+            vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1, 2])],
+        ),
     );
     let statuses = |state: &State| -> Vec<BugStatus> {
         let old = state
             .build
             .as_ref()
             .expect("build should be loaded")
-            .old_bugs();
+            .previous_build_bugs();
         old.iter().map(|old| old.status).collect()
     };
     assert_eq!(statuses(&state), []);
-    let mut again = search(3, vec![bug(12, 1, &[2])]);
+    let mut again = make_search(3, vec![make_panic_bug(12, 1, &[2])]);
     again.progress.pending_reruns = 1;
     load_build(&mut state, again);
     assert_eq!(
         statuses(&state),
         [BugStatus::Pending, BugStatus::Failing(1)]
     );
-    let mut ended = search(4, vec![bug(12, 1, &[2])]);
-    ended.progress.fixed = vec![run(0, 3)];
+    let mut ended = make_search(4, vec![make_panic_bug(12, 1, &[2])]);
+    ended.progress.fixed = vec![make_schedule(0, 3)];
     state.update(Event::Searched(ended.clone()));
     assert_eq!(
         statuses(&state),
         [BugStatus::Inconclusive(1), BugStatus::Failing(1)]
     );
-    ended.progress.fixed.push(run(0, 5));
+    ended.progress.fixed.push(make_schedule(0, 5));
     state.update(Event::Searched(ended));
     assert_eq!(statuses(&state), [BugStatus::Fixed, BugStatus::Failing(1)]);
 }
@@ -280,7 +299,7 @@ fn new_build_reports_status_of_old_bugs() {
 #[test]
 fn search_pauses_while_lab_page_is_hidden() {
     let mut state = State::default();
-    load_build(&mut state, search(90, Vec::new()));
+    load_build(&mut state, make_search(90, Vec::new()));
     assert_eq!(
         state.update(Event::Visible(false)),
         [Effect::Task(Task::Stop)]
@@ -290,7 +309,7 @@ fn search_pauses_while_lab_page_is_hidden() {
         [Effect::Task(Task::Resume(0))]
     );
     // A search that the user stopped does not resume.
-    let mut stopped = search(90, Vec::new());
+    let mut stopped = make_search(90, Vec::new());
     stopped.is_running = false;
     state.update(Event::Searched(stopped));
     assert_eq!(state.update(Event::Visible(false)), []);
@@ -320,14 +339,20 @@ fn saved_run(schedule: Schedule) -> Box<SavedRun> {
 /// session, a saved run and the lesson.
 fn states_with_open_run() -> [State; 4] {
     let scenarios = [
-        vec![show_event(run(0, 3)), Event::Ran(hung_result(run(0, 3)))],
+        vec![
+            show_run_event(make_schedule(0, 3)),
+            Event::Ran(hung_result(make_schedule(0, 3))),
+        ],
         vec![Event::Command(Command::StartServers)],
-        vec![Event::Read(Ok(saved_run(run(0, 3))))],
-        vec![Event::Lesson(Ok(saved_run(run(0, 3))))],
+        vec![Event::Read(Ok(saved_run(make_schedule(0, 3))))],
+        vec![Event::Lesson(Ok(saved_run(make_schedule(0, 3))))],
     ];
     scenarios.map(|events| {
         let mut state = State::default();
-        load_build(&mut state, search(90, vec![bug(4, 0, &[3, 5])]));
+        load_build(
+            &mut state,
+            make_search(90, vec![make_panic_bug(4, 0, &[3, 5])]),
+        );
         for event in events {
             state.update(event);
         }
@@ -342,9 +367,9 @@ fn states_with_open_run() -> [State; 4] {
 #[test]
 fn loading_new_program_closes_open_run() {
     for mut state in states_with_open_run() {
-        state.update(Event::Chosen(file("raft.wasm")));
+        state.update(Event::Chosen(make_file("raft.wasm")));
         assert_eq!(
-            state.update(Event::Opened(Rc::new(program()))),
+            state.update(Event::Opened(Rc::new(sample_program()))),
             [Effect::Close]
         );
         assert_eq!(current_page(&state), View::Tests);
@@ -354,7 +379,7 @@ fn loading_new_program_closes_open_run() {
 #[test]
 fn failed_load_keeps_current_run_open() {
     for mut state in states_with_open_run() {
-        state.update(Event::Chosen(file("notes.txt")));
+        state.update(Event::Chosen(make_file("notes.txt")));
         assert_eq!(state.update(Event::Refused(Refusal::NoModule)), []);
         assert_eq!(state.update(Event::Command(Command::Back)), [Effect::Close]);
         state.update(Event::Command(Command::Example));
@@ -363,14 +388,14 @@ fn failed_load_keeps_current_run_open() {
 }
 
 #[test]
-fn next_run_ignores_events_of_the_previous_one() {
+fn new_run_ignores_events_from_previous_run() {
     let [mut state, ..] = states_with_open_run();
     let effects = state.update(Event::Command(Command::Next));
-    assert_eq!(effects, [Effect::Close, rerun_effect(run(0, 5))]);
+    assert_eq!(effects, [Effect::Close, rerun_effect(make_schedule(0, 5))]);
     let before = state.clone();
     assert_eq!(state.playback_run_mut(), None);
     state.on_stage_closed();
-    state.update(Event::Ran(hung_result(run(0, 3))));
+    state.update(Event::Ran(hung_result(make_schedule(0, 3))));
     assert_eq!(state, before);
 }
 
@@ -378,12 +403,15 @@ fn next_run_ignores_events_of_the_previous_one() {
 fn late_result_does_not_replace_a_saved_run() {
     let [_, _, mut state, _] = states_with_open_run();
     let before = state.clone();
-    assert_eq!(state.update(Event::Ran(hung_result(run(0, 3)))), []);
+    assert_eq!(
+        state.update(Event::Ran(hung_result(make_schedule(0, 3)))),
+        []
+    );
     assert_eq!(state, before);
 }
 
 #[test]
-fn closing_stage_ends_live_session_and_lesson() {
+fn closing_playback_ends_live_session_and_lesson() {
     const TEST_RUN_VIEW: View = View::Run(RunKind::Test);
     let views = states_with_open_run().map(|mut state| {
         state.on_stage_closed();
@@ -400,7 +428,7 @@ fn search_pauses_if_program_loads_while_page_is_hidden() {
     let mut state = State::default();
     state.update(Event::Visible(false));
     load_build(&mut state, Search::default());
-    let effects = state.update(Event::Searched(search(1, Vec::new())));
+    let effects = state.update(Event::Searched(make_search(1, Vec::new())));
     assert_eq!(effects, [Effect::Task(Task::Stop)]);
 }
 
@@ -519,7 +547,7 @@ fn start_page_description_matches_example_run() {
     assert_eq!(card.steps.len(), view::EXAMPLE_STEPS.len());
     for (step, described) in card.steps.iter().zip(view::EXAMPLE_STEPS) {
         assert_eq!(locale.format_arg(&step.title), locale.t(described.title));
-        let time = step.us.map(i18n::format::seconds);
+        let time = step.us.map(i18n::format::format_seconds);
         assert_eq!(time.as_deref(), Some(described.at));
         let quote = step.quote.as_ref().expect("step should have a quote");
         assert!(
@@ -558,11 +586,11 @@ fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
     keys.into_iter().collect()
 }
 
-fn read_sources(dir: &Path, text: &mut String) {
+fn append_source_files(dir: &Path, text: &mut String) {
     for entry in fs::read_dir(dir).expect("failed to read directory") {
         let path = entry.expect("failed to read directory entry").path();
         if path.is_dir() {
-            read_sources(&path, text);
+            append_source_files(&path, text);
         } else if path != Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests.rs") {
             text.push_str(&fs::read_to_string(&path).expect("failed to read file"));
         }
@@ -581,7 +609,7 @@ fn locales_have_no_missing_or_unused_keys() {
     let mut sources = String::new();
     for dir in ["src", "../lab-protocol/src", "../../web/app/src/view/lab"] {
         let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
-        read_sources(&dir, &mut sources);
+        append_source_files(&dir, &mut sources);
     }
     sources += include_str!("../../../web/app-logic/src/update/lab.rs");
     let mut known: BTreeSet<&str> = locale_keys(EN).into_iter().map(|(key, _)| key).collect();

@@ -18,11 +18,11 @@ const MESSAGES_AFTER: usize = 400;
 const MAX_OTHER_GROUPS: usize = 7;
 
 impl TraceRun {
-    /// Returns the timeline frames of `group`, starting when all servers have started. Only frames
-    /// near `focus` include messages. The result begins with the frames of the other groups,
-    /// without messages, so that the timeline can show those groups on demand.
+    /// Returns the cluster snapshots from which the page draws the timeline. Those of Raft group
+    /// `group` come last, and include messages only near trace position `focus`. Those of the other
+    /// groups never include messages. They let the timeline show these groups on demand.
     pub(crate) fn timeline_frames(&self, focus: Place, group: u32) -> Vec<Frame> {
-        let groups = self.world_at(self.end()).groups;
+        let groups = self.world_at(self.end_position()).groups;
         let others = groups.keys().filter(|other| **other != group);
         let mut frames: Vec<Frame> = others
             .take(MAX_OTHER_GROUPS)
@@ -44,7 +44,7 @@ impl TraceRun {
                 self.apply_line(line, &mut world);
             }
             applied = place;
-            let mut frame = self.base_frame(&world, self.playback_point_at(place), group);
+            let mut frame = self.build_base_frame(&world, self.playback_point_at(place), group);
             let ended = self.ends.partition_point(|(end, _)| *end < place);
             if near.contains(&ended) {
                 self.add_messages(&mut frame, &world, self.playback_point_at(place), since);
@@ -64,12 +64,12 @@ impl TraceRun {
             .copied()
             .unwrap_or(0);
         let mut changes: Vec<Place> = self.changes.clone();
-        truncate_around(&mut changes, focus);
+        keep_positions_nearest_focus(&mut changes, focus);
         let near = near.start..near.end.min(self.ends.len());
         let ends = self.ends.get(near).unwrap_or_default();
         let crowded = ends.iter().step_by(MAX_FRAME_ARRIVALS / 2);
         changes.extend(crowded.map(|(place, _)| place + 1));
-        changes.extend([start, self.end()]);
+        changes.extend([start, self.end_position()]);
         changes.retain(|place| *place >= start);
         changes.sort_unstable();
         changes.dedup();
@@ -78,7 +78,7 @@ impl TraceRun {
 }
 
 /// Drops the positions farthest from `focus` until at most `MAX_FRAMES` remain.
-fn truncate_around(places: &mut Vec<Place>, focus: Place) {
+fn keep_positions_nearest_focus(places: &mut Vec<Place>, focus: Place) {
     let surplus = places.len().saturating_sub(MAX_FRAMES);
     if surplus == 0 {
         return;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use i18n::format::clip;
+use i18n::format::truncate;
 use lab::{
     Cause, DiskHistory, Program, ReadRunError, Refusal, RunResult, SavedRun, Schedule, StoreHistory,
 };
@@ -105,11 +105,12 @@ impl ShownRun {
     pub(crate) fn index_trace(&mut self, trace: &[u8]) {
         let start = self.bytes_read.replace(trace.len()).unwrap_or(0);
         let lines = trace.get(start..).unwrap_or_default();
-        // Output before the first new trace event gets the time of the last output line.
+        // Program output has no timestamps of its own. Until the next trace event, reuse the time
+        // of the previous output line.
         let mut us = self.output.last().map_or(0, |(us, _)| *us);
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             let Some(timed) = Timed::parse(line) else {
-                let text = clip(&String::from_utf8_lossy(line), MAX_LINE_CHARS);
+                let text = truncate(&String::from_utf8_lossy(line), MAX_LINE_CHARS);
                 self.output.push((us, text));
                 continue;
             };
@@ -129,13 +130,13 @@ impl State {
     /// individual handlers do not have to.
     pub(crate) fn update(&mut self, event: Event) -> Vec<Effect> {
         let was_staged = self.playback_run_mut().is_some();
-        let effect = self.handle(event);
+        let effect = self.apply_event(event);
         let is_dropped = was_staged && self.playback_run_mut().is_none();
         let close = is_dropped.then_some(Effect::Close);
         close.into_iter().chain(effect).collect()
     }
 
-    fn handle(&mut self, event: Event) -> Option<Effect> {
+    fn apply_event(&mut self, event: Event) -> Option<Effect> {
         match event {
             Event::Command(command) => return self.handle_command(command),
             Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
@@ -323,8 +324,8 @@ impl State {
             .find_map(|one| one.as_ref()?.entry);
         let end = VirtualTime::new(result.virtual_ms * 1_000);
         let steps = shown.cause.as_ref().map(|cause| {
-            let steps = steps::steps(cause);
-            (steps::initial_step(&steps, cause), steps)
+            let steps = steps::build_steps(cause);
+            (steps::initial_step_index(&steps, cause), steps)
         });
         shown.result = Some(result);
         let (first, steps) = steps.unwrap_or_default();
@@ -370,7 +371,7 @@ impl State {
             Command::Resume => return Some(Effect::Task(Task::Resume(0))),
             Command::More => return Some(Effect::Task(Task::Resume(EXTRA_RUNS))),
             Command::Show((test, number)) => return Some(self.show_run(Schedule { test, number })),
-            Command::Next => return self.next_failure().map(|next| self.show_run(next)),
+            Command::Next => return self.next_failed_run().map(|next| self.show_run(next)),
             Command::Example => return Some(self.fetch_bundled_run("own-raft.example.run")),
             Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),

@@ -17,7 +17,8 @@ pub(crate) struct Server {
     pub(crate) state: ServerState,
     /// The store that this server voted for.
     pub(crate) voted_for: Option<u32>,
-    /// The last term in which this server campaigned since it started.
+    /// The latest term in which this server ran for election, or `None` if it has not done so since
+    /// its last start.
     campaign: Option<u64>,
     /// The leader that this server follows, and that leader's term.
     follows: Option<(u32, u64)>,
@@ -71,7 +72,7 @@ impl Server {
         self.state.update(clamp_indexes(line.state.clone()));
     }
 
-    fn advance_applied(&mut self, index: Option<u64>) {
+    fn advance_applied_index(&mut self, index: Option<u64>) {
         self.state.applied = self.state.applied.max(index.map(clamp_for_js));
     }
 
@@ -124,7 +125,7 @@ pub(crate) struct World {
 
 impl World {
     /// Returns `(is_up, is_leader, is_candidate, term)` for each server, as shown on the timeline.
-    pub(crate) fn roles(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
+    pub(crate) fn server_statuses(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
         let role = |one: &Server| {
             (
                 one.is_up,
@@ -196,7 +197,7 @@ impl World {
                 ..
             } => self
                 .server_mut(group, *server)
-                .advance_applied(Some(*index)),
+                .advance_applied_index(Some(*index)),
             Line::Request(request) if Kind::from_method(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
                     self.server_mut(group, request.from).record_campaign(term);
@@ -231,7 +232,7 @@ impl World {
                     region.keys = (from.to_owned(), to.to_owned());
                 }
             }
-            Saved::Applied { index, .. } => self.server_mut(group, id).advance_applied(index),
+            Saved::Applied { index, .. } => self.server_mut(group, id).advance_applied_index(index),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Replays short handwritten traces in the kit's format.
+//! Replays short handwritten traces in raftkit's trace format.
 
 use lab_worker::Player;
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
@@ -39,7 +39,7 @@ fn seek(player: &mut Player, to: Goal) -> Frame {
     *result.frame.expect("expected a frame")
 }
 
-fn roles(frame: &Frame) -> Vec<(Role, u64)> {
+fn roles_and_terms(frame: &Frame) -> Vec<(Role, u64)> {
     let role = |store: &types::frame::StoreFrame| (store.role, store.term.get());
     frame.stores.iter().map(role).collect()
 }
@@ -50,11 +50,17 @@ fn frame_shows_roles_votes_logs_and_links() {
     let opened = open_election_trace(&mut player, 300_004, Some(0));
     let frame = opened.frame.expect("expected a frame");
     let (leader, follower) = (Role::Leader, Role::Follower);
-    assert_eq!(roles(&frame), [(leader, 1), (follower, 1), (follower, 0)]);
+    assert_eq!(
+        roles_and_terms(&frame),
+        [(leader, 1), (follower, 1), (follower, 0)]
+    );
     assert_eq!(frame.stores[1].vote, Some(StoreId::new(0)));
     assert_eq!(frame.regions[0].leader, Some(StoreId::new(0)));
     let late = seek(&mut player, Goal::Time(VirtualTime::new(800_000)));
-    assert_eq!(roles(&late), [(leader, 1), (leader, 2), (follower, 2)]);
+    assert_eq!(
+        roles_and_terms(&late),
+        [(leader, 1), (leader, 2), (follower, 2)]
+    );
     assert_eq!(late.regions[0].leader, Some(StoreId::new(1)));
     assert_eq!(late.stores[2].life, ProcessStatus::Crashed);
     assert_eq!(late.blocked.len(), 4);
@@ -63,7 +69,7 @@ fn frame_shows_roles_votes_logs_and_links() {
 }
 
 #[test]
-fn crash_removes_pending_calls() {
+fn crash_removes_pending_rpcs() {
     let lines = br#"{"us":1,"start":0,"life":1,"of":3}
 {"us":10,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}}
 {"us":10,"rpc":2,"from":0,"to":2,"call":"AppendEntries","args":{"Term":1}}
@@ -214,7 +220,7 @@ fn tinykv_regions_have_own_peers_and_leaders() {
     };
     let opened = send_request(&mut player, ToConductor::Watch { id: 1, run });
     let frame = opened.frame.expect("expected a frame");
-    // The event at this time belongs to the second region.
+    // The trace was opened at an event of region 2, so that region is selected.
     assert_eq!(frame.region.id, RegionId::new(2));
     assert_eq!(frame.region.start.as_ref(), b"k");
     let leaders = frame
@@ -236,7 +242,7 @@ fn tinykv_regions_have_own_peers_and_leaders() {
     let first = send_request(&mut player, ToConductor::Replay { id: 2, job });
     let first = first.frame.expect("expected a frame");
     assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
-    assert_eq!(roles(&first)[2], (Role::Leader, 6));
+    assert_eq!(roles_and_terms(&first)[2], (Role::Leader, 6));
 }
 
 /// A trace in which TinyKV store 2 receives a snapshot and does not reply. The store then loses its
@@ -255,7 +261,7 @@ fn open_stores_trace(player: &mut Player) -> ReplayResult {
 }
 
 #[test]
-fn unanswered_snapshot_is_delivered_not_lost() {
+fn snapshot_without_response_counts_as_delivered() {
     let mut player = Player::default();
     let frame = open_stores_trace(&mut player)
         .frame

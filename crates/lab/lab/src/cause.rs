@@ -194,7 +194,7 @@ mod tests {
     use super::*;
 
     /// Every cause other than an invariant violation, with a source line where applicable.
-    fn causes() -> Vec<Cause> {
+    fn sample_causes() -> Vec<Cause> {
         let code = Code {
             file: "raft.go".to_owned(),
             line: 7,
@@ -229,15 +229,15 @@ mod tests {
     #[test]
     fn causes_have_distinct_text_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
-            let mut kinds: Vec<String> = causes()
+            let mut kinds: Vec<String> = sample_causes()
                 .iter()
                 .map(|cause| locale(lang).translate(&cause.kind()))
                 .collect();
             kinds.sort();
             kinds.dedup();
-            assert_eq!(kinds.len(), causes().len(), "{kinds:?}");
+            assert_eq!(kinds.len(), sample_causes().len(), "{kinds:?}");
         }
-        for cause in causes() {
+        for cause in sample_causes() {
             let (en, zh) = (
                 locale(Lang::En).translate(&cause.detail()),
                 locale(Lang::Zh).translate(&cause.detail()),
@@ -247,7 +247,7 @@ mod tests {
                 matches!(cause, Cause::Crash(Crash::Panic { .. }) | Cause::Failed);
             assert!(is_untranslated || en != zh, "{en}");
         }
-        let blocked_on = locale(Lang::En).translate(&causes()[0].detail());
+        let blocked_on = locale(Lang::En).translate(&sample_causes()[0].detail());
         assert_eq!(blocked_on, "raft.go:7 applier is waiting for a lock.");
     }
 
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn tinykv_flood_is_not_attributed_to_sleep() {
+    fn tinykv_flood_advice_does_not_mention_sleep() {
         let mentions_sleep = |call: &str| {
             locale(Lang::En)
                 .translate(&Cause::Flood(call.to_owned()).detail())

@@ -71,12 +71,13 @@ impl Waiting {
         (&self.code, &self.state) == (&other.code, &other.state)
     }
 
-    /// Returns a key that sorts the most likely cause of a timeout first. `has_lock` is whether any
-    /// goroutine is waiting for a lock.
+    /// Returns a key that sorts the most likely cause of a timeout first. `has_lock` indicates
+    /// whether any goroutine is waiting for a lock.
     ///
-    /// If so, goroutines blocked on a channel send come first, because they probably hold the lock.
-    /// Locations with few goroutines are preferred, because ordinary requests pile up behind the
-    /// lock. Otherwise, the goroutines that block the test come first.
+    /// If `has_lock` is true, goroutines blocked on a channel send come first, because they
+    /// probably hold the lock. Ties favor locations with few goroutines, because ordinary requests
+    /// pile up behind the lock. If `has_lock` is false, the goroutines that block the test come
+    /// first.
     fn sort_key(&self, has_lock: bool) -> (u8, bool, u32) {
         let rank = match self.state.as_str() {
             _ if !has_lock => 0,
@@ -190,8 +191,8 @@ impl GoOutput {
                 .as_ref()
                 .and_then(|it| it.strip_prefix("Error Trace:"))
         {
-            // TinyKV's testify assertions do not abort the test. Later failures follow from the
-            // first one.
+            // TinyKV's testify assertions do not abort the test. Keep only the first failure,
+            // because it causes the later ones.
             let reason = format!("{}: {}", place.trim(), error.trim());
             self.reason.get_or_insert(truncate_message(&reason));
         }
@@ -300,7 +301,8 @@ impl GoOutput {
         let (path, number) = place.rsplit_once(':')?;
         let file = path.rsplit(['/', '\\']).next()?;
         let line = number.parse().ok()?;
-        // Exclude the kit's frames, since its `client.go` may share a name with a student's file.
+        // Exclude raftkit's stack frames, because a student's file may have the same name as one of
+        // raftkit's, such as `client.go`.
         let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
         (program.may_define_function(file, &self.function) && !is_kit_frame).then(|| Code {
             file: file.to_owned(),
@@ -410,7 +412,7 @@ fn parse_function_name(line: &str) -> &str {
     let name = end.map_or(name, |end| &name[..end]);
     let name = name.strip_suffix("[...]").unwrap_or(name);
     let name = name.rsplit('.').next().unwrap_or(name);
-    // The kit renames the student's functions with this prefix.
+    // Strip the prefix that raftkit adds to the student's functions when it instruments them.
     name.strip_prefix("raftkit").unwrap_or(name)
 }
 
@@ -599,7 +601,7 @@ mod tests {
     }
 
     #[test]
-    fn harness_out_of_memory_ignores_other_goroutines() {
+    fn oom_in_harness_is_not_attributed_to_other_goroutines() {
         let output = parse_output(
             "fatal error: out of memory\n\ngoroutine 7 [running]:\n\
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\n\

@@ -1,10 +1,11 @@
-//! Tracks lock holders. Go's goroutine dump shows only waiters, so the kit reports the holders.
+//! Tracks lock holders. Go's goroutine dump shows only waiters, so raftkit reports the holders in
+//! the trace.
 
 use trace::{Code, Line, Timed};
 
 use crate::go_output::{HOLDS_LOCK_STATE, Waiting};
 
-/// Interval at which the kit polls all locks, in microseconds.
+/// Interval at which raftkit reports the holders of all locks, in microseconds.
 const POLL_INTERVAL_US: u64 = 20_000_000;
 /// Maximum number of lock holders tracked. A test has only a few servers with a few locks each.
 const MAX_HOLDERS: usize = 16;
@@ -45,7 +46,7 @@ impl Holder {
     }
 }
 
-/// The lock holders at the kit's most recent poll.
+/// The lock holders that raftkit reported in its most recent poll.
 #[derive(Debug, Default)]
 pub(crate) struct Holders {
     us: u64,

@@ -36,8 +36,8 @@ pub trait Machine: std::fmt::Debug {
     /// it is still running.
     fn step(&mut self, us: u32) -> Option<End>;
 
-    /// Sends encoded orders to the kit inside the program. Returns how the program ended, if it
-    /// did.
+    /// Sends encoded control commands ([`Order`]) to raftkit's runtime inside the program. Returns
+    /// how the program ended, if it did.
     fn send_orders(&mut self, lines: &str) -> Option<End>;
 
     /// Virtual time since the start, in microseconds.
@@ -135,9 +135,9 @@ pub struct Live<M> {
     machine: M,
     program: Program,
     begin: Begin,
-    /// Orders with their times in microseconds, in chronological order.
+    /// The user's control commands with their times in microseconds, in chronological order.
     orders: Vec<(u64, Order)>,
-    /// Number of orders executed so far.
+    /// Number of control commands executed so far.
     executed: usize,
     run: Run,
 }
@@ -187,7 +187,7 @@ impl<M: Machine> Live<M> {
     }
 
     /// Rewinds to `to_us` by restarting the run. Call [`Live::step`] to advance to that time.
-    /// Earlier orders are replayed at their original times, and later ones are discarded.
+    /// Earlier control commands are replayed at their original times, and later ones are discarded.
     pub fn rewind(&mut self, to_us: u64) {
         self.orders.retain(|(at, _)| *at <= to_us);
         if let Begin::Test { us, .. } = &mut self.begin {
@@ -233,7 +233,7 @@ impl<M: Machine> Live<M> {
 
     /// Why the run has stopped, or `None` if it can continue.
     #[must_use]
-    pub const fn stopped(&self) -> Option<&Stopped> {
+    pub const fn stop_reason(&self) -> Option<&Stopped> {
         self.run.stopped.as_ref()
     }
 
@@ -244,11 +244,11 @@ impl<M: Machine> Live<M> {
         }
     }
 
-    /// Submits an order, which takes effect when the run continues.
+    /// Submits a control command, which takes effect when the run continues.
     ///
     /// # Errors
     ///
-    /// Fails if the test still controls the servers, the run has ended, or the order is invalid.
+    /// Fails if the test still controls the servers, the run has ended, or the command is invalid.
     pub fn submit_order(&mut self, order: Order) -> Result<(), OrderError> {
         if !self.run.is_taken_over {
             return Err(OrderError::TestInControl);
@@ -337,7 +337,8 @@ impl<M: Machine> Live<M> {
     fn read_output(&mut self) {
         let lines = self.machine.take_output();
         for line in lines.split_inclusive(|byte| *byte == b'\n') {
-            self.run.read(line.strip_suffix(b"\n").unwrap_or(line));
+            self.run
+                .process_line(line.strip_suffix(b"\n").unwrap_or(line));
         }
         self.run.size += lines.len();
         self.run.lines.extend(lines);
@@ -357,7 +358,7 @@ impl<M: Machine> Live<M> {
 
 impl Run {
     /// Processes one line, without its newline.
-    fn read(&mut self, line: &[u8]) {
+    fn process_line(&mut self, line: &[u8]) {
         self.count += 1;
         let event = self
             .checker

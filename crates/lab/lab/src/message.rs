@@ -30,9 +30,9 @@ pub enum FromRunner {
 pub enum Refusal {
     /// The file is not a WebAssembly module.
     NoModule,
-    /// The module was not built by the kit.
+    /// The module was not built by raftkit.
     NoKit,
-    /// The module was built by a different version of the kit.
+    /// The module was built by a different version of raftkit.
     OtherKit,
     /// The module imports this forbidden function.
     Forbidden(String),

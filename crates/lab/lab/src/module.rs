@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     /// Builds a module in which the given memory section lies between two other sections.
-    fn module(memory: &[u8]) -> Vec<u8> {
+    fn build_module(memory: &[u8]) -> Vec<u8> {
         let size = u8::try_from(memory.len()).expect("section size should fit in u8");
         [
             b"\0asm\x01\0\0\0\0\x02\x01a\x05",
@@ -81,21 +81,21 @@ mod tests {
     }
 
     #[test]
-    fn limit_changes_only_memory_section() {
+    fn limit_memory_changes_only_memory_section() {
         // 8,192 pages are 512 MB.
-        let limited = module(&[1, 1, 0xf0, 1, 0x80, 0x40]);
-        assert_eq!(limit_memory(&module(&[1, 0, 0xf0, 1])), limited);
+        let limited = build_module(&[1, 1, 0xf0, 1, 0x80, 0x40]);
+        assert_eq!(limit_memory(&build_module(&[1, 0, 0xf0, 1])), limited);
         // A program cannot declare a higher limit.
         assert_eq!(
-            limit_memory(&module(&[1, 1, 0xf0, 1, 0x80, 0x80, 4])),
+            limit_memory(&build_module(&[1, 1, 0xf0, 1, 0x80, 0x80, 4])),
             limited
         );
         assert_eq!(limit_memory(&limited), limited);
     }
 
     #[test]
-    fn invalid_module_is_unchanged() {
-        let good = module(&[1, 0, 2]);
+    fn limit_memory_leaves_invalid_module_unchanged() {
+        let good = build_module(&[1, 0, 2]);
         for length in 0..good.len() - 4 {
             assert_eq!(limit_memory(&good[..length]), good[..length]);
         }

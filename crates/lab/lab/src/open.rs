@@ -7,11 +7,11 @@ use wasm_bindgen::JsCast;
 
 use crate::{Program, Refusal, SECTION_NAME};
 
-/// Returns an executor for the module and the metadata that the kit embedded in it.
+/// Returns an executor for the module and the metadata that raftkit embedded in it.
 ///
 /// # Errors
 ///
-/// Fails if the module was not built by this version of the kit, or imports a forbidden function.
+/// Fails if the module was not built by this version of raftkit, or imports a forbidden function.
 pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
     let executor = wasi_host::Program::new(module.clone()).map_err(|error| match error {
         ImportError::NoKit => Refusal::NoKit,

@@ -1,21 +1,21 @@
-//! Metadata that the kit embeds in a compiled program.
+//! Metadata that raftkit embeds in a compiled program.
 
 use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
 pub const SECTION_NAME: &str = "raftkit";
-/// The supported kit version.
+/// The supported raftkit version.
 const KIT_VERSION: u32 = 1;
-/// The test that the kit adds to TinyKV's tests.
+/// The test that raftkit adds to TinyKV's tests.
 const POWER_FAILURE_TEST: &str = "TestPowerFails";
 /// Course-provided files in the student's directory. Bugs are never attributed to them.
 const COURSE_FILES: [&str; 3] = ["config.go", "persister.go", "util.go"];
 
-/// A student's directory, as packaged by the kit.
+/// A student's directory, as packaged by raftkit.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Program {
-    /// The version of the kit.
+    /// The version of raftkit that built the program.
     pub kit: u32,
     /// The version of Go, for example `go1.26.8`.
     pub go: String,
@@ -51,7 +51,7 @@ impl Program {
         self.course == "tinykv"
     }
 
-    /// Parses the custom section. Returns `None` if it is corrupt or from another kit version.
+    /// Parses the custom section. Returns `None` if it is corrupt or from another raftkit version.
     #[must_use]
     pub fn read(section: &[u8]) -> Option<Self> {
         let program: Self = serde_json::from_slice(section).ok()?;
@@ -59,7 +59,7 @@ impl Program {
         (program.kit == KIT_VERSION && fits && !program.tests.is_empty()).then_some(program)
     }
 
-    /// Index of the test added by the kit, if any.
+    /// Returns the index of the extra test that raftkit adds to the course's tests, if any.
     #[must_use]
     pub fn kit_test_index(&self) -> Option<u16> {
         let index = self

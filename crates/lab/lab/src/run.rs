@@ -238,11 +238,11 @@ impl RunResult {
 mod tests {
     use super::*;
 
-    fn run(number: u32, lines: &str, end: &End) -> RunResult {
-        run_until(10, number, lines, end)
+    fn result_from_output(number: u32, lines: &str, end: &End) -> RunResult {
+        result_from_output_at(10, number, lines, end)
     }
 
-    fn run_until(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
+    fn result_from_output_at(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
         let program = Program {
             files: vec![crate::SourceFile {
                 name: "raft.go".to_owned(),
@@ -259,7 +259,7 @@ mod tests {
     #[test]
     fn output_uses_trace_timestamps() {
         let lines = "=== RUN TestA\n{\"us\":1500,\"id\":0}\nhello\n--- PASS: TestA\n";
-        let result = run(1, lines, &End::Exit(0));
+        let result = result_from_output(1, lines, &End::Exit(0));
         assert!(result.has_passed && result.cause.is_none());
         let output: Vec<_> = result.output().map(|(us, line)| (us, line.len())).collect();
         assert_eq!(output, [(0, 13), (1_500, 5), (1_500, 15)]);
@@ -267,30 +267,31 @@ mod tests {
 
     #[test]
     fn last_output_line_is_not_failure_reason_when_killed() {
-        let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
+        let reason = |end| result_from_output(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
         assert_eq!(reason(End::MemoryLimit), None);
     }
 
     #[test]
     fn skipped_test_is_inconclusive() {
-        let result = run(1, "--- SKIP: TestA (0.00s)\nPASS\n", &End::Exit(0));
+        let result = result_from_output(1, "--- SKIP: TestA (0.00s)\nPASS\n", &End::Exit(0));
         assert_eq!(result.verdict(), crate::Verdict::Inconclusive);
     }
 
     #[test]
     fn delayed_run_ignores_test_failure_but_reports_panic() {
         let failed = "    config.go:609: no agreement\n--- FAIL: TestA\n";
-        assert!(run(1, failed, &End::Exit(1)).cause.is_some());
-        assert_eq!(run(2, failed, &End::Exit(1)).cause, None);
-        let panic = run(2, "panic: oh\n\ngoroutine 1 [running]:\n", &End::Exit(2));
+        assert!(result_from_output(1, failed, &End::Exit(1)).cause.is_some());
+        assert_eq!(result_from_output(2, failed, &End::Exit(1)).cause, None);
+        let panic = result_from_output(2, "panic: oh\n\ngoroutine 1 [running]:\n", &End::Exit(2));
         assert!(matches!(panic.cause, Some(Cause::Crash(_))));
     }
 
     #[test]
     fn delayed_run_ignores_timeout_while_clients_progress() {
         let lines = "{\"us\":290000000,\"answer\":7}\npanic: test timed out after 5m\n";
-        let cause = |end_ms, number| run_until(end_ms, number, lines, &End::Exit(2)).cause;
+        let cause =
+            |end_ms, number| result_from_output_at(end_ms, number, lines, &End::Exit(2)).cause;
         assert_eq!(cause(300_000, 2), None);
         assert!(cause(300_000, 1).is_some() && cause(580_000, 2).is_some());
     }
@@ -307,7 +308,7 @@ mod tests {
             let lines = "{\"us\":120000000,\"holds\":2,\"goroutine\":9,\"at\":\"raft.go:40\",\
                 \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
             let lines = lines.to_owned() + &blocked(7, "sync.Mutex.Lock", "GetState", 12) + holder;
-            let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
+            let cause = result_from_output_at(end_ms, 1, &lines, &End::Exit(2)).cause;
             log_check::locale(i18n::Lang::En).translate(&cause.expect("run should fail").detail())
         };
         let holder_text = "raft.go:40 vote acquires a lock and never releases it.";
@@ -325,7 +326,7 @@ mod tests {
     fn fatal_error_ignores_blocked_goroutines() {
         let cause = |message: &str| {
             let stacks = "goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n";
-            let cause = run(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
+            let cause = result_from_output(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
             cause.expect("run should have a failure cause")
         };
         assert_eq!(cause("fatal error: oh").code(), None);
@@ -342,7 +343,7 @@ mod tests {
                 "panic: runtime error: nil pointer dereference\ngoroutine 8 [running]:\n\
                  tinykv/kv/test_raftstore.(*Cluster).{function}(0x1)\n"
             );
-            run(2, &lines, &End::Exit(2)).cause
+            result_from_output(2, &lines, &End::Exit(2)).cause
         };
         assert!(cause("TransferLeader").is_none() && cause("raftkitGetCF").is_some());
     }
@@ -351,18 +352,20 @@ mod tests {
     fn first_failed_assertion_is_failure_reason() {
         let failed = |line| format!("\tError Trace:\ta_test.go:{line}\n\tError: \tNot equal\n");
         let lines = failed(7) + &failed(9) + "--- FAIL: TestA\n";
-        let reason = run(1, &lines, &End::Exit(1)).reason;
+        let reason = result_from_output(1, &lines, &End::Exit(1)).reason;
         assert_eq!(reason.as_deref(), Some("a_test.go:7: Not equal"));
     }
 
     #[test]
     fn abnormal_exits_map_to_distinct_causes() {
-        let cause = |end| run(2, "", &end).cause;
+        let cause = |end| result_from_output(2, "", &end).cause;
         assert_eq!(cause(End::MemoryLimit), Some(Cause::MemoryLimit));
         assert_eq!(cause(End::OutputLimit), Some(Cause::OutputLimit));
         let trap = End::Trap("unreachable".to_owned());
         let panic = "panic: oh [recovered, repanicked]\n\ngoroutine 1 [running]:\n";
-        let Some(Cause::Crash(Crash::Panic { message, .. })) = run(1, panic, &trap).cause else {
+        let Some(Cause::Crash(Crash::Panic { message, .. })) =
+            result_from_output(1, panic, &trap).cause
+        else {
             panic!("expected a panic")
         };
         assert_eq!(message, "oh");

@@ -8,29 +8,30 @@ use crate::program::Program;
 
 /// Maximum virtual duration of a run. No lab test takes longer than two minutes.
 const MAX_RUN_TIME_NS: u64 = 600_000_000_000;
-/// Go's test timeout. It expires before `MAX_RUN_TIME_NS`, so that Go prints a goroutine dump. The
-/// lab allows two minutes per test, but correct solutions can take longer under injected delays.
+/// Go's test timeouts without and with injected delays. Both expire before `MAX_RUN_TIME_NS`, so
+/// that Go prints a goroutine dump. The lab allows two minutes per test, but correct solutions can
+/// take longer under injected delays.
 const TEST_TIMEOUT_SECS: u32 = 130;
 const DELAYED_TEST_TIMEOUT_SECS: u32 = 300;
 /// The test timeout for TinyKV. It is longer because the course sets no per-test limit, and some
 /// tests delete all keys one at a time.
 const TINYKV_TEST_TIMEOUT_SECS: u32 = 580;
 /// Delay settings for even-numbered runs, which cycle through this list.
-const DISTURBANCES: [Disturbance; 5] = [
-    Disturbance::overloaded(5_000),
-    Disturbance::network_delay(20_000),
-    Disturbance::overloaded(20_000),
-    Disturbance::network_delay(100_000),
-    Disturbance::overloaded(5_000),
+const DELAY_PROFILES: [DelayProfile; 5] = [
+    DelayProfile::overloaded(5_000),
+    DelayProfile::network_delay(20_000),
+    DelayProfile::overloaded(20_000),
+    DelayProfile::network_delay(100_000),
+    DelayProfile::overloaded(5_000),
 ];
 /// Delay settings for TinyKV. Its messages are delivered in order, so a delayed message blocks all
 /// later ones. Longer delays would exceed the election timeout and fail correct solutions.
-const TINYKV_DISTURBANCES: [Disturbance; 5] = [
-    Disturbance::overloaded(5_000),
-    Disturbance::network_delay(12_000),
-    Disturbance::overloaded(12_000),
-    Disturbance::network_delay(2_000),
-    Disturbance::overloaded(5_000),
+const TINYKV_DELAY_PROFILES: [DelayProfile; 5] = [
+    DelayProfile::overloaded(5_000),
+    DelayProfile::network_delay(12_000),
+    DelayProfile::overloaded(12_000),
+    DelayProfile::network_delay(2_000),
+    DelayProfile::overloaded(5_000),
 ];
 /// Go's test timeout for an interactive session, in virtual seconds. It must have as many digits as
 /// the other timeouts, because the length of the command line affects how a run executes.
@@ -44,7 +45,7 @@ const YIELD_PERCENT: u32 = 10;
 const FAST_WRITE_US: u32 = 2_000;
 
 /// The delays that are injected into a run, in addition to the lab's own network faults.
-struct Disturbance {
+struct DelayProfile {
     /// Maximum message delay in microseconds. One in eight messages takes up to 12 times as long,
     /// which causes reordering.
     delay_us: u32,
@@ -55,7 +56,7 @@ struct Disturbance {
     late_us: u32,
 }
 
-impl Disturbance {
+impl DelayProfile {
     const fn network_delay(delay_us: u32) -> Self {
         Self {
             delay_us,
@@ -109,11 +110,11 @@ impl Schedule {
         let mut environment = Vec::new();
         if self.has_delays() {
             let all = match program.is_tinykv() {
-                true => &TINYKV_DISTURBANCES,
-                false => &DISTURBANCES,
+                true => &TINYKV_DELAY_PROFILES,
+                false => &DELAY_PROFILES,
             };
             let index = (self.number / 2).wrapping_sub(1) as usize % all.len();
-            let Disturbance {
+            let DelayProfile {
                 delay_us,
                 pause_us,
                 late_us,
@@ -131,7 +132,7 @@ impl Schedule {
         }
         let test = program.tests.get(usize::from(self.test));
         let name = test.map_or("", String::as_str);
-        settings(self.number, name, timeout_secs, environment)
+        build_settings(self.number, name, timeout_secs, environment)
     }
 
     /// Settings for taking over this run interactively. The run is identical until the takeover.
@@ -157,11 +158,11 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
     Settings {
         time_limit_ns: u64::MAX,
         // A timeout of 0 disables Go's test timeout.
-        ..settings(seed, LIVE_TEST_NAME, 0, environment)
+        ..build_settings(seed, LIVE_TEST_NAME, 0, environment)
     }
 }
 
-fn settings(
+fn build_settings(
     seed: u32,
     test: &str,
     timeout_secs: u32,

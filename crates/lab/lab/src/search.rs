@@ -10,7 +10,7 @@ use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 /// Number of runs planned initially. They take a few minutes on eight cores.
 const INITIAL_RUNS: u32 = 600;
 /// Number of extra runs per bug spent looking for a shorter schedule.
-const SHORTENING_RUNS: u32 = 40;
+const SHORTENING_RUNS_PER_BUG: u32 = 40;
 /// Maximum schedules recorded per bug and test.
 const MAX_SCHEDULES: usize = 100;
 
@@ -45,7 +45,8 @@ pub struct Bug {
     pub reason: Option<String>,
     /// The first run that exposed the bug.
     pub first: Schedule,
-    /// The run that exposes the bug with the fewest faults, and then in the least time.
+    /// The run that reproduces the bug with the fewest injected faults. Ties are broken by
+    /// duration.
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
@@ -86,8 +87,8 @@ pub struct Progress {
     pub tests: Vec<TestCount>,
     /// The bugs found, most informative first.
     pub bugs: Vec<Bug>,
-    /// Index into [`Program::tests`] of the test added by the kit. It runs only once all other
-    /// tests pass.
+    /// Index into [`Program::tests`] of the extra test that raftkit adds. It runs only once all
+    /// other tests pass.
     pub added: Option<u16>,
 }
 
@@ -115,14 +116,15 @@ pub struct Search {
     reruns: SortedSet<Schedule>,
     /// The subset of `reruns` that has not finished.
     unfinished_reruns: SortedSet<Schedule>,
-    /// Bugs, identified by their first run, for which shorter schedules were planned.
+    /// The bugs for which the search has already planned runs to find a shorter reproduction. Each
+    /// bug is identified by its first run.
     shortened: SortedSet<Schedule>,
     progress: Progress,
 }
 
 /// Priority of a test's first run (lowest first). One pass over TinyKV's tests takes minutes, and
-/// only the last ones cover splits and membership changes. Short tests therefore run first, and the
-/// rest follow from both ends toward the middle.
+/// only the last ones cover splits and membership changes. Short tests therefore run first. The
+/// rest are taken alternately from the start and the end of the test list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
     const SHORT_TESTS: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
     if !program.is_tinykv() {
@@ -212,16 +214,20 @@ impl Search {
         }
         let bugs = self.progress.bugs.iter();
         let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
-        // Skip hangs, because each such run blocks a worker for 30 seconds and yields no trace.
+        // Do not try to shorten hangs, because each such run blocks a worker for 30 seconds and
+        // yields no trace.
         let new = new.filter(|bug| bug.cause != Cause::Hang);
         let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
         for (first, test) in &new {
             self.shortened.insert(*first);
-            for _ in 0..SHORTENING_RUNS {
+            for _ in 0..SHORTENING_RUNS_PER_BUG {
                 let schedule = self.next_schedule(*test);
                 self.queue.push_back(schedule);
             }
-            self.progress.planned = self.progress.planned.saturating_add(SHORTENING_RUNS);
+            self.progress.planned = self
+                .progress
+                .planned
+                .saturating_add(SHORTENING_RUNS_PER_BUG);
         }
         self.progress.is_shortening = !new.is_empty();
         self.progress.is_shortening
@@ -233,13 +239,16 @@ impl Search {
         if self.progress.runs + running >= self.progress.planned {
             return None;
         }
-        let schedule = self.queue.pop_front().or_else(|| self.next_fair_run())?;
+        let schedule = self
+            .queue
+            .pop_front()
+            .or_else(|| self.next_run_by_least_time_spent())?;
         self.tests[usize::from(schedule.test)].running += 1;
         Some(schedule)
     }
 
     /// The next schedule of the test with the least run time so far.
-    fn next_fair_run(&mut self) -> Option<Schedule> {
+    fn next_run_by_least_time_spent(&mut self) -> Option<Schedule> {
         let counts = &self.progress.tests;
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
@@ -255,7 +264,7 @@ impl Search {
             )
         };
         let tests = self.tests.iter().enumerate();
-        let eligible = tests.filter(|(nth, _)| self.progress.is_eligible(*nth));
+        let eligible = tests.filter(|(nth, _)| self.progress.can_run_test(*nth));
         let (nth, _) = eligible.min_by_key(cost)?;
         Some(self.next_schedule(u16::try_from(nth).ok()?))
     }
@@ -321,8 +330,9 @@ const fn schedule_number(test: usize, count: u32) -> u32 {
 }
 
 impl Progress {
-    /// Whether a test may run. The test added by the kit waits until all others pass.
-    fn is_eligible(&self, test: usize) -> bool {
+    /// Whether a test may run. The extra test that raftkit adds runs only after all other tests
+    /// have passed.
+    fn can_run_test(&self, test: usize) -> bool {
         let added = self.added.map(usize::from);
         let others = self.tests.iter().enumerate();
         let mut others = others.filter(|(nth, _)| Some(*nth) != added);
@@ -381,14 +391,14 @@ mod tests {
     use super::*;
     use crate::Crash;
 
-    fn program(tests: &[&str]) -> Program {
+    fn program_with_tests(tests: &[&str]) -> Program {
         Program {
             tests: tests.iter().map(|name| (*name).to_owned()).collect(),
             ..Program::default()
         }
     }
 
-    fn result(schedule: Schedule, cause: Option<Cause>) -> RunResult {
+    fn make_result(schedule: Schedule, cause: Option<Cause>) -> RunResult {
         RunResult {
             has_passed: cause.is_none(),
             cause,
@@ -411,15 +421,15 @@ mod tests {
     ) -> Vec<Schedule> {
         let run_one = |_| {
             let schedule = search.next_run().expect("a run should be planned");
-            search.record(result(schedule, None), ms(schedule));
+            search.record(make_result(schedule, None), ms(schedule));
             schedule
         };
         (0..count).map(run_one).collect()
     }
 
     #[test]
-    fn tests_run_once_then_share_time_equally() {
-        let mut search = Search::new(&program(&["A", "B", "C"]), None);
+    fn each_test_runs_once_then_gets_equal_time() {
+        let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
         let ms = |schedule: Schedule| [100, 900, 300][usize::from(schedule.test)];
         let runs = execute_runs(&mut search, 300, ms);
         let first: Vec<u16> = runs.iter().take(3).map(|run| run.test).collect();
@@ -434,23 +444,23 @@ mod tests {
     }
 
     #[test]
-    fn kit_test_waits_until_others_pass() {
+    fn raftkit_test_runs_only_after_other_tests_pass() {
         let tests = ["TestBasic2B", "TestSplit3B", "TestPowerFails"];
-        let mut search = Search::new(&program(&tests), None);
+        let mut search = Search::new(&program_with_tests(&tests), None);
         let runs = execute_runs(&mut search, 6, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
         assert_eq!(order, [0, 1, 2, 0, 1, 2]);
-        let mut search = Search::new(&program(&tests), None);
+        let mut search = Search::new(&program_with_tests(&tests), None);
         for _ in 0..6 {
             let schedule = search.next_run().expect("a run should be planned");
             assert_ne!(schedule.test, 2);
-            search.record(result(schedule, Some(panic_cause("x"))), 10);
+            search.record(make_result(schedule, Some(panic_cause("x"))), 10);
         }
     }
 
     #[test]
-    fn tinykv_runs_short_tests_first_then_from_both_ends() {
-        let mut program = program(&["A", "B", "TestOneSplit3B", "D"]);
+    fn tinykv_runs_short_tests_first_then_alternates_list_ends() {
+        let mut program = program_with_tests(&["A", "B", "TestOneSplit3B", "D"]);
         "tinykv".clone_into(&mut program.course);
         let runs = execute_runs(&mut Search::new(&program, None), 4, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
@@ -459,7 +469,7 @@ mod tests {
 
     #[test]
     fn half_of_the_tests_begin_with_delays() {
-        let mut search = Search::new(&program(&["A", "B"]), None);
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
         let runs = execute_runs(&mut search, 8, |_| 1);
         let delays = |runs: &[Schedule]| runs.iter().filter(|run| run.has_delays()).count();
         assert_eq!((delays(&runs[..2]), delays(&runs)), (1, 4));
@@ -470,7 +480,7 @@ mod tests {
 
     #[test]
     fn workers_get_different_runs() {
-        let mut search = Search::new(&program(&["A", "B"]), None);
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
         let runs: Vec<_> = (0..6).filter_map(|_| search.next_run()).collect();
         let mut different = runs.clone();
         different.sort_unstable();
@@ -482,7 +492,7 @@ mod tests {
 
     #[test]
     fn search_stops_after_planned_runs_and_can_be_extended() {
-        let mut search = Search::new(&program(&["A"]), None);
+        let mut search = Search::new(&program_with_tests(&["A"]), None);
         execute_runs(&mut search, INITIAL_RUNS, |_| 1);
         assert_eq!(search.next_run(), None);
         search.extend(2);
@@ -496,7 +506,7 @@ mod tests {
 
     #[test]
     fn runs_with_same_cause_are_grouped() {
-        let mut search = Search::new(&program(&["A", "B"]), None);
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
         for _ in 0..8 {
             let schedule = search.next_run().expect("a run should be planned");
             let cause = match (schedule.test, schedule.number) {
@@ -504,7 +514,7 @@ mod tests {
                 (_, 2..) => Some(panic_cause("index out of range")),
                 _ => None,
             };
-            search.record(result(schedule, cause), 10);
+            search.record(make_result(schedule, cause), 10);
         }
         let bugs = &search.progress().bugs;
         assert_eq!(bugs.len(), 2);
@@ -518,7 +528,7 @@ mod tests {
 
     #[test]
     fn shortening_prefers_fewer_faults_then_less_time() {
-        let mut search = Search::new(&program(&["A", "B"]), None);
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
         search.set_planned_runs(4);
         let run_all = |search: &mut Search| {
             while let Some(schedule) = search.next_run() {
@@ -528,7 +538,7 @@ mod tests {
                     (_, 17) => (1, 400),
                     _ => (1, 900),
                 };
-                let mut result = result(schedule, Some(panic_cause("x")));
+                let mut result = make_result(schedule, Some(panic_cause("x")));
                 result.length = Length { faults, ms };
                 search.record(result, 10);
             }
@@ -543,14 +553,14 @@ mod tests {
 
     #[test]
     fn new_build_reruns_failures_first() {
-        let old = program(&["A", "B"]);
+        let old = program_with_tests(&["A", "B"]);
         let mut search = Search::new(&old, None);
         for _ in 0..8 {
             let schedule = search.next_run().expect("a run should be planned");
             let fails = schedule == Schedule { test: 1, number: 3 };
-            search.record(result(schedule, fails.then(|| panic_cause("x"))), 10);
+            search.record(make_result(schedule, fails.then(|| panic_cause("x"))), 10);
         }
-        let new = program(&["B", "C"]);
+        let new = program_with_tests(&["B", "C"]);
         let mut next = Search::new(&new, Some((&old, &search)));
         assert_eq!(next.progress().pending_reruns, 1);
         let runs = execute_runs(&mut next, 6, |_| 10);
@@ -561,29 +571,32 @@ mod tests {
         assert_eq!(repeats.count(), 1);
     }
 
-    fn inconclusive(schedule: Schedule) -> RunResult {
+    fn inconclusive_result(schedule: Schedule) -> RunResult {
         RunResult {
             has_passed: false,
-            ..result(schedule, None)
+            ..make_result(schedule, None)
         }
     }
 
     #[test]
     fn power_failure_test_waits_while_a_test_is_inconclusive() {
-        let mut search = Search::new(&program(&["TestBasic2B", "TestPowerFails"]), None);
+        let mut search = Search::new(
+            &program_with_tests(&["TestBasic2B", "TestPowerFails"]),
+            None,
+        );
         for _ in 0..4 {
             let schedule = search.next_run().expect("a run should be planned");
             assert_eq!(schedule.test, 0);
-            search.record(inconclusive(schedule), 10);
+            search.record(inconclusive_result(schedule), 10);
         }
     }
 
     #[test]
-    fn inconclusive_test_reruns_without_delays_next() {
-        let mut search = Search::new(&program(&["A", "B"]), None);
+    fn inconclusive_test_is_rerun_first_without_delays() {
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
         execute_runs(&mut search, 1, |_| 1);
         let delayed = search.next_run().expect("a run should be planned");
-        search.record(inconclusive(delayed), 1_000);
+        search.record(inconclusive_result(delayed), 1_000);
         let runs = execute_runs(&mut search, 2, |_| 1);
         assert_eq!(runs[0], Schedule { test: 1, number: 1 });
         assert_eq!(runs[1].test, 0);

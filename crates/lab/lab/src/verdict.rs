@@ -73,7 +73,7 @@ mod tests {
     use super::{Verdict::*, *};
 
     #[test]
-    fn test_passes_only_with_a_passing_run() {
+    fn passed_verdict_requires_a_passing_run() {
         for ((passed, failed, broken, inconclusive), verdict) in [
             ((0, 0, 0, 0), NotRun),
             ((0, 0, 0, 3), Inconclusive),

@@ -27,7 +27,7 @@ fn debug_output(nth: usize) -> String {
     format!("{nth:06} LOG1 S{id} appended entries {nth} up to {nth} from S{id}, term {term}\n")
 }
 
-fn measure(name: &str, line: fn(usize) -> String) {
+fn measure_throughput(name: &str, line: fn(usize) -> String) {
     let mut log = String::with_capacity(LOG_BYTES + 200);
     for nth in 0.. {
         if log.len() >= LOG_BYTES {
@@ -52,6 +52,6 @@ fn measure(name: &str, line: fn(usize) -> String) {
 }
 
 fn main() {
-    measure("state lines", state_line);
-    measure("free text", debug_output);
+    measure_throughput("state lines", state_line);
+    measure_throughput("free text", debug_output);
 }

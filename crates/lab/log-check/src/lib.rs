@@ -127,7 +127,7 @@ impl LogCheck {
         let mut lines = std::mem::take(&mut self.lines);
         lines.finish(|place, text| self.process_line(place, text));
         if let Some(checker) = &mut self.trace {
-            checker.check_pending();
+            checker.run_final_checks();
         }
     }
 

@@ -94,7 +94,7 @@ impl LoggedRun {
         headline: &Message,
     ) -> Option<Self> {
         let timeline = &group.timeline;
-        let axis = timeline.axis()?;
+        let axis = timeline.time_axis()?;
         let (numbers, names) = Numbering::new(group)?;
         let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
         changes.sort_by_key(|change| axis.time_us(change.at));

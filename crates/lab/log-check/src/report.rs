@@ -56,7 +56,8 @@ pub struct Proof {
     pub quotes: Vec<Quote>,
     /// The likely cause.
     pub cause: Message,
-    /// A demo of a similar bug for each language in [`Lang::ALL`]. Empty if there is none.
+    /// A demo of a similar bug, with one element per language in [`Lang::ALL`]. Empty if there is
+    /// no such demo.
     pub demos: Vec<Demo>,
 }
 
@@ -123,18 +124,18 @@ impl LogCheck {
         let reason = reason.or_else(|| self.runs.failure_reason());
         if let Some(run) = nth.map(|nth| runs[nth]) {
             writer.add_other_findings(run, found);
-            writer.add_progress(run);
-            writer.add_coverage(run);
+            writer.add_progress_section(run);
+            writer.add_coverage_sections(run);
         }
-        writer.add_tests(&runs, &findings);
-        writer.add_remarks(&runs);
+        writer.add_tests_section(&runs, &findings);
+        writer.add_remarks_section(&runs);
         let is_clear = matches!(verdict, Verdict::Violation(_) | Verdict::Clean);
         Report {
             verdict,
             headline,
             kit: (!is_clear).then(|| message!("report-use-lab")),
             files: self.file_names(),
-            facts: writer.build_facts(&runs, nth),
+            facts: writer.build_log_statistics(&runs, nth),
             proof,
             run: run.map(|run| codec::encode(&run)),
             reason: reason.map(|place| writer.quote_line(place).text),
@@ -152,7 +153,7 @@ impl LogCheck {
         ];
         let fallback = match (&outcome.standstill, self.runs.has_failed()) {
             (_, false) if !checker.has_states => (Verdict::NoData, message!("report-no-data")),
-            (_, false) if checker.is_partial || self.is_partial() => {
+            (_, false) if checker.is_partial || self.is_partially_checked() => {
                 (Verdict::Inconclusive, message!("report-partial"))
             }
             (_, false) => (Verdict::Clean, no_violation_headline(&values)),
@@ -167,7 +168,7 @@ impl LogCheck {
     }
 
     /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
-    fn is_partial(&self) -> bool {
+    fn is_partially_checked(&self) -> bool {
         let has_unchecked_group = |run: &Run| {
             let mut groups = run.groups();
             groups.any(|group| group.has_too_many_servers || run.ambiguity(group).is_some())
@@ -331,7 +332,9 @@ impl Writer<'_> {
             None if runs.iter().any(|run| has_ambiguous_finding(run)) => {
                 plain(Verdict::Inconclusive, "report-inconclusive")
             }
-            None if self.check.is_partial() => plain(Verdict::Inconclusive, "report-partial"),
+            None if self.check.is_partially_checked() => {
+                plain(Verdict::Inconclusive, "report-partial")
+            }
             None => {
                 let sum = |get: fn(&Group) -> u64| groups().map(get).sum::<u64>();
                 let checked = runs
@@ -405,7 +408,7 @@ impl Writer<'_> {
 
     /// Adds a summary of the run's progress. Runs with several groups are skipped, because the
     /// summary would be too long.
-    fn add_progress(&mut self, run: &Run) {
+    fn add_progress_section(&mut self, run: &Run) {
         let mut groups = run.groups();
         let (Some(group), None) = (groups.next(), groups.next()) else {
             return;
@@ -450,7 +453,7 @@ impl Writer<'_> {
     }
 
     /// Adds sections that list what was and was not checked in a run.
-    fn add_coverage(&mut self, run: &Run) {
+    fn add_coverage_sections(&mut self, run: &Run) {
         let (mut checked, mut unchecked) = (Vec::new(), Vec::new());
         let groups: Vec<&Group> = run.groups().collect();
         for group in &groups {
@@ -529,7 +532,7 @@ impl Writer<'_> {
     }
 
     /// Adds a section that lists each test with its pass or fail result and the checker's verdict.
-    fn add_tests(&mut self, runs: &[&Run], findings: &[Vec<GroupFinding<'_>>]) {
+    fn add_tests_section(&mut self, runs: &[&Run], findings: &[Vec<GroupFinding<'_>>]) {
         if runs.len() < 2 {
             return;
         }
@@ -565,7 +568,7 @@ impl Writer<'_> {
         }
     }
 
-    fn add_remarks(&mut self, runs: &[&Run]) {
+    fn add_remarks_section(&mut self, runs: &[&Run]) {
         let check = self.check;
         let mut lines = Vec::new();
         if check.counts.no_incarnation > 0 {
@@ -603,7 +606,7 @@ impl Writer<'_> {
         self.add_section("report-remarks", lines);
     }
 
-    fn build_facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
+    fn build_log_statistics(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
         let mut facts = vec![message!(
             "report-lines",
             count = Arg::Count(self.check.counts.all)

@@ -21,7 +21,7 @@ pub(crate) struct Run {
     pub(crate) name: Box<str>,
     /// The result reported by the tester.
     has_passed: Option<bool>,
-    /// The line with the reason for the test failure.
+    /// The position of the log line that states why the test failed.
     pub(crate) reason: Option<Place>,
     groups: SortedMap<u64, Group>,
     /// Whether another test ran at the same time.
@@ -80,13 +80,13 @@ pub(crate) struct Runs {
     /// Number of unfinished tests. Element 0 is counted from the output of `go test`, and element 1
     /// from the output of the course tester.
     open: [u32; 2],
-    /// Whether the package failed, possibly without naming a test.
+    /// Whether `go test` reported that the package failed, even if it named no failing test.
     has_package_failed: bool,
     /// Servers from finished runs, which may still be logging.
     retired: SortedMap<u64, OldIncarnation>,
     /// Number of ignored lines that were logged by servers from finished runs.
     pub(crate) late: u64,
-    /// Number of runs and lines dropped because of `MAX_RUNS` and `MAX_GROUPS`.
+    /// Number of runs dropped because of `MAX_RUNS`, plus lines dropped because of `MAX_GROUPS`.
     pub(crate) skipped: u64,
 }
 
@@ -97,18 +97,18 @@ impl Runs {
             self.late += 1;
             return;
         }
-        let Some(group) = self.group_for(claim) else {
+        let Some(group) = self.get_or_insert_group(claim) else {
             self.skipped += 1;
             return;
         };
-        if !group.process(claim, place) {
+        if !group.record_claim(claim, place) {
             self.finish_run();
-            self.group_for(claim)
-                .map(|group| group.process(claim, place));
+            self.get_or_insert_group(claim)
+                .map(|group| group.record_claim(claim, place));
         }
     }
 
-    fn group_for(&mut self, claim: &Claim<'_>) -> Option<&mut Group> {
+    fn get_or_insert_group(&mut self, claim: &Claim<'_>) -> Option<&mut Group> {
         let key = hash(claim.group);
         let groups = &mut self.current.groups;
         let has_room = groups.len() < MAX_GROUPS || groups.contains_key(&key);
@@ -130,7 +130,8 @@ impl Runs {
             return false;
         };
         // If the old server still receives messages, the earlier test is still running.
-        self.current.is_mixed |= old.detect_activity(claim, false) && self.current.has_servers();
+        self.current.is_mixed |=
+            old.record_line_and_detect_activity(claim, false) && self.current.has_servers();
         true
     }
 
@@ -139,7 +140,7 @@ impl Runs {
         match line {
             TestLine::Started(name) => {
                 self.finish_run();
-                // Subtest names contain a slash.
+                // Do not count subtests, whose names contain a slash.
                 self.open[0] += u32::from(!name.contains('/'));
                 self.current.name = name.into();
             }

@@ -37,7 +37,7 @@ pub(crate) fn parse_json_line<'a>(
 fn parse_state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a> {
     let (mut claim, mut others) = (Claim::default(), Vec::new());
     for (key, value) in object.iter() {
-        match parse_field(&mut claim, key, value) {
+        match parse_field_into_claim(&mut claim, key, value) {
             FieldResult::Parsed => {}
             FieldResult::Invalid => return Json::Other,
             FieldResult::Unknown => others.push(key.as_bytes()),
@@ -60,17 +60,17 @@ enum FieldResult {
     Invalid,
 }
 
-fn parse_field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> FieldResult {
+fn parse_field_into_claim<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> FieldResult {
     let read = match key {
         "id" => parse_name(value).map(|name| claim.server = name),
         "group" => parse_name(value).map(|name| claim.group = name),
         "life" => parse_name(value).map(|incarnation| claim.incarnation = Some(incarnation)),
         "vote" => parse_name(value).map(|vote| claim.vote = Some(vote)),
-        "term" => parse_number(value, &mut claim.term),
-        "commit" => parse_number(value, &mut claim.commit),
-        "last" => parse_number(value, &mut claim.last),
-        "applied" => parse_number(value, &mut claim.applied),
-        "us" => parse_number(value, &mut claim.us),
+        "term" => parse_number_into(value, &mut claim.term),
+        "commit" => parse_number_into(value, &mut claim.commit),
+        "last" => parse_number_into(value, &mut claim.last),
+        "applied" => parse_number_into(value, &mut claim.applied),
+        "us" => parse_number_into(value, &mut claim.us),
         "leads" => value.scalar().map(|leads| claim.leads = Some(leads)),
         "log" => value.decode().map(|terms| claim.log.terms = terms),
         "sum" => {
@@ -87,7 +87,7 @@ fn parse_name(value: Raw<'_>) -> Option<&[u8]> {
     value.text().map(str::as_bytes)
 }
 
-fn parse_number(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
+fn parse_number_into(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
     // Some implementations use -1 for "none".
     *target = match value.text()? {
         "-1" | "null" => None,
@@ -96,8 +96,8 @@ fn parse_number(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
     Some(())
 }
 
-/// Sets the source and the last log index of a claim. If the line has no last index, the log is
-/// assumed to end at the first entry of its last term.
+/// Sets the source and the last log index of the parsed server state `claim`. If the line has no
+/// last index, the log is assumed to end at the first entry of its last term.
 fn finish_claim(mut claim: Claim<'_>, source: Source) -> Json<'_> {
     let last_term_start = claim.log.terms.last().map_or(0, |(index, _)| *index);
     claim.log.last = claim.last.unwrap_or(last_term_start);
@@ -111,7 +111,7 @@ fn parse_etcd_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
     let (kind, state) = (event.raw("name")?.text()?, event.raw("state")?);
     let mut claim = Claim::default();
     for (key, value) in line.iter() {
-        parse_field(&mut claim, key, value);
+        parse_field_into_claim(&mut claim, key, value);
     }
     claim.server = event
         .raw("nid")
@@ -127,11 +127,11 @@ fn parse_etcd_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
         claim.leads = role.map(|role| role == "StateLeader");
         claim.last = event.get("log");
         for (key, value) in state.object().iter().flat_map(Object::iter) {
-            parse_field(&mut claim, key, value);
+            parse_field_into_claim(&mut claim, key, value);
         }
         let properties = event.raw("prop").and_then(Raw::object);
         if let Some(log) = properties.and_then(|properties| properties.raw("log")) {
-            parse_field(&mut claim, "log", log);
+            parse_field_into_claim(&mut claim, "log", log);
         }
     }
     Some(finish_claim(claim, Source::Core))

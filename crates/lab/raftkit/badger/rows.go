@@ -129,17 +129,17 @@ func (r *row) withoutKey(key []byte) *row {
 	if r.get(key) == nil {
 		return r
 	}
-	return r.removeExistingKey(key)
+	return r.withoutExistingKey(key)
 }
 
-// removeExistingKey returns a tree without key, which must be present.
-func (r *row) removeExistingKey(key []byte) *row {
+// withoutExistingKey returns a tree without key, which must be present.
+func (r *row) withoutExistingKey(key []byte) *row {
 	changed := *r
 	switch order := bytes.Compare(key, r.key); {
 	case order < 0:
-		changed.left = r.left.removeExistingKey(key)
+		changed.left = r.left.withoutExistingKey(key)
 	case order > 0:
-		changed.right = r.right.removeExistingKey(key)
+		changed.right = r.right.withoutExistingKey(key)
 	default:
 		return joinTrees(r.left, r.right)
 	}
@@ -183,9 +183,9 @@ func (c *cursor) seek(r *row, key []byte) {
 		}
 		if len(key) == 0 || order >= 0 {
 			c.stack = append(c.stack, r)
-			r = c.earlierChild(r)
+			r = c.childVisitedFirst(r)
 		} else {
-			r = c.laterChild(r)
+			r = c.childVisitedLast(r)
 		}
 	}
 }
@@ -198,20 +198,20 @@ func (c *cursor) next() *row {
 	last := len(c.stack) - 1
 	found := c.stack[last]
 	c.stack = c.stack[:last]
-	for r := c.laterChild(found); r != nil; r = c.earlierChild(r) {
+	for r := c.childVisitedLast(found); r != nil; r = c.childVisitedFirst(r) {
 		c.stack = append(c.stack, r)
 	}
 	return found
 }
 
-func (c *cursor) earlierChild(r *row) *row {
+func (c *cursor) childVisitedFirst(r *row) *row {
 	if c.isReverse {
 		return r.right
 	}
 	return r.left
 }
 
-func (c *cursor) laterChild(r *row) *row {
+func (c *cursor) childVisitedLast(r *row) *row {
 	if c.isReverse {
 		return r.left
 	}

@@ -26,14 +26,14 @@ func (h *assignmentHooks) addReachableFields(typ types.Type) {
 		switch name := typ.Obj().Name(); {
 		case name == "Persister":
 		case ok:
-			h.addFields(inner, name)
+			h.addStructFields(inner, name)
 		case types.IsInterface(typ):
 			h.addImplementations(typ.Underlying().(*types.Interface))
 		default:
 			h.addReachableFields(typ.Underlying())
 		}
 	case *types.Struct:
-		h.addFields(typ, "struct")
+		h.addStructFields(typ, "struct")
 	}
 }
 
@@ -48,7 +48,7 @@ func (h *assignmentHooks) addImplementations(iface *types.Interface) {
 	}
 }
 
-func (h *assignmentHooks) addFields(typ *types.Struct, owner string) {
+func (h *assignmentHooks) addStructFields(typ *types.Struct, owner string) {
 	for i := 0; i < typ.NumFields(); i++ {
 		if field := genericOrigin(typ.Field(i)); h.owners[field] == "" {
 			h.owners[field] = owner
@@ -122,9 +122,9 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 	return read
 }
 
-// addTarget resolves target, the left-hand side of an assignment. If it refers to a server field,
-// the field is added to found.
-func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
+// addAssignmentTarget resolves target, the left-hand side of an assignment. If it refers to a
+// server field, the field is added to found.
+func (h *assignmentHooks) addAssignmentTarget(target ast.Expr, found *assignment) {
 	name, isElement := "", false
 	for at := target; at != nil; {
 		switch inner := at.(type) {

@@ -129,7 +129,7 @@ func (h *assignmentHooks) hookFile(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.CommClause:
-			if found := h.statementAssignment(node.Comm); found != nil {
+			if found := h.assignmentInStatement(node.Comm); found != nil {
 				f.insert(node.Colon+1, " raftkit.Assigned("+h.addAssignment(f, node, found)+"); ")
 			}
 			h.hookTimerSignal(f, node.Comm, node.Colon+1, " %s; ")
@@ -152,7 +152,7 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 			}
 			statement = labeled.Stmt
 		}
-		if found := h.statementAssignment(statement); found != nil {
+		if found := h.assignmentInStatement(statement); found != nil {
 			f.insert(statement.End(),
 				"; raftkit.Assigned("+h.addAssignment(f, statement, found)+")")
 		}
@@ -167,7 +167,7 @@ func (h *assignmentHooks) hookIfOrForHeader(f *sourceFile, at ast.Node, conditio
 	body *ast.BlockStmt, parts ...ast.Stmt) {
 	found := &assignment{to: "nil"}
 	for _, part := range parts {
-		if inPart := h.statementAssignment(part); inPart != nil {
+		if inPart := h.assignmentInStatement(part); inPart != nil {
 			found.fields = append(found.fields, inPart.fields...)
 			found.to = inPart.to
 		}
@@ -193,22 +193,22 @@ func (h *assignmentHooks) addAssignment(f *sourceFile, at ast.Node, found *assig
 	return fmt.Sprintf("%s, %d", found.to, len(h.all)-1)
 }
 
-// statementAssignment returns the fields that a simple statement can change, or nil if there are
+// assignmentInStatement returns the fields that a simple statement can change, or nil if there are
 // none.
-func (h *assignmentHooks) statementAssignment(statement ast.Stmt) *assignment {
+func (h *assignmentHooks) assignmentInStatement(statement ast.Stmt) *assignment {
 	found := &assignment{to: "nil"}
 	switch statement := statement.(type) {
 	case *ast.AssignStmt:
 		if statement.Tok != token.DEFINE {
 			for _, target := range statement.Lhs {
-				h.addTarget(target, found)
+				h.addAssignmentTarget(target, found)
 			}
 		}
 		for _, value := range statement.Rhs {
 			h.addCallTargets(value, found)
 		}
 	case *ast.IncDecStmt:
-		h.addTarget(statement.X, found)
+		h.addAssignmentTarget(statement.X, found)
 	case *ast.ExprStmt:
 		if call, ok := statement.X.(*ast.CallExpr); ok {
 			if name, ok := call.Fun.(*ast.Ident); ok && name.Name == "panic" {
@@ -239,7 +239,7 @@ func (h *assignmentHooks) addCallTargets(value ast.Expr, found *assignment) {
 			switch function.Name {
 			case "copy", "delete", "clear":
 				if len(call.Args) > 0 {
-					h.addTarget(call.Args[0], found)
+					h.addAssignmentTarget(call.Args[0], found)
 				}
 			}
 		case *ast.SelectorExpr:
@@ -247,12 +247,12 @@ func (h *assignmentHooks) addCallTargets(value ast.Expr, found *assignment) {
 				return true
 			}
 			if isAtomic(h.types.TypeOf(function.X)) {
-				h.addTarget(function.X, found)
+				h.addAssignmentTarget(function.X, found)
 			}
 		}
 		for _, argument := range call.Args {
 			if target := h.pointee(argument); target != nil {
-				h.addTarget(target, found)
+				h.addAssignmentTarget(target, found)
 			}
 		}
 		return true

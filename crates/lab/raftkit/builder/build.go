@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// build compiles the tests of a lab to WebAssembly.
-func build(path, output string) error {
+// buildLab compiles the tests of a lab to WebAssembly.
+func buildLab(path, output string) error {
 	if module := findTinyKVRoot(path); module != "" {
 		return buildTinyKV(module, path, output)
 	}
@@ -19,11 +19,11 @@ func build(path, output string) error {
 	if err != nil {
 		return err
 	}
-	return buildDir(dir, output)
+	return buildTestsInDir(dir, output)
 }
 
-// buildDir builds the tests in one directory.
-func buildDir(dir, output string) error {
+// buildTestsInDir builds the tests in one directory.
+func buildTestsInDir(dir, output string) error {
 	tools, err := findToolchain(dir)
 	if err != nil {
 		return err
@@ -48,7 +48,7 @@ func buildDir(dir, output string) error {
 	if err := lab.compileWithHooks(module); err != nil {
 		return err
 	}
-	section, tests, err := lab.buildSection()
+	section, tests, err := lab.buildMetadataSection()
 	if err != nil {
 		return err
 	}
@@ -71,9 +71,9 @@ func (l *lab) compileWithHooks(output string) error {
 	for disabled := (disabledHooks{}); ; {
 		hooks := &hooks{lab: l, disabledHooks: disabled, copies: map[string]string{}}
 		if err := hooks.writeInstrumentedFiles(); err != nil {
-			return l.explainFailure(err.Error())
+			return l.explainGoCommandFailure(err.Error())
 		}
-		stderr, err := l.compile(hooks.copies, output)
+		stderr, err := l.compileTests(hooks.copies, output)
 		if err == nil {
 			for _, note := range hooks.notes {
 				fmt.Fprintln(os.Stderr, "Note:", note)
@@ -103,17 +103,18 @@ func (l *lab) compileWithHooks(output string) error {
 			disabled.locks = true
 		case !disabled.clients && l.isServiceLab() && strings.Contains(stderr, "raftkit"):
 			disabled.clients = true
-		case l.tryWorkaround(l.failedDependency(stderr)):
+		case l.applyNextWorkaround(l.findFailedDependency(stderr)):
 		case l.tinykv != "" && !disabled.peers:
 			disabled.peers = true
 		default:
-			return l.explainFailure(stderr)
+			return l.explainGoCommandFailure(stderr)
 		}
 	}
 }
 
-// compile runs "go test -c" with an overlay that replaces files with their instrumented copies.
-func (l *lab) compile(copies map[string]string, output string) (stderr string, err error) {
+// compileTests runs "go test -c" with an overlay that replaces files with their instrumented
+// copies.
+func (l *lab) compileTests(copies map[string]string, output string) (stderr string, err error) {
 	overlay := filepath.Join(l.temp, "overlay.json")
 	text, err := json.Marshal(map[string]interface{}{"Replace": copies})
 	if err != nil {
@@ -134,11 +135,11 @@ func (l *lab) compile(copies map[string]string, output string) (stderr string, e
 	return stderr, err
 }
 
-// explainFailure returns an actionable error for a failed go command.
+// explainGoCommandFailure returns an actionable error for a failed go command.
 //
 // Errors in the student's code are taken from a native build without the kit, so that they have the
 // original paths and columns.
-func (l *lab) explainFailure(stderr string) error {
+func (l *lab) explainGoCommandFailure(stderr string) error {
 	command := exec.Command("go", "test", "-c", "-vet=off", "-o", os.DevNull, ".")
 	command.Dir, command.Env = l.dir, append(os.Environ(), l.mode...)
 	if out, err := command.CombinedOutput(); err != nil {
@@ -148,7 +149,7 @@ func (l *lab) explainFailure(stderr string) error {
 		return errors.New(explainBuildError(displayPath(l.dir), strings.TrimSpace(string(module)),
 			string(out)))
 	}
-	if module := l.failedDependency(stderr); module != "" {
+	if module := l.findFailedDependency(stderr); module != "" {
 		return fmt.Errorf("Your code uses %s, which does not compile for WebAssembly. Remove it "+
 			"from a copy of your code and build the copy. Compiler output:\n%s", module,
 			strings.TrimSpace(stderr))

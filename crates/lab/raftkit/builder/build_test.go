@@ -115,7 +115,7 @@ func functionLineRanges(t *testing.T, text string) [][2]int {
 
 func TestCustomSectionDescribesProgram(t *testing.T) {
 	lab := openTestLab(t, solutionDir(t, "modules"))
-	section, tests, err := lab.buildSection()
+	section, tests, err := lab.buildMetadataSection()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,17 +137,17 @@ func TestCustomSectionDescribesProgram(t *testing.T) {
 }
 
 func TestCustomSectionEncodesLengthAsLEB128(t *testing.T) {
-	section := customSection("ab", make([]byte, 200))
+	section := encodeCustomSection("ab", make([]byte, 200))
 	// The length 203 is encoded as 0x4b|0x80, 1.
 	if want := []byte{0, 0xcb, 1, 2, 'a', 'b', 0}; !reflect.DeepEqual(section[:7], want) {
 		t.Errorf("%v", section[:7])
 	}
 }
 
-func TestWrongDirectorySuggestsAlternative(t *testing.T) {
+func TestWrongDirectoryErrorSuggestsRaftDirectory(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
 	for _, dir := range []string{one, two, filepath.Join(two, "b")} {
-		copyLab(t, "mutex", filepath.Join(dir, "src"), keepUnchanged)
+		copyLab(t, "mutex", filepath.Join(dir, "src"), returnTextUnchanged)
 	}
 	for _, test := range []struct{ arg, want string }{
 		{one, "run `go run raftkit.go " + filepath.Join(evalSymlinks(t, one), "src", "mutex") + "`"},
@@ -168,7 +168,7 @@ func TestWrongDirectorySuggestsAlternative(t *testing.T) {
 	}
 }
 
-func keepUnchanged(_, text string) string { return text }
+func returnTextUnchanged(_, text string) string { return text }
 
 func evalSymlinks(t *testing.T, path string) string {
 	path, err := filepath.EvalSymlinks(path)
@@ -190,7 +190,7 @@ func TestCompileErrorsAreReported(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), module, 0666); err != nil {
 		t.Fatal(err)
 	}
-	err := build(filepath.Join(dir, "mutex"), filepath.Join(dir, "raft.wasm"))
+	err := buildLab(filepath.Join(dir, "mutex"), filepath.Join(dir, "raft.wasm"))
 	if err == nil {
 		t.Fatal("expected a compile error")
 	}

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// The lab encodes each message separately, so gob would recompile the decoder for every message,
-// which takes a quarter of the run time. All servers run in one process, in which type IDs are
-// stable, so the patch caches the compiled decoders (decEngine) and shares them.
+// The lab's RPC library encodes each message separately, so gob would recompile the decoder for
+// every message, which takes a quarter of the run time. All servers run in one process, in which
+// type IDs are stable, so the patch caches the compiled decoders (decEngine) and shares them.
 
-// The patch for encoding/gob/decode.go.
+// These constants make up the patch for encoding/gob/decode.go.
 const (
 	compileDecCall    = "*enginePtr, err = dec.compileDec(remoteId, ut)\n"
 	decodeStructCall  = "\t\t\t\tdec.decodeStruct(*enginePtr, value)\n"
@@ -94,7 +94,7 @@ func (h *hooks) writeGobPatches() error {
 		if h.disabledHooks.gob || !ok {
 			continue
 		}
-		if err := h.writeOverlay(path, changed); err != nil {
+		if err := h.writeOverlayFile(path, changed); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,7 @@ func (h *hooks) writeInstrumentedFiles() error {
 		for _, file := range files {
 			hook(file)
 		}
-		if err := h.writeCopies(files); err != nil {
+		if err := h.writeEditedFiles(files); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func (h *hooks) writeInstrumentedFiles() error {
 		h.notes = append(h.notes,
 			"messages are not shown because the tests do not use the standard labrpc.")
 	}
-	return h.writeKit()
+	return h.writeKitPackages()
 }
 
 // coursePackagePattern matches the packages provided by the course.
@@ -152,7 +152,7 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 	if err := h.addInteractiveTest(files); err != nil {
 		return err
 	}
-	return h.writeCopies(files)
+	return h.writeEditedFiles(files)
 }
 
 // parsePackage parses the files of a package that the go command builds.
@@ -173,13 +173,13 @@ func (h *hooks) parsePackage(pkg goPackage, withTests bool) ([]*sourceFile, erro
 	return files, nil
 }
 
-func (h *hooks) writeCopies(files []*sourceFile) error {
+func (h *hooks) writeEditedFiles(files []*sourceFile) error {
 	for _, file := range files {
 		if name := h.displayName(file.path); name != file.name() {
 			file.edits = append(file.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
 		}
 		if file.isEdited() {
-			if err := h.writeOverlay(file.path, file.editedText()); err != nil {
+			if err := h.writeOverlayFile(file.path, file.editedText()); err != nil {
 				return err
 			}
 		}
@@ -187,14 +187,14 @@ func (h *hooks) writeCopies(files []*sourceFile) error {
 	return nil
 }
 
-func (h *hooks) writeOverlay(path, text string) error {
+func (h *hooks) writeOverlayFile(path, text string) error {
 	copied := filepath.Join(h.temp, fmt.Sprintf("%d_%s", len(h.copies), filepath.Base(path)))
 	h.copies[path] = copied
 	return os.WriteFile(copied, []byte(text), 0666)
 }
 
-// writeKit writes the packages that the hooks call.
-func (h *hooks) writeKit() error {
+// writeKitPackages writes the packages that the hooks call.
+func (h *hooks) writeKitPackages() error {
 	files := map[string]string{
 		"assignments.go": h.assignments.generateSource(),
 		"locks.go":       h.lockFunctions.generateSource(),
@@ -203,7 +203,8 @@ func (h *hooks) writeKit() error {
 		files[path] = text
 	}
 	for path, text := range files {
-		// Override the old Go version in the kit's go.mod.
+		// Add a build constraint that raises the file's language version above the old one that the
+		// kit's go.mod declares.
 		if !strings.HasPrefix(text, "//go:build") {
 			text = "//go:build go1." + strconv.Itoa(minGoMinorVersion) + "\n\n" + text
 		}

@@ -28,7 +28,7 @@ func (h *hooks) hookService(own goPackage) error {
 	if len(files) > 0 {
 		files[0].footer += "\nfunc init() { raftkit.InitClients() }\n"
 	}
-	return h.writeCopies(files)
+	return h.writeEditedFiles(files)
 }
 
 // hookHelperFile instruments a file in one of the student's other packages, which may lock Raft's

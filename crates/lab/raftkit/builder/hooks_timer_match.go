@@ -70,7 +70,7 @@ func (h *assignmentHooks) hookTimer(f *sourceFile, statement ast.Stmt, timer ast
 		return // GetState may also reach helpers that measure how long a lock is held
 	}
 	found := &assignment{to: "nil"}
-	h.addTarget(timer, found)
+	h.addAssignmentTarget(timer, found)
 	if len(found.fields) > 0 && found.to != "nil" {
 		f.insert(statement.End(), fmt.Sprintf("; raftkit.TimerRestarted(%s, %q)", found.to,
 			found.fields[0]))

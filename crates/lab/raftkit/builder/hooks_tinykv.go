@@ -61,11 +61,11 @@ func (h *hooks) writeTinyKVCopies() error {
 				return err
 			}
 		}
-		if err := h.writeCopies(files); err != nil {
+		if err := h.writeEditedFiles(files); err != nil {
 			return err
 		}
 	}
-	return h.writeKit()
+	return h.writeKitPackages()
 }
 
 const (
@@ -84,7 +84,7 @@ func (h *hooks) addPowerFailureTest() error {
 	h.added = []string{powerFailureTestName}
 	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlay(filepath.Join(h.dir, powerFailureTestFile), text)
+	return h.writeOverlayFile(filepath.Join(h.dir, powerFailureTestFile), text)
 }
 
 func (f *sourceFile) replaceStorageImports() {
@@ -106,7 +106,7 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
 	case raftTestPackage:
 		if h.hasStoreTests() && !h.disabledHooks.peers {
-			f.hookRaft(hasEntries)
+			f.hookTinyKVRaft(hasEntries)
 		}
 	case "log":
 		f.disableLogging()
@@ -116,7 +116,7 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 			f.hookCallbacks()
 		}
 	case storeTestPackage:
-		f.hookTakeOver()
+		f.hookTesterTakeover()
 		f.hookStores()
 	}
 }
@@ -128,8 +128,8 @@ var mutatingMethods = map[string]string{
 	"RawNode.Ready": ".Raft", "RawNode.Advance": ".Raft",
 }
 
-// hookRaft traces a peer's state whenever one of the mutatingMethods returns.
-func (f *sourceFile) hookRaft(hasEntries bool) {
+// hookTinyKVRaft traces a peer's state whenever one of the mutatingMethods returns.
+func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 	for _, function := range f.functions() {
 		name := receiverType(function) + "." + function.Name.Name
 		selector, ok := mutatingMethods[name]
@@ -299,9 +299,9 @@ func (f *sourceFile) hookStores() {
 		case "MockTransport.ClearFilters":
 			f.insert(begin, " raftkit.FiltersCleared(); ")
 		case "Cluster.MustPutCF", "Cluster.MustDeleteCF", "Cluster.GetCF", "Cluster.Scan":
-			f.hookClient(function)
+			f.hookClientMethod(function)
 		case "MockTransport.Send":
-			f.hookSend(function)
+			f.hookTransportSend(function)
 		}
 	}
 }
@@ -324,9 +324,9 @@ var clientWrappers = map[string]string{
 	return values`,
 }
 
-// hookClient traces a client method's request and result, unless the student has changed its
+// hookClientMethod traces a client method's request and result, unless the student has changed its
 // signature.
-func (f *sourceFile) hookClient(function *ast.FuncDecl) {
+func (f *sourceFile) hookClientMethod(function *ast.FuncDecl) {
 	s := f.signature(function)
 	key := strings.TrimSpace(strings.Join(s.types, ", ") + " " + s.results)
 	if body := clientWrappers[key]; body != "" {
@@ -363,9 +363,9 @@ func (f *sourceFile) skipMessageFormatting(function *ast.FuncDecl) {
 	})
 }
 
-// hookSend instruments the transport to trace each message. If delivery may be delayed, the message
-// is copied first, as it would be by serialization on a real network.
-func (f *sourceFile) hookSend(function *ast.FuncDecl) {
+// hookTransportSend instruments the transport to trace each message. If delivery may be delayed,
+// the message is copied first, as it would be by serialization on a real network.
+func (f *sourceFile) hookTransportSend(function *ast.FuncDecl) {
 	f.skipMessageFormatting(function)
 	typ := f.signature(function).types[0]
 	f.wrapMethod(function, fmt.Sprintf(`send := func() error { return CALL }

@@ -21,7 +21,7 @@ func (h *hooks) addInteractiveTest(files []*sourceFile) error {
 		for _, function := range file.functions() {
 			if text := h.interactiveTestSource(file, function); text != "" {
 				h.isInteractive = true
-				return h.writeOverlay(filepath.Join(h.dir, interactiveTestFile), text)
+				return h.writeOverlayFile(filepath.Join(h.dir, interactiveTestFile), text)
 			}
 		}
 	}

@@ -56,7 +56,7 @@ func linkCommands(command string, server int) string {
 }
 
 func TestInteractiveServerCommands(t *testing.T) {
-	file := buildOnce(t, solutionDir(t, "mutex"))
+	file := buildWasmCached(t, solutionDir(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
 	first := runWasm(t, file, interactiveTestPattern, 1, delay, "@1500=end")
 	old := first.leaderAt(t, 1500)
@@ -80,13 +80,13 @@ func TestInteractiveServerCommands(t *testing.T) {
 		len(starts) != 6 {
 		t.Errorf("%v, %v", kills, starts)
 	}
-	checkStates(t, trace)
-	checkLog(t, trace)
-	checkMessages(t, trace)
+	checkStateLines(t, trace)
+	checkTracedLog(t, trace)
+	checkRPCLines(t, trace)
 }
 
 func TestInteractiveMessageCommands(t *testing.T) {
-	file := buildOnce(t, solutionDir(t, "mutex"))
+	file := buildWasmCached(t, solutionDir(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
 	// A candidate sends all its vote requests at once.
 	request := runWasm(t, file, interactiveTestPattern, 1, delay, "@800=end").linesWith("rpc")[0]
@@ -111,7 +111,7 @@ func TestInteractiveMessageCommands(t *testing.T) {
 
 // The user can take over at any point in a test. Here the tester has disconnected a server.
 func TestTakeoverStopsTester(t *testing.T) {
-	file := buildOnce(t, solutionDir(t, "mutex"))
+	file := buildWasmCached(t, solutionDir(t, "mutex"))
 	const name, ms = "TestFailAgree3B", 1234
 	baseline := runWasm(t, file, name, 1)
 	actual := runWasm(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),

@@ -15,7 +15,7 @@ func (h *hooks) addInteractiveStoreTest() error {
 	}
 	text := strings.Replace(kitFiles["interactive/stores.go"], "MODULE", h.tinykvModule(), -1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlay(filepath.Join(h.dir, interactiveTestFile), text)
+	return h.writeOverlayFile(filepath.Join(h.dir, interactiveTestFile), text)
 }
 
 // tinykvModule returns the module path of the student's TinyKV.
@@ -28,15 +28,15 @@ func (h *hooks) tinykvModule() string {
 	return ""
 }
 
-// hookTakeOver makes the TinyKV tester block once the user has taken control of the cluster. The
-// tester checks for this after each wait, and before and after each change to the cluster.
-func (f *sourceFile) hookTakeOver() {
+// hookTesterTakeover makes the TinyKV tester block once the user has taken control of the cluster.
+// The tester checks for this after each wait, and before and after each change to the cluster.
+func (f *sourceFile) hookTesterTakeover() {
 	hookTesterSleeps(f)
 	for _, function := range f.functions() {
 		begin := function.Body.Lbrace + 1
 		switch receiverType(function) + "." + function.Name.Name {
 		case "Cluster.Start":
-			f.insertWithReceiver(function, " raftkit.ClusterStarting(RECEIVER); ")
+			f.insertAtMethodStart(function, " raftkit.ClusterStarting(RECEIVER); ")
 		case "Cluster.StopServer", "Cluster.Shutdown", "Cluster.AddFilter", "Cluster.ClearFilters":
 			f.insert(begin, " raftkit.BlockIfTakenOver(); defer raftkit.BlockIfTakenOver(); ")
 		case ".SleepMS", "NodeSimulator.CallCommandOnStore":
@@ -45,7 +45,7 @@ func (f *sourceFile) hookTakeOver() {
 	}
 }
 
-func (f *sourceFile) insertWithReceiver(function *ast.FuncDecl, text string) {
+func (f *sourceFile) insertAtMethodStart(function *ast.FuncDecl, text string) {
 	if names := receiverNames(function); len(names) > 0 {
 		f.insert(function.Body.Lbrace+1, strings.Replace(text, "RECEIVER", names[0].Name, 1))
 	}

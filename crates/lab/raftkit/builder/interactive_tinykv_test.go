@@ -19,8 +19,8 @@ func fromHex(text interface{}) string {
 	return string(data)
 }
 
-// outcomes returns the outcome of each operation, including its error and rows.
-func (tr trace) outcomes(t *testing.T) map[int]string {
+// operationOutcomes returns the outcome of each operation, including its error and rows.
+func (tr trace) operationOutcomes(t *testing.T) map[int]string {
 	all := map[int]string{}
 	for _, line := range tr.linesWith("outcome") {
 		text := strings.TrimSpace(fmt.Sprint(line["outcome"], " ", fromHex(line["error"])))
@@ -33,8 +33,8 @@ func (tr trace) outcomes(t *testing.T) map[int]string {
 	return all
 }
 
-// diskData returns the client data on a store's disk before the given virtual time.
-func (tr trace) diskData(t *testing.T, store, ms int) map[string]string {
+// dataOnDisk returns the client data on a store's disk before the given virtual time.
+func (tr trace) dataOnDisk(t *testing.T, store, ms int) map[string]string {
 	data := map[string]string{}
 	for _, line := range tr.linesBefore(t, ms) {
 		if line["disk"] != float64(store) {
@@ -66,7 +66,7 @@ func checkInteractiveStores(t *testing.T, file string) {
 		"@9000=end")
 	want := map[int]string{1: "done", 2: "done", 3: "done", 4: "down", 5: "refused not leader",
 		6: "done", 7: "done", 8: "done b=2", 9: "done b=2 c=3", 10: "done b=2"}
-	got := tr.outcomes(t)
+	got := tr.operationOutcomes(t)
 	if got[11] == "done" {
 		t.Error("a put succeeded without a quorum")
 	}
@@ -78,8 +78,8 @@ func checkInteractiveStores(t *testing.T, file string) {
 		t.Errorf("unexpected leaders: %d, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 9000))
 	}
 	// The crashed store keeps its old rows until it catches up.
-	if got := fmt.Sprint(tr.diskData(t, 3, 2500),
-		tr.diskData(t, 3, 3600)); got != "map[a:1] map[b:2 c:3]" {
+	if got := fmt.Sprint(tr.dataOnDisk(t, 3, 2500),
+		tr.dataOnDisk(t, 3, 3600)); got != "map[a:1] map[b:2 c:3]" {
 		t.Error(got)
 	}
 }
@@ -96,7 +96,7 @@ func checkInteractiveRegions(t *testing.T, file string) {
 			"scan", 0, "", ""), "@5500=end")
 	want := map[int]string{1: "done", 2: "done", 3: "done", 4: "done", 5: "done", 6: "done",
 		7: "done a=1 b=2 c=3"}
-	if got := tr.outcomes(t); !reflect.DeepEqual(got, want) {
+	if got := tr.operationOutcomes(t); !reflect.DeepEqual(got, want) {
 		t.Errorf("%v", got)
 	}
 	var saved []string
@@ -111,7 +111,7 @@ func checkInteractiveRegions(t *testing.T, file string) {
 	if got := strings.Join(saved, ", "); got != regions {
 		t.Error(got)
 	}
-	rows := fmt.Sprint(tr.diskData(t, 3, 1900), tr.diskData(t, 3, 5500))
+	rows := fmt.Sprint(tr.dataOnDisk(t, 3, 1900), tr.dataOnDisk(t, 3, 5500))
 	if rows != "map[a:1] map[a:1 b:2 c:3]" {
 		t.Error(rows)
 	}
@@ -154,8 +154,8 @@ func checkTakeoverStopsStoreTester(t *testing.T, file string) {
 			t.Errorf("tester is still active after the takeover: %v", line)
 		}
 	}
-	if actual.diskData(t, 2, 2000)["x"] != "7" || actual.diskData(t, 1, 2000)["x"] != "" ||
-		actual.diskData(t, 1, 4000)["x"] != "7" {
-		t.Errorf("%v, then %v", actual.diskData(t, 1, 2000), actual.diskData(t, 1, 4000))
+	if actual.dataOnDisk(t, 2, 2000)["x"] != "7" || actual.dataOnDisk(t, 1, 2000)["x"] != "" ||
+		actual.dataOnDisk(t, 1, 4000)["x"] != "7" {
+		t.Errorf("%v, then %v", actual.dataOnDisk(t, 1, 2000), actual.dataOnDisk(t, 1, 4000))
 	}
 }

@@ -27,7 +27,7 @@ type lab struct {
 	packages      []goPackage
 	added         []string // tests that the kit adds
 	isInteractive bool     // whether interactive mode is available; see addInteractiveTest
-	// These fields record the workarounds applied to third-party modules; see tryWorkaround.
+	// These fields record the workarounds applied to third-party modules; see applyNextWorkaround.
 	usesPortableTags bool
 	isUpgraded       map[string]bool
 }
@@ -50,7 +50,8 @@ func openLab(dir, temp string, tools toolchain) (*lab, error) {
 	// Some labs have a go.mod but only build in GOPATH mode, so try both modes.
 	module, root := findModuleRoot(dir), l.toolchain
 	if module != "" && !l.isRelative {
-		// TinyKV may lack packages that the kit replaces anyway.
+		// Missing packages are not a problem for TinyKV, because the kit replaces some of its
+		// dependencies.
 		if err := l.loadPackages(module); err != nil || l.hasAllPackages() || l.tinykv != "" {
 			return l, err
 		}
@@ -134,7 +135,7 @@ func (l *lab) useModule(module string) error {
 	if err := os.WriteFile(copied, append(text, added...), 0666); err != nil {
 		return err
 	}
-	// Without dependencies there is no go.sum.
+	// Copy go.sum if it exists. A module without dependencies has none.
 	if sums, err := os.ReadFile(strings.TrimSuffix(original, ".mod") + ".sum"); err == nil {
 		if err := os.WriteFile(filepath.Join(l.temp, "go.sum"), sums, 0666); err != nil {
 			return err
@@ -143,7 +144,7 @@ func (l *lab) useModule(module string) error {
 	l.mode = []string{"GO111MODULE=on"}
 	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
 	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil {
-		// The vendor directory does not contain the kit.
+		// Ignore the vendor directory, because it does not contain the kit.
 		l.arguments = append(l.arguments, "-mod=mod")
 	}
 	return nil
@@ -194,7 +195,7 @@ func (l *lab) listPackages() error {
 	command.Stderr = &stderr
 	output, err := command.Output()
 	if err != nil {
-		return l.explainFailure(stderr.String())
+		return l.explainGoCommandFailure(stderr.String())
 	}
 	for decoder := json.NewDecoder(strings.NewReader(string(output))); decoder.More(); {
 		var pkg goPackage

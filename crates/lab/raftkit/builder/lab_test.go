@@ -34,9 +34,9 @@ func solutionDir(t *testing.T, name string) string {
 	dest := filepath.Join(buildCache.dir, "lab")
 	copied := filepath.Join(dest, name)
 	if _, err := os.Stat(copied); err != nil {
-		copyLab(t, name, dest, keepUnchanged)
+		copyLab(t, name, dest, returnTextUnchanged)
 		copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(dest, "go.mod"),
-			keepUnchanged)
+			returnTextUnchanged)
 	}
 	return copied
 }
@@ -59,7 +59,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func buildOnce(t *testing.T, dir string) string {
+func buildWasmCached(t *testing.T, dir string) string {
 	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Fatal("Node is required to run WebAssembly")
@@ -70,7 +70,7 @@ func buildOnce(t *testing.T, dir string) string {
 		return file
 	}
 	file := filepath.Join(buildCache.dir, strconv.Itoa(len(buildCache.files))+".wasm")
-	if err := build(dir, file); err != nil {
+	if err := buildLab(dir, file); err != nil {
 		t.Fatal(err)
 	}
 	buildCache.files[dir] = file

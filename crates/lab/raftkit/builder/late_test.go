@@ -25,7 +25,7 @@ func TestEntriesOvertakeSnapshotOnlyIfSentAsynchronously(t *testing.T) {
 		func(_, text string) string { return text })
 	// Only half of the snapshots are delayed, and any change to the kit changes the schedule that a
 	// seed produces, so try several seeds.
-	wrong := buildOnce(t, filepath.Join(dest, "mutex"))
+	wrong := buildWasmCached(t, filepath.Join(dest, "mutex"))
 	isReordered := func(seed int) bool {
 		return strings.Contains(runWasm(t, wrong, test, seed, late).output, " applies ")
 	}
@@ -34,7 +34,7 @@ func TestEntriesOvertakeSnapshotOnlyIfSentAsynchronously(t *testing.T) {
 			t.Fatal("no entry overtook the snapshot with any seed")
 		}
 	}
-	if right := runWasm(t, buildOnce(t, solutionDir(t, "mutex")), test, 1, late); !right.passed {
+	if right := runWasm(t, buildWasmCached(t, solutionDir(t, "mutex")), test, 1, late); !right.passed {
 		t.Error(right.output)
 	}
 }

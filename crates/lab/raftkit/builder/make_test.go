@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// parseText parses a single-file package.
-func parseText(t *testing.T, text string) *sourceFile {
+// parseSourceText parses a single-file package.
+func parseSourceText(t *testing.T, text string) *sourceFile {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "raft.go")
 	if err := os.WriteFile(path, []byte(text), 0666); err != nil {
@@ -25,8 +25,9 @@ func parseText(t *testing.T, text string) *sourceFile {
 	return file
 }
 
-// The course's skeleton has fields that many students set only in Make.
-func TestDetectsAssignmentsOnlyInMake(t *testing.T) {
+// The course's starter code declares fields that many students assign only in Make. The kit must
+// not treat such fields as Raft state.
+func TestDetectsAssignmentsThatRunOnlyInMake(t *testing.T) {
 	const text = `package raft
 
 type Raft struct{ a, b, c, d, e, f int }
@@ -47,7 +48,7 @@ func (rf *Raft) run()    { rf.d = 1 }
 func (rf *Raft) late()   { rf.e = 1 }
 func (rf *Raft) Call()   { rf.f = 1 }
 `
-	file := parseText(t, text)
+	file := parseSourceText(t, text)
 	lines := strings.Split(text, "\n")
 	all := hookAssignments([]*sourceFile{file}, "Raft").all
 	if len(all) != 6 {
@@ -65,7 +66,7 @@ func (rf *Raft) Call()   { rf.f = 1 }
 }
 
 func TestFindsVoteFieldByUsage(t *testing.T) {
-	file := parseText(t, `package raft
+	file := parseSourceText(t, `package raft
 
 type Raft struct{ me, choice, leader int }
 type Request struct{ Term, Me int }
@@ -81,7 +82,7 @@ func (rf *Raft) campaign()                 { rf.choice = rf.me }
 // The kit calls GetState while a server holds its lock, so GetState must not wait for another
 // goroutine.
 func TestDetectsBlockingGetState(t *testing.T) {
-	file := parseText(t, `package raft
+	file := parseSourceText(t, `package raft
 
 type Raft struct{ events chan func() }
 
@@ -107,7 +108,7 @@ func TestGetStateCopiesHaveNoUnusedVariables(t *testing.T) {
 		"ticket := rf.lock(0); defer rf.unlock(ticket)",
 		"name := 1; rf.lock(name); defer rf.unlock(name)",
 	} {
-		file := parseText(t, `package raft
+		file := parseSourceText(t, `package raft
 
 type Raft struct{}
 
@@ -116,7 +117,7 @@ func (rf *Raft) lock(name int) int     { return name }
 func (rf *Raft) unlock(ticket int)     {}
 `)
 		file.copyGetState(file.functions()[0], nil)
-		edited := parseText(t, file.editedText())
+		edited := parseSourceText(t, file.editedText())
 		_, err := new(types.Config).Check("raft", edited.set, []*ast.File{edited.syntax}, nil)
 		if err != nil {
 			t.Errorf("%s: %v", locking, err)
@@ -127,7 +128,7 @@ func (rf *Raft) unlock(ticket int)     {}
 // The kit calls a copy of GetState while the server holds its lock. The copy must not call the
 // student's lock helpers, which would wrongly record the lock as released.
 func TestDetectsLockHelpersByBody(t *testing.T) {
-	file := parseText(t, `package raft
+	file := parseSourceText(t, `package raft
 
 func (rf *Raft) GetState() (int, bool) { rf.doLock(); defer rf.release(); return rf.termLocked() }
 func (rf *Raft) doLock()               { rf.mu.Lock(); rf.isLocked = true }
@@ -151,7 +152,7 @@ func (rf *Raft) forgets()              { rf.mu.Lock() }
 
 // Many solutions record times for other purposes, such as measuring how long a lock is held.
 func TestUnrelatedTimestampsAreNotHookedAsTimers(t *testing.T) {
-	file := parseText(t, `package raft
+	file := parseSourceText(t, `package raft
 
 import "time"
 

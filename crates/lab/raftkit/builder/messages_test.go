@@ -60,7 +60,7 @@ func TestBuildErrorsAreActionable(t *testing.T) {
 	}
 }
 
-func TestUnknownSchedulerIsNotPatched(t *testing.T) {
+func TestUnrecognizedGoSchedulerIsNotPatched(t *testing.T) {
 	text := "package runtime\n" + readyFuncStart + "\tx()\n" + readyFuncEnd + "}\n"
 	changed, ok := patchReadyFunc(text)
 	if !ok || !strings.Contains(changed, "\tx()\n"+yieldAfterWakeSource) {

@@ -18,9 +18,9 @@ type goModule struct {
 	Main bool
 }
 
-// failedDependency returns the third-party module that failed to compile, or "". In GOPATH mode, it
-// returns the package instead.
-func (l *lab) failedDependency(stderr string) string {
+// findFailedDependency returns the third-party module that failed to compile, or "". In GOPATH
+// mode, it returns the package instead.
+func (l *lab) findFailedDependency(stderr string) string {
 	for _, pkg := range l.packages {
 		isNamed := strings.Contains(stderr, "# "+pkg.ImportPath+"\n") ||
 			strings.Contains(stderr, "exclude all Go files in "+pkg.Dir)
@@ -36,9 +36,9 @@ func (l *lab) failedDependency(stderr string) string {
 	return ""
 }
 
-// tryWorkaround applies the next workaround for a third-party module, and reports whether the build
-// should be retried.
-func (l *lab) tryWorkaround(module string) bool {
+// applyNextWorkaround applies the next workaround for a third-party module, and reports whether the
+// build should be retried.
+func (l *lab) applyNextWorkaround(module string) bool {
 	switch {
 	case module == "":
 		return false

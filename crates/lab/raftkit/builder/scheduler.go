@@ -60,10 +60,10 @@ func (h *hooks) writeSchedulerPatches() error {
 			"Fewer interleavings are tested, and some solutions may never elect a leader.")
 		return nil
 	}
-	if err := h.writeOverlay(ready, changed); err != nil {
+	if err := h.writeOverlayFile(ready, changed); err != nil {
 		return err
 	}
-	return h.writeOverlay(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
+	return h.writeOverlayFile(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
 		canPreemptFuncStart+"raftkitKept == 0 && ", 1))
 }
 

@@ -28,9 +28,9 @@ type metadata struct {
 	Files       map[string]string `json:"files"`
 }
 
-// buildSection returns the WebAssembly custom section that describes the program, and the number of
-// tests.
-func (l *lab) buildSection() (section []byte, tests int, err error) {
+// buildMetadataSection returns the WebAssembly custom section that describes the program, and the
+// number of tests.
+func (l *lab) buildMetadataSection() (section []byte, tests int, err error) {
 	d := metadata{Kit: kitVersion, Go: l.version, Dir: filepath.Base(l.dir),
 		Tests: []string{}, Interactive: l.isInteractive, Files: map[string]string{}}
 	if l.tinykv != "" {
@@ -61,7 +61,7 @@ func (l *lab) buildSection() (section []byte, tests int, err error) {
 		d.Files[l.displayName(path)] = normalizeNewlines(string(text))
 	}
 	text, err := json.Marshal(d)
-	return customSection(sectionName, text), len(d.Tests), err
+	return encodeCustomSection(sectionName, text), len(d.Tests), err
 }
 
 // testNames lists the tests in a file, using the same rules as "go test".
@@ -83,8 +83,8 @@ func (f *sourceFile) hasTestSignature(function *ast.FuncDecl) bool {
 	return len(all) == 1 && len(all[0].Names) < 2 && strings.HasSuffix(f.source(all[0].Type), "T")
 }
 
-// customSection encodes a WebAssembly custom section (section ID 0).
-func customSection(name string, content []byte) []byte {
+// encodeCustomSection encodes a WebAssembly custom section (section ID 0).
+func encodeCustomSection(name string, content []byte) []byte {
 	body := append(encodeLEB128(len(name)), name...)
 	body = append(body, content...)
 	return append(append([]byte{0}, encodeLEB128(len(body))...), body...)

@@ -18,13 +18,13 @@ func serviceDir(t *testing.T) string {
 
 // The trace contains client requests and results as well as the events of the underlying Raft.
 func TestServiceTracesClientsAndRaft(t *testing.T) {
-	file := buildOnce(t, serviceDir(t))
+	file := buildWasmCached(t, serviceDir(t))
 	trace := runWasm(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
 	if !trace.passed {
 		t.Fatal(trace.output)
 	}
-	checkStates(t, trace)
-	checkMessages(t, trace)
+	checkStateLines(t, trace)
+	checkRPCLines(t, trace)
 	calls := map[interface{}]string{}
 	answered := map[string]int{}
 	clients := map[int]bool{}
@@ -87,7 +87,7 @@ func TestDetectsServiceDirectories(t *testing.T) {
 			t.Errorf("%s: %s, %v", name, found, err)
 		}
 	}
-	err := build(filepath.Join(parent, "kvraft"), filepath.Join(parent, "raft.wasm"))
+	err := buildLab(filepath.Join(parent, "kvraft"), filepath.Join(parent, "raft.wasm"))
 	if err == nil || !strings.Contains(err.Error(), "do not use Raft") {
 		t.Error(err)
 	}

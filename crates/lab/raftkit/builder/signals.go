@@ -61,8 +61,8 @@ func (h *assignmentHooks) findTimerSignals(files []*sourceFile) *timerSignals {
 				case ast.Stmt:
 					if set, ok := node.(*ast.AssignStmt); ok && set.Tok == token.ADD_ASSIGN {
 						s.counters[h.timerField(set.Lhs[0])] = true
-					} else if target, value := storedConstant(node); isTicker && target != nil {
-						s.addFlag(h.timerField(target), value)
+					} else if target, value := parseConstantStore(node); isTicker && target != nil {
+						s.recordTimerFlagValue(h.timerField(target), value)
 					}
 				}
 				return true
@@ -75,9 +75,10 @@ func (h *assignmentHooks) findTimerSignals(files []*sourceFile) *timerSignals {
 	return s
 }
 
-// addFlag records a value that the ticker assigns to a flag. That value is taken to mean that the
-// timer has expired, unless the ticker assigns both values.
-func (s *timerSignals) addFlag(flag types.Object, value string) {
+// recordTimerFlagValue records the value that the ticker goroutine assigns to a flag. That value is
+// assumed to mean that the election timer has expired, unless the goroutine assigns both true and
+// false.
+func (s *timerSignals) recordTimerFlagValue(flag types.Object, value string) {
 	if old, isKnown := s.expired[flag]; isKnown && old != value {
 		value = ""
 	}
@@ -124,8 +125,9 @@ func awaitedChannel(clause ast.Stmt) ast.Expr {
 	return from
 }
 
-// isFreshTimer reports whether a select uses a fresh timer each time: time.After, or the channel of
-// a timer declared in the same loop.
+// isFreshTimer reports whether a select statement waits on a new timer each time it runs. The
+// channel from must be the result of a call such as time.After, or the channel of a timer declared
+// in the same loop.
 func (h *assignmentHooks) isFreshTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.SelectStmt) bool {
 	channel, ok := from.(*ast.SelectorExpr)
 	if !ok {
@@ -169,9 +171,9 @@ func (h *assignmentHooks) timerField(target ast.Expr) types.Object {
 
 var flagValues = map[string]string{"false": "0", "0": "0", "true": "1", "1": "1"}
 
-// storedConstant returns the operands of "rf.heard = true" or an equivalent atomic store. value is
-// "0" or "1". target is nil for any other statement.
-func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
+// parseConstantStore returns the operands of "rf.heard = true" or an equivalent atomic store. value
+// is "0" or "1". target is nil for any other statement.
+func parseConstantStore(statement ast.Stmt) (target ast.Expr, value string) {
 	var stored ast.Expr
 	switch statement := statement.(type) {
 	case *ast.AssignStmt:
@@ -201,10 +203,10 @@ func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
 	return target, value
 }
 
-// signaledField returns the field through which a statement resets the election timer, or nil.
-func (h *assignmentHooks) signaledField(statement ast.Stmt) ast.Expr {
+// timerSignalField returns the field through which a statement resets the election timer, or nil.
+func (h *assignmentHooks) timerSignalField(statement ast.Stmt) ast.Expr {
 	s := h.signals
-	if target, value := storedConstant(statement); target != nil {
+	if target, value := parseConstantStore(statement); target != nil {
 		field := h.timerField(target)
 		isCounter := s.counters[field] && h.isAwaited[field] && value == "0"
 		isFlag := !s.counters[field] && s.expired[field] != "" && s.expired[field] != value
@@ -223,9 +225,9 @@ func (h *assignmentHooks) signaledField(statement ast.Stmt) ast.Expr {
 	case *ast.GoStmt:
 		function, ok := statement.Call.Fun.(*ast.FuncLit)
 		if ok && len(function.Body.List) == 1 && len(statement.Call.Args) == 0 {
-			return h.signaledField(function.Body.List[0])
+			return h.timerSignalField(function.Body.List[0])
 		}
-		return h.signaledField(&ast.ExprStmt{X: statement.Call})
+		return h.timerSignalField(&ast.ExprStmt{X: statement.Call})
 	}
 	for _, channel := range channels {
 		if field, ok := channel.(*ast.SelectorExpr); ok && s.channels[h.serverField(field.Sel)] {
@@ -248,7 +250,7 @@ func (h *assignmentHooks) callee(call *ast.CallExpr) types.Object {
 // a %s for the call.
 func (h *assignmentHooks) hookTimerSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
 	format string) {
-	signal := h.signaledField(statement)
+	signal := h.timerSignalField(statement)
 	if signal == nil {
 		return
 	}
@@ -258,7 +260,7 @@ func (h *assignmentHooks) hookTimerSignal(f *sourceFile, statement ast.Stmt, at 
 		}
 	}
 	found := &assignment{to: "nil"}
-	if h.addTarget(signal, found); len(found.fields) == 0 || found.to == "nil" {
+	if h.addAssignmentTarget(signal, found); len(found.fields) == 0 || found.to == "nil" {
 		return
 	}
 	timer := found.fields[0]

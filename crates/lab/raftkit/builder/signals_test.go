@@ -89,9 +89,9 @@ func (rf *Raft) RequestVote() {
 `
 
 func TestDetectsElectionTimerSignals(t *testing.T) {
-	file := parseText(t, timerSignalsSource)
+	file := parseSourceText(t, timerSignalsSource)
 	hookAssignments([]*sourceFile{file}, "Raft")
-	edited := parseText(t, file.editedText())
+	edited := parseSourceText(t, file.editedText())
 	_, handler, _ := strings.Cut(edited.text, "RequestVote")
 	for _, line := range strings.Split(handler, "\n") {
 		if strings.Contains(line, "TimerRestarted") != strings.Contains(line, "// restarts") {
@@ -105,7 +105,7 @@ func TestInfersEntryElementsFromLiteral(t *testing.T) {
 		`[2]interface{}{command, rf.term}`:                        "[command rf.term]",
 		`map[string]interface{}{"Term": rf.term, "Cmd": command}`: "[Term Cmd]",
 	} {
-		file := parseText(t, `package raft
+		file := parseSourceText(t, `package raft
 
 type Raft struct{ term int; log []`+entry[:strings.LastIndex(entry, "{")]+` }
 

@@ -49,5 +49,5 @@ func (h *hooks) writeStackHashFile() error {
 	if h.disabledHooks.stackHash {
 		return nil
 	}
-	return h.writeOverlay(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
+	return h.writeOverlayFile(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
 }

@@ -28,7 +28,7 @@ func findTinyKVRoot(path string) string {
 		return ""
 	}
 	for {
-		if isDir(dir, raftTestPackage) && isDir(dir, storeTestPackage) {
+		if hasSubdir(dir, raftTestPackage) && hasSubdir(dir, storeTestPackage) {
 			return dir
 		}
 		if dir == filepath.Dir(dir) {
@@ -38,7 +38,7 @@ func findTinyKVRoot(path string) string {
 	}
 }
 
-func isDir(parent, path string) bool {
+func hasSubdir(parent, path string) bool {
 	info, err := os.Stat(filepath.Join(parent, filepath.FromSlash(path)))
 	return err == nil && info.IsDir()
 }
@@ -56,14 +56,14 @@ func buildTinyKV(module, path, output string) error {
 	part := strings.SplitN(below, "/", 2)[0]
 	if part != "kv" {
 		dir := filepath.Join(module, raftTestPackage)
-		if err := buildDir(dir, output); err != nil || part == raftTestPackage {
+		if err := buildTestsInDir(dir, output); err != nil || part == raftTestPackage {
 			return err
 		}
 	}
 	if part != "kv" || filepath.Base(output) == raftOutputFile {
 		output = filepath.Join(filepath.Dir(output), storeOutputFile)
 	}
-	return buildDir(filepath.Join(module, filepath.FromSlash(storeTestPackage)), output)
+	return buildTestsInDir(filepath.Join(module, filepath.FromSlash(storeTestPackage)), output)
 }
 
 // isStudentPackage reports whether a TinyKV package is one that the student implements.

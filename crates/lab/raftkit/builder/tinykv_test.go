@@ -17,10 +17,10 @@ func tinykvDir(t *testing.T) string {
 }
 
 // TinyKV builds into two programs, because its tests are in two packages.
-func TestTinyKVBuildsAndPassesBothPrograms(t *testing.T) {
+func TestBothTinyKVProgramsBuildAndPass(t *testing.T) {
 	module, output := tinykvDir(t), t.TempDir()
 	raft := filepath.Join(output, "raft.wasm")
-	if err := build(module, raft); err != nil {
+	if err := buildLab(module, raft); err != nil {
 		t.Fatal(err)
 	}
 	program, _ := os.ReadFile(filepath.Join(output, storeOutputFile))
@@ -36,7 +36,7 @@ func TestTinyKVBuildsAndPassesBothPrograms(t *testing.T) {
 		t.Fatal(stores.output)
 	}
 	checkPeerStates(t, stores)
-	checkDigests(t, stores)
+	checkDataDigests(t, stores)
 	t.Run("interactive", func(t *testing.T) {
 		checkInteractiveStores(t,
 			filepath.Join(output, storeOutputFile))
@@ -64,7 +64,7 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 	if err := os.WriteFile(router, text, 0666); err != nil {
 		t.Fatal(err)
 	}
-	if err := build(filepath.Join(module, "kv"), output); err != nil {
+	if err := buildLab(filepath.Join(module, "kv"), output); err != nil {
 		t.Fatal(err)
 	}
 	tr := runWasm(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
@@ -125,9 +125,9 @@ func checkPeerStates(t *testing.T, tr trace) {
 	checkPeerMessages(t, tr)
 }
 
-// checkDigests verifies that all stores have the same data digest at the same applied index, and
-// that the digest changes as entries are applied.
-func checkDigests(t *testing.T, tr trace) {
+// checkDataDigests verifies that all stores have the same data digest at the same applied index,
+// and that the digest changes as entries are applied.
+func checkDataDigests(t *testing.T, tr trace) {
 	t.Helper()
 	sums, different := map[int]int{}, map[int]bool{}
 	for _, line := range tr.linesWith("sum") {
@@ -142,7 +142,8 @@ func checkDigests(t *testing.T, tr trace) {
 	}
 }
 
-// Some solutions query storage first, and get the term of an overwritten entry.
+// In some solutions, RaftLog.Term queries storage first and so returns the term of an entry that
+// has been overwritten in memory.
 func TestTermsAreReadFromMemoryBeforeStorage(t *testing.T) {
 	module := tinykvDir(t)
 	files := instrumentedFiles(t, filepath.Join(module, "kv", "test_raftstore"), disabledHooks{})
@@ -204,7 +205,8 @@ func TestFindsTinyKVRoot(t *testing.T) {
 	}
 }
 
-// Only the student's source files are embedded for display, not the course's.
+// The program embeds the student's source files for display in the browser, but not the files that
+// the course provides.
 func TestOnlyStudentFilesAreEmbedded(t *testing.T) {
 	got := embeddedFileNames(t, filepath.Join(tinykvDir(t), "kv", "test_raftstore"))
 	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go " +

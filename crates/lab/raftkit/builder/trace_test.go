@@ -17,7 +17,7 @@ var allTests = []string{"TestInitialElection3A", "TestReElection3A", "TestManyEl
 
 func TestSolutionsPassAndTraceFullState(t *testing.T) {
 	for _, solution := range solutions {
-		file := buildOnce(t, solutionDir(t, solution))
+		file := buildWasmCached(t, solutionDir(t, solution))
 		t.Run(solution, func(t *testing.T) {
 			t.Parallel()
 			trace := runWasm(t, file, "3[A-D]$", 1)
@@ -25,14 +25,14 @@ func TestSolutionsPassAndTraceFullState(t *testing.T) {
 			if !trace.passed || passed != len(allTests) {
 				t.Fatal(trace.output)
 			}
-			checkStates(t, trace)
-			checkLog(t, trace)
-			checkMessages(t, trace)
+			checkStateLines(t, trace)
+			checkTracedLog(t, trace)
+			checkRPCLines(t, trace)
 		})
 	}
 }
 
-func checkStates(t *testing.T, trace trace) {
+func checkStateLines(t *testing.T, trace trace) {
 	states := trace.linesWith("id")
 	if len(states) < 10 {
 		t.Fatalf("only %d state lines", len(states))
@@ -50,8 +50,9 @@ func checkStates(t *testing.T, trace trace) {
 	}
 }
 
-// checkLog compares the results of Start and the apply messages with the log that the kit reads.
-func checkLog(t *testing.T, trace trace) {
+// checkTracedLog compares the results of Start and the apply messages with the log that the kit
+// reads.
+func checkTracedLog(t *testing.T, trace trace) {
 	if shifts := trace.linesWith("shift"); len(shifts) > 0 {
 		t.Fatalf("the kit read wrong indexes: %v", shifts)
 	}
@@ -96,7 +97,7 @@ func termAt(state map[string]interface{}, index int) int {
 	return term
 }
 
-func checkMessages(t *testing.T, trace trace) {
+func checkRPCLines(t *testing.T, trace trace) {
 	started, ended := map[int]bool{}, 0
 	for _, line := range trace.linesWith("rpc") {
 		switch id := intField(t, line, "rpc"); line["is"] {
@@ -118,7 +119,7 @@ func checkMessages(t *testing.T, trace trace) {
 
 func TestRequestTraceIncludesCallSites(t *testing.T) {
 	dir := solutionDir(t, "modules")
-	for _, line := range runWasm(t, buildOnce(t, dir), "TestBasicAgree3B", 1).linesWith("call") {
+	for _, line := range runWasm(t, buildWasmCached(t, dir), "TestBasicAgree3B", 1).linesWith("call") {
 		if line["in"] != "requestVote" {
 			continue
 		}
@@ -132,7 +133,7 @@ func TestRequestTraceIncludesCallSites(t *testing.T) {
 }
 
 func TestRunsAreDeterministicPerSeed(t *testing.T) {
-	file := buildOnce(t, solutionDir(t, "mutex"))
+	file := buildWasmCached(t, solutionDir(t, "mutex"))
 	settings := []string{"RAFTKIT_DELAY=20000", "RAFTKIT_SHUFFLE=10"}
 	lines := func(seed int) string {
 		return fmt.Sprint(runWasm(t, file, "TestPersist3C", seed, settings...).lines)
@@ -148,7 +149,7 @@ func TestRunsAreDeterministicPerSeed(t *testing.T) {
 
 // TestAssignmentsAreTraced compares the trace with the comments in testdata/assignments/raft.go.
 func TestAssignmentsAreTraced(t *testing.T) {
-	file := buildOnce(t, filepath.Join("testdata", "assignments"))
+	file := buildWasmCached(t, filepath.Join("testdata", "assignments"))
 	got, want := map[string]bool{}, map[string]bool{}
 	for _, line := range runWasm(t, file, "TestAssignments", 1).linesWith("by") {
 		for part, at := range line["by"].(map[string]interface{}) {
@@ -207,7 +208,7 @@ var otherPackages = map[string]string{
 }
 
 // Before 2021, labs had no go.mod and imported packages through GOPATH or relative paths.
-func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
+func TestBuildsOldLabEditionsAndUnusualPaths(t *testing.T) {
 	for _, edition := range []struct{ name, folder, labrpc, others string }{
 		{"GOPATH", "go 2018/src", `"labrpc"`, `"locks"; _ "example.org/terminal"`},
 		{"relative", "2020 (my copy)/src", `"../labrpc"`, `"../locks"`},
@@ -236,7 +237,7 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			file := buildOnce(t, filepath.Join(dest, "mutex"))
+			file := buildWasmCached(t, filepath.Join(dest, "mutex"))
 			if starts := len(runWasm(t, file, interactiveTestPattern, 1, "@100=end").
 				linesWith("start")); starts != 5 {
 				t.Errorf("interactive mode started %d servers, want 5", starts)
@@ -245,8 +246,8 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 			if !trace.passed {
 				t.Fatal(trace.output)
 			}
-			checkStates(t, trace)
-			checkMessages(t, trace)
+			checkStateLines(t, trace)
+			checkRPCLines(t, trace)
 		})
 	}
 }

@@ -15,7 +15,7 @@ func TestKillClosesProcessConnections(t *testing.T) {
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	own, other := connect(t, "/tmp/own-ctl"), connect(t, "/tmp/tester")
+	own, other := listenAndDial(t, "/tmp/own-ctl"), listenAndDial(t, "/tmp/tester")
 	if err := command.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func TestKillClosesProcessConnections(t *testing.T) {
 	}
 }
 
-func connect(t *testing.T, address string) net.Conn {
+func listenAndDial(t *testing.T, address string) net.Conn {
 	listener, _ := net.Listen("unix", address)
 	go listener.Accept()
 	conn, err := net.Dial("unix", address)

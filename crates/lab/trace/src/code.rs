@@ -70,7 +70,7 @@ impl Causes<'_> {
         let mut code = Code::parse(self.by?.object()?.text(field.name()))?;
         code.callers = self.callers(field.name());
         if code.function.is_empty() && code.callers.is_empty() {
-            // Without callers, the assignment is in the function that was running.
+            // If no callers are recorded, the assignment is in the function that the event names.
             self.function.clone_into(&mut code.function);
         }
         Some(code)

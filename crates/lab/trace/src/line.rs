@@ -239,8 +239,8 @@ pub struct WaitingWorker<'a> {
 pub struct Response<'a> {
     /// The peer number; see [`crate::store_of`].
     pub server: u32,
-    /// The reason why the response is invalid, or `None` if this is the first of two responses to
-    /// the same request.
+    /// The reason why the response is invalid. `None` for a valid response that is traced only
+    /// because the same request was later answered again.
     pub flaw: Option<ResponseFlaw>,
     /// How long before this event the response was sent, in microseconds.
     pub ago: u64,
@@ -261,7 +261,8 @@ pub enum ResponseFlaw {
     NoTxn,
 }
 
-/// An outage of a TinyKV region, described by the failure that cost clients the most time.
+/// An outage of a TinyKV region. If requests failed in several ways, the fields describe the
+/// failure on which clients spent the most time.
 #[derive(Debug, Clone)]
 pub struct Unserved<'a> {
     /// The store that the failed requests were sent to.
@@ -343,7 +344,8 @@ pub struct Request<'a> {
 pub enum Step<'a> {
     /// The receiver starts handling the request.
     Delivered,
-    /// The response is sent before the receiver has persisted what it acknowledges.
+    /// The receiver sends its response before it has persisted the vote or entries that the
+    /// response acknowledges.
     Unsaved,
     /// The receiver has responded.
     Responded,

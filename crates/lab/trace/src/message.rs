@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::json::Raw;
 
 /// Maximum nesting depth of the structs that are flattened.
-const MAX_DEPTH: u8 = 3;
+const MAX_NESTING_DEPTH: u8 = 3;
 
 /// The fields of a request or response, with the names that they have in the student's code.
 #[derive(Debug, Clone, Default)]
@@ -84,19 +84,19 @@ impl<'a> Fields<'a> {
     pub(crate) fn from_json(message: Option<Raw<'a>>) -> Self {
         let mut fields = Self::default();
         if let Some(message) = message {
-            fields.flatten(message, 0);
+            fields.add_leaf_fields(message, 0);
         }
         fields
     }
 
-    fn flatten(&mut self, message: Raw<'a>, depth: u8) {
-        let Some(object) = message.object().filter(|_| depth <= MAX_DEPTH) else {
+    fn add_leaf_fields(&mut self, message: Raw<'a>, depth: u8) {
+        let Some(object) = message.object().filter(|_| depth <= MAX_NESTING_DEPTH) else {
             return;
         };
         for (name, raw) in object.iter() {
             let value = match raw.source().as_bytes() {
                 [b'{', ..] => {
-                    self.flatten(raw, depth + 1);
+                    self.add_leaf_fields(raw, depth + 1);
                     continue;
                 }
                 [b'[', ..] => raw.decode().map(Value::Entries),
@@ -126,11 +126,11 @@ impl<'a> Fields<'a> {
     /// precedence, because a nested struct may describe the sender's last entry.
     #[must_use]
     pub fn term(&self) -> Option<u64> {
-        self.term_within_depth(0)
-            .or_else(|| self.term_within_depth(MAX_DEPTH))
+        self.find_term_up_to_depth(0)
+            .or_else(|| self.find_term_up_to_depth(MAX_NESTING_DEPTH))
     }
 
-    fn term_within_depth(&self, depth: u8) -> Option<u64> {
+    fn find_term_up_to_depth(&self, depth: u8) -> Option<u64> {
         const EXCLUDED_WORDS: [&str; 10] = [
             "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
         ];
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn term_ignores_log_term_fields() {
+    fn sender_term_is_not_read_from_log_term_fields() {
         let append = r#"{"Term":3,"LeaderId":0,"PrevLogIndex":7,"PrevLogTerm":2,
             "Entries":[[2,3]],"LeaderCommit":6}"#
             .replace("\n            ", "");
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn is_success_requires_unambiguous_flag() {
+    fn success_is_inferred_only_from_unambiguous_flag() {
         let is_success = |text, kind| parse_fields(text).is_success(kind);
         let vote = r#"{"Term":3,"VoteGranted":true}"#;
         assert_eq!(is_success(vote, Kind::Vote), Some(true));

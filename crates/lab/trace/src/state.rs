@@ -57,7 +57,7 @@ impl ServerState {
     }
 
     /// Applies a newer state, keeping the last known indexes and log if it omits them. The vote and
-    /// the role are always replaced, because they only hold for one term.
+    /// the role are always replaced, because they are only valid for one term.
     pub fn update(&mut self, newer: Self) {
         let old = std::mem::replace(self, newer);
         self.commit = self.commit.or(old.commit);
@@ -172,7 +172,7 @@ pub enum Field {
     Log,
     /// A truncation of the log.
     Truncate,
-    /// A vote that was cleared within its term before the next vote was cast.
+    /// A reset of the vote, after which the server voted again in the same term.
     Clear,
     /// A temporary decrease of the applied index between two state events.
     Rewind,

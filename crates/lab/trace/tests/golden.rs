@@ -7,7 +7,7 @@ use trace::{
     Saved, Step, StoreLine, Text, Timed, Unserved,
 };
 
-const GOLDEN: &str = include_str!("golden.jsonl");
+const GOLDEN_TRACE: &str = include_str!("golden.jsonl");
 
 fn parse_line(text: &str) -> Line<'_> {
     Timed::parse(text.as_bytes()).expect(text).line
@@ -16,21 +16,23 @@ fn parse_line(text: &str) -> Line<'_> {
 /// Asserts that some line of the golden file matches each pattern.
 macro_rules! assert_events {
     ($($pattern:pat $(if $guard:expr)?,)*) => {$(
-        let found = GOLDEN.lines().any(|text| matches!(parse_line(text), $pattern $(if $guard)?));
+        let found = GOLDEN_TRACE
+            .lines()
+            .any(|text| matches!(parse_line(text), $pattern $(if $guard)?));
         assert!(found, "no event matches {}", stringify!($pattern));
     )*};
 }
 
 #[test]
 fn every_golden_event_is_recognized() {
-    for text in GOLDEN.lines() {
+    for text in GOLDEN_TRACE.lines() {
         assert!(!matches!(parse_line(text), Line::Unknown), "{text}");
     }
 }
 
 #[test]
 fn key_order_is_ignored() {
-    for text in GOLDEN.lines() {
+    for text in GOLDEN_TRACE.lines() {
         let (object, _) = Object::parse_prefix(text).expect(text);
         let field =
             |(key, value): (_, trace::json::Raw<'_>)| format!("\"{key}\": {}", value.source());

@@ -1,4 +1,5 @@
-//! An in-memory file system. It starts with a few empty directories and lasts for one run.
+//! An in-memory file system. It starts with a few empty directories and is discarded when the
+//! program exits.
 
 use std::collections::BTreeMap;
 
@@ -119,7 +120,7 @@ impl Files {
 
     /// Resolves `name` relative to an open directory and returns the normalized full path.
     pub(crate) fn resolve_path(&self, dir: u32, name: &[u8]) -> Result<Vec<u8>> {
-        let open = self.descriptor(dir)?;
+        let open = self.get_open_file(dir)?;
         if !open.node.is_dir {
             return Err(FileError::NotDir);
         }
@@ -143,7 +144,7 @@ impl Files {
     }
 
     pub(crate) fn stat_fd(&self, file: u32) -> Result<Stat> {
-        Ok(self.stat_node(self.descriptor(file)?.node))
+        Ok(self.stat_node(self.get_open_file(file)?.node))
     }
 
     fn stat_node(&self, node: Node) -> Stat {
@@ -227,7 +228,7 @@ impl Files {
             open.at = end;
         }
         if end > size as u64 {
-            self.resize(node, end)?;
+            self.resize_file(node, end)?;
         }
         let file = self.files.get_mut(&node.number);
         let file = file.ok_or(FileError::IsDir)?;
@@ -240,10 +241,10 @@ impl Files {
 
     /// Truncates a file or extends it with zeros.
     pub(crate) fn set_size(&mut self, file: u32, size: u64) -> Result<()> {
-        self.resize(self.descriptor(file)?.node, size)
+        self.resize_file(self.get_open_file(file)?.node, size)
     }
 
-    fn resize(&mut self, node: Node, size: u64) -> Result<()> {
+    fn resize_file(&mut self, node: Node, size: u64) -> Result<()> {
         let file = self.files.get_mut(&node.number);
         let bytes = &mut file.ok_or(FileError::IsDir)?.bytes;
         let size = usize::try_from(size).map_err(|_| FileError::NoSpace)?;
@@ -330,7 +331,7 @@ impl Files {
 
     /// Lists the entries of an open directory whose inode numbers exceed `after`, oldest first.
     pub(crate) fn list(&self, dir: u32, after: u64) -> Result<Vec<(&[u8], Node)>> {
-        let open = self.descriptor(dir)?;
+        let open = self.get_open_file(dir)?;
         if !open.node.is_dir {
             return Err(FileError::NotDir);
         }
@@ -347,7 +348,7 @@ impl Files {
         Ok(names)
     }
 
-    fn descriptor(&self, file: u32) -> Result<&Open> {
+    fn get_open_file(&self, file: u32) -> Result<&Open> {
         self.open.get(&file).ok_or(FileError::NotOpen)
     }
 

@@ -227,7 +227,7 @@ impl GuestMemory {
 
     /// Returns a `DataView` of the memory, or `None` if the `length` bytes at address `at` are out
     /// of bounds.
-    fn view(&self, at: u32, length: u32) -> Option<&DataView> {
+    fn view_if_in_bounds(&self, at: u32, length: u32) -> Option<&DataView> {
         let is_inside = at.checked_add(length).is_some_and(|end| end <= self.size);
         self.view.as_ref().filter(|_| is_inside)
     }
@@ -249,18 +249,18 @@ impl Memory for GuestMemory {
 
     fn write(&mut self, at: u32, bytes: &[u8]) {
         let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
-        if self.view(at, length).is_some() {
+        if self.view_if_in_bounds(at, length).is_some() {
             self.bytes.subarray(at, at + length).copy_from(bytes);
         }
     }
 
     fn read_u32(&self, at: u32) -> u32 {
-        let view = self.view(at, 4);
+        let view = self.view_if_in_bounds(at, 4);
         view.map_or(0, |view| view.get_uint32_endian(at as usize, true))
     }
 
     fn write_u32(&mut self, at: u32, value: u32) {
-        if let Some(view) = self.view(at, 4) {
+        if let Some(view) = self.view_if_in_bounds(at, 4) {
             view.set_uint32_endian(at as usize, value, true);
         }
     }
@@ -299,7 +299,7 @@ impl ReturnCode for Result<(), FileError> {
 
 /// Handles a host call. Once the run has ended, returns an error, which is thrown to unwind the
 /// program's stack.
-fn handle_call<T: ReturnCode>(
+fn handle_host_call<T: ReturnCode>(
     host: &RefCell<Host>,
     handler: impl FnOnce(&mut System, &mut GuestMemory) -> T,
 ) -> Result<u32, JsValue> {
@@ -324,7 +324,7 @@ fn handle_call<T: ReturnCode>(
 macro_rules! function {
     ($host:ident, [$($name:ident $(: $type:ty)?),*], |$system:tt, $memory:tt| $handler:expr) => {{
         let host = Rc::clone($host);
-        let function = move |$($name),*| handle_call(&host, |$system, $memory| $handler);
+        let function = move |$($name),*| handle_host_call(&host, |$system, $memory| $handler);
         Closure::<dyn Fn($(function!(@ $($type)?)),*) -> Result<u32, JsValue>>::new(function)
             .into_js_value()
     }};
@@ -334,7 +334,7 @@ macro_rules! function {
 
 /// Creates the `path_open` host function. It has nine parameters, more than `Closure` supports, so
 /// a proxy passes them as an array.
-fn path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
+fn build_path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
     let host = Rc::clone(host);
     let open = move |_target: JsValue, _this: JsValue, all: Array| {
         let number = |nth| {
@@ -342,7 +342,7 @@ fn path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
                 .as_f64()
                 .map_or(0, |number| number as i64 as u32)
         };
-        handle_call(&host, |system, memory| {
+        handle_host_call(&host, |system, memory| {
             let (name, flags) = ([number(2), number(3)], [number(4), number(7)]);
             system.path_open(memory, number(0), name, flags, number(8))
         })
@@ -358,14 +358,14 @@ fn path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
 
 /// The implemented host functions. All others return `ERRNO_NOSYS`.
 fn host_functions(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
-    let mut all = process_functions(host).to_vec();
-    all.extend(fd_functions(host));
-    all.extend(path_functions(host));
+    let mut all = process_host_functions(host).to_vec();
+    all.extend(fd_host_functions(host));
+    all.extend(path_host_functions(host));
     all
 }
 
 #[rustfmt::skip]
-fn process_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
+fn process_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
     [
         ("trace", function!(host, [at, size], |system, memory| system.trace(memory, at, size))),
         ("spin", function!(host, [], |system, _| system.spin())),
@@ -400,7 +400,7 @@ fn process_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] 
 }
 
 #[rustfmt::skip]
-fn fd_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
+fn fd_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
     [
         ("fd_write", function!(host, [file, parts, count, out_ptr], |system, memory| {
             system.fd_write(memory, file, [parts, count], out_ptr)
@@ -443,9 +443,9 @@ fn fd_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
 }
 
 #[rustfmt::skip]
-fn path_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 6] {
+fn path_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 6] {
     [
-        ("path_open", path_open_function(host)),
+        ("path_open", build_path_open_function(host)),
         ("path_filestat_get", function!(host, [file, _flags, name, size, at], |system, memory| {
             system.path_filestat_get(memory, file, [name, size], at)
         })),

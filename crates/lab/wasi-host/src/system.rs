@@ -51,8 +51,8 @@ pub enum End {
     MemoryLimit,
     /// The program exceeded the limit on buffered output.
     OutputLimit,
-    /// The program trapped, for example because of infinite recursion. Holds the engine's message,
-    /// followed by the stack trace on subsequent lines.
+    /// The program trapped, for example because of infinite recursion. Holds the WebAssembly
+    /// runtime's error message, followed by the stack trace on subsequent lines.
     Trap(String),
 }
 
@@ -196,7 +196,7 @@ impl System {
         count: u32,
         size: u32,
     ) -> u32 {
-        let list = self.list_strings(which);
+        let list = self.strings_in_list(which);
         memory.write_u32(count, saturating_u32(list.len()));
         memory.write_u32(size, saturating_u32(list.iter().map(Vec::len).sum()));
         ERRNO_SUCCESS
@@ -211,7 +211,7 @@ impl System {
         buffer: u32,
     ) -> u32 {
         let mut at = buffer;
-        for (nth, text) in (0..).zip(self.list_strings(which)) {
+        for (nth, text) in (0..).zip(self.strings_in_list(which)) {
             memory.write_u32(pointers.wrapping_add(4 * nth), at);
             memory.write(at, text);
             at = at.wrapping_add(saturating_u32(text.len()));
@@ -219,7 +219,7 @@ impl System {
         ERRNO_SUCCESS
     }
 
-    fn list_strings(&self, which: List) -> &[Vec<u8>] {
+    fn strings_in_list(&self, which: List) -> &[Vec<u8>] {
         match which {
             List::Arguments => &self.arguments,
             List::Environment => &self.environment,
@@ -256,8 +256,8 @@ impl System {
         ERRNO_SUCCESS
     }
 
-    /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked. Files are
-    /// always ready.
+    /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked.
+    /// Subscriptions to file descriptors are always reported as ready.
     pub fn poll_oneoff(
         &mut self,
         memory: &mut impl Memory,

@@ -37,7 +37,8 @@ const WARMUP_MS: u64 = 2_000;
 const COOLDOWN_MS: u64 = 4_000;
 /// Number of seeds tried when searching for another schedule.
 const MAX_SEED_ATTEMPTS: u64 = 30;
-/// An alternative schedule must violate the invariant by this time.
+/// The virtual time by which a run with another seed must violate the invariant to be accepted as
+/// an alternative schedule.
 const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 
 /// Runs a demo with or without its bug. The recording ends at the first invariant violation, or
@@ -63,7 +64,10 @@ pub fn run_until_bug_is_visible(
     let (event, now) = (violation.moment.event, None);
     let result = playback.seek(Goal::Event { event, now });
     result.map_err(|error| to_run_error(&error))?;
-    Ok((playback.excerpt().unwrap_or(recording), Some(violation)))
+    Ok((
+        playback.recording_up_to_position().unwrap_or(recording),
+        Some(violation),
+    ))
 }
 
 /// Runs a demo with or without its bug. The run continues after an invariant violation to show its
@@ -88,7 +92,7 @@ pub fn record_demo(
     })
 }
 
-/// Returns the first reported state change (fact) that differs between two runs, ignoring the bug
+/// Returns the first reported state change that differs between two runs, ignoring the bug
 /// injection itself.
 #[must_use]
 pub fn first_difference(left: &[Frame], right: &[Frame]) -> Option<Difference> {
@@ -123,7 +127,7 @@ fn run_demo(
     rule_registries: RuleRegistries,
 ) -> (BugRun, Option<Violation>) {
     let mut run = BugRun::from_demo(demo, has_bug, rule_registries);
-    run.run_until_effect(COOLDOWN_MS);
+    run.run_until_effect_is_visible(COOLDOWN_MS);
     let violation = run.sim.conductor().violation().cloned();
     (run, violation)
 }
@@ -159,7 +163,7 @@ pub fn find_alternative_schedule(
 }
 
 /// Returns a `RemovePeer` step for each follower.
-fn follower_removals(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
+fn follower_removal_steps(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
     let leader_id = current_leader(frame);
     let peers = frame.region.peers.iter();
     let followers = peers.filter(move |peer| Some(peer.store) != leader_id);
@@ -203,7 +207,7 @@ impl BugRun {
                 run.sees = sees.filter_map(Result::ok).collect();
             }
             run.run_step(*step);
-            if !run.sees.is_empty() && run.is_finished() {
+            if !run.sees.is_empty() && run.is_effect_visible() {
                 break;
             }
         }
@@ -279,7 +283,7 @@ impl BugRun {
         run
     }
 
-    /// Returns the current frame.
+    /// Returns a snapshot of the cluster's current state.
     pub fn frame(&mut self) -> Frame {
         self.sim.conductor_mut().frame()
     }
@@ -344,7 +348,7 @@ impl BugRun {
             Step::RemoveLeader => leader_id.map_or_else(Vec::new, |store| {
                 operator(OperatorRequest::RemovePeer { region, store })
             }),
-            Step::RemoveTwo => follower_removals(&frame)
+            Step::RemoveTwo => follower_removal_steps(&frame)
                 .map(AdminCommand::Step)
                 .flat_map(|command| admin(leader_id.unwrap_or(store), command))
                 .collect(),
@@ -395,19 +399,19 @@ impl BugRun {
         let ms = self.pause_seed.map_or(STEP_PAUSE_MS, random_pause);
         match self.sees.is_empty() {
             true => self.sim.run_ms(ms),
-            false => self.run_until_effect(ms),
+            false => self.run_until_effect_is_visible(ms),
         }
     }
 
     /// Runs for up to `ms`, stopping at an invariant violation or when the bug's effect is visible.
-    fn run_until_effect(&mut self, ms: u64) {
+    fn run_until_effect_is_visible(&mut self, ms: u64) {
         let end = self.sim.conductor().now().plus(ms * US_PER_MS);
-        while self.sim.conductor().now() < end && !self.is_finished() {
+        while self.sim.conductor().now() < end && !self.is_effect_visible() {
             self.sim.run_ms(5);
         }
     }
 
-    fn is_finished(&mut self) -> bool {
+    fn is_effect_visible(&mut self) -> bool {
         if self.sees.is_empty() {
             return self.sim.conductor().violation().is_some();
         }

@@ -77,13 +77,15 @@ enum Part<'a> {
     Expect(&'a [Line]),
 }
 
-/// The actions and assertions that run on one cluster, until a step recreates it.
+/// A sequence of actions and assertions that run on the same cluster. A step that recreates the
+/// cluster starts a new segment.
 struct Segment<'a> {
     settings: Settings,
     parts: Vec<(Section, Part<'a>)>,
 }
 
-/// Runs and validates a scenario. Calls `on_section_end` with each section and its final frame.
+/// Runs and validates a scenario. Calls `on_section_end` with each section and the cluster state at
+/// its end.
 ///
 /// # Errors
 ///
@@ -102,7 +104,7 @@ pub fn check(
             if let Part::Line(Line::Do(instruction)) = part {
                 let name = (*place, index);
                 let rest = &segment.parts[index + 1..];
-                if !needed.contains(&name) && !runs_without_error(run.clone(), rest) {
+                if !needed.contains(&name) && !can_run_without_error(run.clone(), rest) {
                     needed.insert(name);
                 } else if !needed.contains(&name) {
                     without_effect.insert((name, instruction.text.clone()));
@@ -131,7 +133,7 @@ pub fn check(
     }
 }
 
-fn runs_without_error(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
+fn can_run_without_error(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
     parts
         .iter()
         .all(|(place, part)| part.execute(*place, &mut run).is_ok())

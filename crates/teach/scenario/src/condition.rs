@@ -42,7 +42,7 @@ pub struct Condition {
 enum Predicate {
     /// One of these stores is a running leader whose term satisfies the optional bound.
     Leads(Vec<StoreId>, Option<Bound>),
-    /// The number of running leaders.
+    /// Compares the number of running leaders with a bound.
     Leaders(Bound),
     /// One of these stores is a candidate or pre-candidate.
     Campaigns(Vec<StoreId>),
@@ -50,9 +50,10 @@ enum Predicate {
     SplitVote,
     /// The set of stores that have persisted the entry with this index and term.
     Disks(u64, u64, Comparison, Vec<StoreId>),
-    /// The match index that the first store, as leader, tracks for the second.
+    /// Compares the match index that a leader (the first store) tracks for a follower (the second
+    /// store) with a bound.
     Match(StoreId, StoreId, Bound),
-    /// A numeric field of a store.
+    /// Compares a numeric field of a store with a bound.
     Number(Field, StoreId, Bound),
     /// The client-visible outcome of the latest write of this value.
     Write(String, OperationOutcome),
@@ -78,15 +79,15 @@ enum Predicate {
     Joint(RegionId),
     /// The set of stores that have a peer of the displayed region.
     Peers(Comparison, Vec<StoreId>),
-    /// The number of regions.
+    /// Compares the number of regions with a bound.
     Regions(Bound),
-    /// The version of a region's epoch.
+    /// Compares the version of a region's epoch with a bound.
     Version(RegionId, Bound),
     /// A snapshot is in flight to this store.
     Fetches(StoreId),
     /// Entries are in flight from the first store to the second.
     Sends(StoreId, StoreId),
-    /// The number of messages held by the user.
+    /// Compares the number of messages that the user is holding back with a bound.
     Held(Bound),
     /// The store has a pending disk write.
     Writes(StoreId),
@@ -166,11 +167,11 @@ fn parse_condition(text: &str) -> Result<(u64, u64, Predicate), String> {
         }
         None => (0, text),
     };
-    Ok((hold_ms, timeout_ms, parse_alternatives(text)?))
+    Ok((hold_ms, timeout_ms, parse_boolean_expression(text)?))
 }
 
 /// Parses `TEST and TEST or TEST`. `and` has higher precedence than `or`.
-fn parse_alternatives(text: &str) -> Result<Predicate, String> {
+fn parse_boolean_expression(text: &str) -> Result<Predicate, String> {
     let all = |text| {
         split_top_level(text, " and ")
             .into_iter()
@@ -224,7 +225,7 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
     let test = match name {
         "leads" => return parse_leads(inner, rest),
         "campaigns" => Predicate::Campaigns(parse_any_of(inner)?),
-        "partition" => Predicate::Partition(sorted_groups(parse_groups(inner)?)),
+        "partition" => Predicate::Partition(sort_partition_groups(parse_groups(inner)?)),
         "down" => Predicate::Down(parse_stores(inner)?),
         "up" => Predicate::Up(parse_stores(inner)?),
         "stopped" => Predicate::Stopped(parse_stores(inner)?),
@@ -335,7 +336,7 @@ fn parse_store_set(text: &str) -> Result<Vec<StoreId>, String> {
     Ok(stores)
 }
 
-fn sorted_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
+fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
     groups.iter_mut().for_each(|group| sort::ascending(group));
     sort::ascending(&mut groups);
     groups
@@ -449,7 +450,7 @@ impl Predicate {
                 let holding = frame
                     .stores
                     .iter()
-                    .filter(|store| has_persisted(store, *index, *term));
+                    .filter(|store| has_persisted_entry(store, *index, *term));
                 satisfies_set_comparison(holding.map(|store| store.id), *comparison, on)
             }
             Self::Match(leader, follower, expected) => find_store(leader).is_some_and(|leader| {
@@ -457,20 +458,19 @@ impl Predicate {
                 let of_follower = progress.find(|(store, ..)| store == follower);
                 of_follower.is_some_and(|(_, matched, _)| expected.is_satisfied_by(matched.get()))
             }),
-            Self::Number(field, store, expected) => {
-                find_store(store).is_some_and(|store| expected.is_satisfied_by(field.value(store)))
-            }
+            Self::Number(field, store, expected) => find_store(store)
+                .is_some_and(|store| expected.is_satisfied_by(field.value_in(store))),
             Self::Write(value, expected) => {
                 let wrote = latest_write(frame, value);
-                wrote.is_some_and(|item| outcome_of(&item.state) == *expected)
+                wrote.is_some_and(|item| operation_outcome(&item.state) == *expected)
             }
             Self::Read(key, expected) => {
                 latest_read(frame, key).is_some_and(|item| match expected {
-                    Ok(expected) => outcome_of(&item.state) == *expected,
+                    Ok(expected) => operation_outcome(&item.state) == *expected,
                     Err(value) => has_returned_value(&item.state, value.as_deref()),
                 })
             }
-            Self::Partition(groups) => sorted_groups(frame.cut.clone()) == *groups,
+            Self::Partition(groups) => sort_partition_groups(frame.cut.clone()) == *groups,
             Self::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
             Self::Down(stores) => stores
                 .iter()
@@ -528,7 +528,7 @@ impl Predicate {
 }
 
 impl Field {
-    const fn value(self, store: &StoreFrame) -> u64 {
+    const fn value_in(self, store: &StoreFrame) -> u64 {
         match self {
             Self::Term => store.term.get(),
             Self::Commit => store.commit.get(),
@@ -553,7 +553,7 @@ fn is_held(message: &MessageFrame) -> bool {
 }
 
 /// Returns whether the store has persisted the entry with this index and term.
-fn has_persisted(store: &StoreFrame, index: u64, term: u64) -> bool {
+fn has_persisted_entry(store: &StoreFrame, index: u64, term: u64) -> bool {
     let mut entries = store.entries.iter();
     store.durable.get() >= index
         && entries.any(|entry| entry.index.get() == index && entry.term.get() == term)
@@ -583,7 +583,8 @@ fn is_split_vote(frame: &Frame) -> bool {
     has_voted && candidates.count() > 1 && running().all(|store| store.role != Role::Leader)
 }
 
-/// Returns whether both logs have the same last entry and agree on the entries in the frame.
+/// Returns whether both logs have the same last entry and agree on the entries that both
+/// `StoreFrame`s include.
 fn is_same_log(left: &StoreFrame, right: &StoreFrame) -> bool {
     let pairs = left.entries.iter().rev().zip(right.entries.iter().rev());
     left.last == right.last && { pairs }.all(|(left, right)| left == right)
@@ -605,7 +606,7 @@ fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
     newest.find(|op| matches!(&op.command, Command::Get { key: read_key, .. } if read_key == key))
 }
 
-const fn outcome_of(state: &OperationState) -> OperationOutcome {
+const fn operation_outcome(state: &OperationState) -> OperationOutcome {
     match state {
         OperationState::Open => OperationOutcome::Open,
         OperationState::Done { .. } => OperationOutcome::Done,
@@ -651,8 +652,8 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Processes the next frame and returns, for each condition, whether it has held for its `for`
-    /// duration.
+    /// Processes the next cluster state and returns, for each condition, whether it has held for as
+    /// long as its `for` clause requires.
     pub fn observe(&mut self, conditions: &[Condition], frame: &Frame) -> Vec<bool> {
         self.since.resize(conditions.len(), None);
         let each = conditions.iter().zip(&mut self.since);
@@ -667,7 +668,8 @@ impl Progress {
         each.map(update).collect()
     }
 
-    /// Returns the earliest time after `now` at which a `for` duration elapses.
+    /// Returns the earliest time after `now` at which a condition will have held for as long as its
+    /// `for` clause requires.
     pub(crate) fn next_deadline(&self, all: &[Condition], now: VirtualTime) -> Option<VirtualTime> {
         let each = all.iter().zip(&self.since);
         let due = each
@@ -675,8 +677,8 @@ impl Progress {
         due.filter(|due| *due > now).min()
     }
 
-    /// Processes the next frame and returns whether every condition has held for its `for`
-    /// duration.
+    /// Processes the next cluster state and returns whether every condition has held for as long as
+    /// its `for` clause requires.
     pub fn all_satisfied(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
         self.observe(conditions, frame).iter().all(|holds| *holds)
     }

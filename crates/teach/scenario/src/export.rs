@@ -61,8 +61,8 @@ pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) 
     let mut run = Run::new(begin, rule_registries);
     let mut remaining = &actions[..];
     while let Some((at, action)) = remaining.first() {
-        advance_to(&mut text, &mut run, *at);
-        let count = match line_reproducing_actions(remaining, &run.frame()) {
+        emit_run_until(&mut text, &mut run, *at);
+        let count = match find_reproducing_line(remaining, &run.frame()) {
             Some((line, count)) => {
                 push_line(&mut text, &line);
                 count
@@ -79,7 +79,7 @@ pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) 
         }
         remaining = &remaining[count..];
     }
-    advance_to(&mut text, &mut run, since_start(segment.end.now));
+    emit_run_until(&mut text, &mut run, since_start(segment.end.now));
     text.push_str("]\n");
     if run.sim_mut().conductor().run_hash() != segment.end.run_hash {
         text.push_str(
@@ -105,7 +105,7 @@ fn write_settings(text: &mut String, settings: Settings) {
 }
 
 /// Advances the run to `until` and emits the corresponding `run` line.
-fn advance_to(text: &mut String, run: &mut Run, until: VirtualTime) {
+fn emit_run_until(text: &mut String, run: &mut Run, until: VirtualTime) {
     let us = until.since(run.sim_mut().conductor().now());
     if us == 0 {
         return;
@@ -138,7 +138,7 @@ fn toml_string(line: &str) -> String {
 }
 
 /// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
-fn line_reproducing_actions(
+fn find_reproducing_line(
     actions: &[(VirtualTime, &Action)],
     frame: &Frame,
 ) -> Option<(String, usize)> {

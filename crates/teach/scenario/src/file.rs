@@ -24,7 +24,7 @@ pub struct Scenario {
     pub settings: Changes,
     /// The heading shown above the cluster diagram.
     pub title: Option<Text>,
-    /// A sentence below the title that states what to observe or what to do.
+    /// A sentence shown below the title that tells the reader what to observe or do.
     pub caption: Option<Text>,
     /// The source text of a valid [`Goal`]. A scenario with a goal is an exercise.
     pub goal: Option<String>,
@@ -159,7 +159,7 @@ impl<'de> Deserialize<'de> for Name {
 struct Value(&'static SettingSpec);
 
 impl Value {
-    fn check<E: Error>(self, text: &str) -> Result<SettingText, E> {
+    fn parse_and_validate<E: Error>(self, text: &str) -> Result<SettingText, E> {
         let value = self.0.parse(text).map_err(E::custom)?;
         let set = self.0.set(&mut Settings::default(), value);
         set.map_err(E::custom)?;
@@ -183,11 +183,11 @@ impl Visitor<'_> for Value {
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<SettingText, E> {
-        self.check(&value.to_string())
+        self.parse_and_validate(&value.to_string())
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<SettingText, E> {
-        self.check(value)
+        self.parse_and_validate(value)
     }
 }
 
@@ -251,7 +251,7 @@ enum Location {
 
 impl Location {
     /// Returns the byte offset of this location in `text`.
-    fn find(&self, text: &str) -> usize {
+    fn byte_offset_in(&self, text: &str) -> usize {
         let after = |from: usize, wanted: &str| from + text[from..].find(wanted).unwrap_or(0);
         let step = |index: usize| {
             let mut steps = text.match_indices("[[steps]]");
@@ -275,7 +275,10 @@ impl Location {
 /// Returns the line number in the file `text` at which the script line `line` of step `step`
 /// appears. If the line is not found, returns the line number at which the step starts.
 pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
-    line_number_at(text, Location::Line(Some(step), line.to_owned()).find(text))
+    line_number_at(
+        text,
+        Location::Line(Some(step), line.to_owned()).byte_offset_in(text),
+    )
 }
 
 impl Scenario {
@@ -292,9 +295,9 @@ impl Scenario {
         scenario.line_numbers = lines
             .map(|line| line_number_at(text, line.span().start))
             .collect();
-        scenario
-            .validate()
-            .map_err(|(part, problem)| ReadError::at(file, text, part.find(text), problem))?;
+        scenario.validate().map_err(|(part, problem)| {
+            ReadError::at(file, text, part.byte_offset_in(text), problem)
+        })?;
         Ok(scenario)
     }
 

@@ -125,7 +125,7 @@ mod tests {
 
     /// Runs `lines` on three stores with a long election timeout and returns the goal's first
     /// result.
-    fn first_result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
+    fn first_goal_result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
         let settings = Settings {
             stores: 3,
             election_ticks: 1_000,
@@ -152,7 +152,7 @@ mod tests {
             ("op(tea or milk) = done or leads(S2)", true),
         ] {
             let expected = is_reached.then_some(GoalResult::Reached);
-            assert_eq!(first_result(goal, &lines), expected, "{goal}");
+            assert_eq!(first_goal_result(goal, &lines), expected, "{goal}");
         }
     }
 
@@ -160,19 +160,22 @@ mod tests {
     fn always_condition_supports_or_operator() {
         const GOAL: &str = "leads(S3); always up(S1) or up(S2)";
         let single = ["run 100 ms", "crash S1", "campaign S3", "leads(S3)"];
-        assert_eq!(first_result(GOAL, &single), Some(GoalResult::Reached));
+        assert_eq!(first_goal_result(GOAL, &single), Some(GoalResult::Reached));
         let both = ["run 100 ms", "crash S1", "crash S2"];
-        assert_eq!(first_result(GOAL, &both), Some(GoalResult::Missed));
+        assert_eq!(first_goal_result(GOAL, &both), Some(GoalResult::Missed));
     }
 
     #[test]
     fn goal_not_reached_if_always_condition_never_held() {
         let lines = ["run 100 ms", "campaign S3", "leads(S3)"];
-        assert_eq!(first_result("leads(S3); always down(S1)", &lines), None);
+        assert_eq!(
+            first_goal_result("leads(S3); always down(S1)", &lines),
+            None
+        );
     }
 
     #[test]
-    fn rejects_or_without_operand() {
+    fn rejects_or_operator_without_operand() {
         for text in ["leads(S1) or", "or leads(S1)", "whole or or whole"] {
             assert!(Goal::read(text).is_err(), "{text}");
         }

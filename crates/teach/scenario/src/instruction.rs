@@ -366,8 +366,9 @@ fn parse_set(text: &str) -> Result<Action, String> {
 }
 
 impl Instruction {
-    /// Resolves the instruction to actions in the state given by `frame`. The result is empty if
-    /// there is no target yet, for example when no matching message is in flight.
+    /// Converts the instruction to actions, based on the cluster state in `frame`. The result is
+    /// empty if the instruction has no target yet, for example when no matching message is in
+    /// flight.
     #[must_use]
     pub fn actions(&self, frame: &Frame) -> Vec<Action> {
         let region = frame.region.id;
@@ -378,9 +379,9 @@ impl Instruction {
         };
         let action = match &self.verb {
             Verb::Act(actions) => return actions.clone(),
-            Verb::Link(ways, settings) => return link_actions(frame, ways, settings),
+            Verb::Link(ways, settings) => return build_link_actions(frame, ways, settings),
             Verb::Messages(action, from, to) => {
-                return message_actions(frame, *action, (*from, *to));
+                return build_message_actions(frame, *action, (*from, *to));
             }
             Verb::Campaign(store) => admin(*store, AdminCommand::Campaign),
             Verb::Transfer(to, Some(StoreId::SCHEDULER)) => {
@@ -425,7 +426,7 @@ impl Instruction {
                 admin(*via, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
             }
             Verb::ChangeJointly(region, voters, via) => {
-                let action = change_voters_action(frame, *region, voters, *via);
+                let action = build_change_voters_action(frame, *region, voters, *via);
                 return action.into_iter().collect();
             }
             Verb::Clog(clogged, from, to) => Action::Link {
@@ -441,7 +442,7 @@ impl Instruction {
     }
 }
 
-fn change_voters_action(
+fn build_change_voters_action(
     frame: &Frame,
     region: RegionId,
     voters: &[StoreId],
@@ -457,7 +458,7 @@ fn change_voters_action(
     })
 }
 
-fn link_actions(
+fn build_link_actions(
     frame: &Frame,
     ways: &[(StoreId, StoreId)],
     settings: &[(String, u64)],
@@ -496,7 +497,7 @@ fn pick_target_store(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> 
     }
 }
 
-fn message_actions(
+fn build_message_actions(
     frame: &Frame,
     action: MessageAction,
     (from, to): (StoreId, StoreId),

@@ -121,7 +121,7 @@ mod tests {
 
     const FILE_URL: &str = "https://uni.example/ds/week5.toml?v=2/3";
 
-    fn error_message(address: Option<&str>, text: Option<&str>) -> String {
+    fn expect_parse_error(address: Option<&str>, text: Option<&str>) -> String {
         parse_scenario_or_playlist(address, text)
             .expect_err("the file should be rejected")
             .to_string()
@@ -173,22 +173,22 @@ mod tests {
                 "line 2: unknown field `goal`",
             ),
         ] {
-            let error_message = error_message(Some(FILE_URL), Some(text));
+            let error_message = expect_parse_error(Some(FILE_URL), Some(text));
             assert!(
                 error_message.starts_with(&format!("week5.toml, {expected}")),
                 "{error_message}"
             );
         }
-        let dropped = error_message(None, Some("chapters = ['a.toml']"));
+        let dropped = expect_parse_error(None, Some("chapters = ['a.toml']"));
         assert!(dropped.contains("full URL"), "{dropped}");
     }
 
     #[test]
-    fn rejects_missing_html_and_oversized_files() {
+    fn rejects_missing_file_html_page_and_oversized_file() {
         for text in [None, Some("\n<!doctype html>")] {
-            assert!(error_message(Some(FILE_URL), text).contains("could not be loaded"));
+            assert!(expect_parse_error(Some(FILE_URL), text).contains("could not be loaded"));
         }
         let long = "#".repeat(MAX_FILE_BYTES + 1);
-        assert!(error_message(None, Some(&long)).contains("at most 256 KB"));
+        assert!(expect_parse_error(None, Some(&long)).contains("at most 256 KB"));
     }
 }

@@ -29,7 +29,8 @@ const FAST_FORWARD_SPEED: u32 = 1_000;
 /// Delay between the reader's action and fast-forwarding an unfinished step, in virtual
 /// microseconds. By then, individual messages are no longer of interest.
 const FAST_FORWARD_AFTER_US: u64 = 400 * US_PER_MS;
-/// Timeout multiplier for lines that run while the reader watches, to allow for late frames.
+/// Multiplier for the timeout of script lines that run while the reader watches. These lines are
+/// checked only once per frame, so they need more time.
 const TIMEOUT_FACTOR: u64 = 3;
 /// Number of steps after a question during which the reader's answer remains visible.
 const ANSWER_VISIBLE_STEPS: usize = 2;
@@ -388,7 +389,7 @@ impl LessonPlayer {
         match self.mode {
             Mode::Preparing(_) => {}
             Mode::Doing => self.set_mode(Mode::Reading { has_acted: true }, out),
-            Mode::Reading { .. } => self.check_step(frame, out),
+            Mode::Reading { .. } => self.update_step_progress(frame, out),
         }
     }
 
@@ -412,9 +413,10 @@ impl LessonPlayer {
         self.emit_view(out);
     }
 
-    /// Completes the current step if its end conditions hold in `frame`. Otherwise, fast-forwards
-    /// it or marks it as timed out when that is due.
-    fn check_step(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
+    /// Completes the current step if its end conditions hold in `frame`. Otherwise, speeds up
+    /// playback after `FAST_FORWARD_AFTER_US`, or immediately if the step only needs time to pass.
+    /// Marks the step as timed out once its timeout has elapsed.
+    fn update_step_progress(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
         let until = &self.scenario.steps[self.step].until;
         if until.is_empty() || self.is_finished {
             return;
@@ -483,7 +485,7 @@ impl LessonPlayer {
             text: current.text.clone(),
             state,
             answers: current.answers.clone(),
-            prediction: self.prediction(),
+            prediction: self.visible_answer(),
             done: self.recent_actions(),
         })));
     }
@@ -498,16 +500,16 @@ impl LessonPlayer {
 
     /// Returns the reader's answer to the last question, if that question is at most
     /// `ANSWER_VISIBLE_STEPS` steps before the current step.
-    fn prediction(&self) -> Option<Text> {
+    fn visible_answer(&self) -> Option<Text> {
         let (step, answer) = self.prediction?;
         let is_shown = (step..=step + ANSWER_VISIBLE_STEPS).contains(&self.step);
         is_shown.then(|| self.scenario.steps[step].answers[answer].text.clone())
     }
 }
 
-/// Returns the script for skipping a step: its task, then its end conditions. Linearizability
-/// conditions are omitted because the linearizability checker runs asynchronously and reports its
-/// result later.
+/// Returns the script that runs when the reader skips `step`. It performs the step's task and then
+/// waits for the step's end conditions. Linearizability conditions are omitted, because the
+/// linearizability checker runs asynchronously and reports its result later.
 fn script_for_skipping(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
     let until = step

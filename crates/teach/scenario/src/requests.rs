@@ -102,7 +102,7 @@ impl Requests {
                 (self.frame, self.goal) = (None, None);
                 let waiting = self.waiting.drain(..);
                 let reject = |pending: PendingLine| {
-                    pending.response(Err("the cluster was reset".to_owned()))
+                    pending.build_response(Err("the cluster was reset".to_owned()))
                 };
                 waiting.map(reject).collect()
             }
@@ -119,7 +119,7 @@ impl Requests {
         let mut waiting = std::mem::take(&mut self.waiting);
         waiting.retain_mut(|pending| match pending.evaluate(frame) {
             Some(result) => {
-                answers.push(pending.response(result));
+                answers.push(pending.build_response(result));
                 false
             }
             None => true,
@@ -164,7 +164,7 @@ impl PendingLine {
         }
     }
 
-    fn response(&self, result: Result<(), String>) -> FromLesson {
+    fn build_response(&self, result: Result<(), String>) -> FromLesson {
         let result = result.map(|()| Vec::new());
         FromLesson::Line {
             id: self.id,
@@ -182,7 +182,7 @@ mod tests {
     use crate::Run;
 
     /// Creates a leaderless three-store cluster and a `Requests` that has seen its first frame.
-    fn setup() -> (Run, Requests) {
+    fn start_cluster() -> (Run, Requests) {
         let settings = Settings {
             stores: 3,
             election_ticks: 1_000,
@@ -203,7 +203,7 @@ mod tests {
         run.execute(&line).expect("failed to execute");
     }
 
-    fn error_reason(answers: &[FromLesson]) -> &str {
+    fn expect_error_reason(answers: &[FromLesson]) -> &str {
         match answers {
             [
                 FromLesson::Line {
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn instruction_resolves_to_user_actions() {
-        let (_, mut requests) = setup();
+        let (_, mut requests) = start_cluster();
         let store = StoreId::new(2);
         let result = Ok(vec![Action::Crash { store }]);
         let answer = requests.submit_line(7, "crash S2".to_owned());
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     fn line_is_queued_until_first_frame() {
-        let (mut run, _) = setup();
+        let (mut run, _) = start_cluster();
         let mut requests = Requests::default();
         assert_eq!(requests.submit_line(7, "crash S2".to_owned()), []);
         assert_eq!(deliver_frame(&mut run, &mut requests).len(), 1);
@@ -234,7 +234,7 @@ mod tests {
 
     #[test]
     fn malformed_lines_are_rejected_with_reason() {
-        let (_, mut requests) = setup();
+        let (_, mut requests) = start_cluster();
         for line in [
             "",
             "\0",
@@ -248,18 +248,18 @@ mod tests {
             "drop S1 -> S2",
             &"(".repeat(10_000),
         ] {
-            assert!(!error_reason(&requests.submit_line(1, line.to_owned())).is_empty());
+            assert!(!expect_error_reason(&requests.submit_line(1, line.to_owned())).is_empty());
         }
     }
 
     #[test]
     fn pending_conditions_are_capped_and_complete_once_satisfied() {
-        let (mut run, mut requests) = setup();
+        let (mut run, mut requests) = start_cluster();
         for id in 0..20 {
             assert_eq!(requests.submit_line(id, "leads(S1)".to_owned()), []);
         }
         let more = requests.submit_line(20, "leads(S1)".to_owned());
-        assert!(error_reason(&more).contains("too many"));
+        assert!(expect_error_reason(&more).contains("too many"));
         execute(&mut run, "campaign S1");
         execute(&mut run, "leads(S1)");
         assert_eq!(deliver_frame(&mut run, &mut requests).len(), 20);
@@ -270,18 +270,18 @@ mod tests {
 
     #[test]
     fn condition_fails_after_timeout() {
-        let (mut run, mut requests) = setup();
+        let (mut run, mut requests) = start_cluster();
         let waits = requests.submit_line(1, "leads(S1) within 300 ms".to_owned());
         assert_eq!(waits, []);
         execute(&mut run, "run 301 ms");
         let late = deliver_frame(&mut run, &mut requests);
-        assert!(error_reason(&late).contains("timed out waiting"));
+        assert!(expect_error_reason(&late).contains("timed out waiting"));
     }
 
     #[test]
     fn unknown_store_is_reported_immediately() {
         for goal in ["leads(S7)", "leads(S1); always up(S1 S7)"] {
-            let (mut run, _) = setup();
+            let (mut run, _) = start_cluster();
             let mut requests = Requests::default();
             let mut results = requests.set_goal(goal);
             results.extend(deliver_frame(&mut run, &mut requests));
@@ -292,9 +292,9 @@ mod tests {
                 "{goal}: {results:?}"
             );
         }
-        let (_, mut requests) = setup();
+        let (_, mut requests) = start_cluster();
         let waits = requests.submit_line(1, "leads(S7)".to_owned());
-        assert!(error_reason(&waits).contains("S7"));
+        assert!(expect_error_reason(&waits).contains("S7"));
     }
 
     #[test]
@@ -304,7 +304,7 @@ mod tests {
             ("campaign S3", GoalResult::Reached),
             ("crash S1", GoalResult::Missed),
         ] {
-            let (mut run, mut requests) = setup();
+            let (mut run, mut requests) = start_cluster();
             assert_eq!(requests.set_goal(GOAL), []);
             execute(&mut run, "up(S1 S2 S3)");
             assert_eq!(deliver_frame(&mut run, &mut requests), []);
@@ -320,7 +320,7 @@ mod tests {
 
     #[test]
     fn old_cluster_cannot_reach_goal_after_reset() {
-        let (mut run, mut requests) = setup();
+        let (mut run, mut requests) = start_cluster();
         execute(&mut run, "campaign S3");
         execute(&mut run, "leads(S3)");
         assert_eq!(deliver_frame(&mut run, &mut requests), []);

@@ -90,8 +90,9 @@ pub fn run(
     }
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
-        // Seeking to a position replays all actions at that time, so advance the clock to keep the
-        // actions of `after` out of the position at the end of `before`.
+        // Advance the clock by one microsecond. Seeking replays all actions recorded at the target
+        // time, so seeking to the end of `before` would otherwise also replay the first actions of
+        // `after`.
         run.sim.run_until(now.plus(1));
     }
     for line in &scenario.after {

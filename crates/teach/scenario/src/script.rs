@@ -18,8 +18,8 @@ const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 #[derive(Debug, Clone)]
 pub struct Script {
     lines: VecDeque<Line>,
-    /// The 1-based line numbers in the source file. Finished lines are removed only from `lines`,
-    /// so the two lists correspond when counted from the end.
+    /// The 1-based line numbers in the source file. Unlike `lines`, this list keeps its entries for
+    /// finished lines, so the two lists are aligned at their ends.
     line_numbers: Vec<u32>,
     /// Number of lines after the one that [`Script::next`] last processed.
     following: usize,
@@ -57,8 +57,9 @@ impl Script {
         })
     }
 
-    /// Parses a script that continues from a recorded position. The script first waits one
-    /// microsecond, because its actions would otherwise be replayed when seeking to that position.
+    /// Parses a script that continues from a recorded position. The script starts by waiting one
+    /// microsecond, so that seeking to that position does not also replay the script's first
+    /// actions.
     ///
     /// # Errors
     ///
@@ -144,7 +145,7 @@ impl Script {
 
     /// Removes the leading wait lines that are already satisfied in `frame`. Unlike
     /// [`Script::next`], this never executes an instruction or times out. If the script is still
-    /// waiting for a duration to elapse, returns the time at which it will.
+    /// waiting for a duration to elapse, returns the time at which that wait ends.
     pub fn skip_finished_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
         loop {
             let since = *self.since.get_or_insert(frame.now);

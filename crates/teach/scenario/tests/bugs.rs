@@ -33,8 +33,8 @@ use types::{
 
 use support::map_on_two_threads;
 
-/// The number of seeds that the default test runs, and the total number including those of the
-/// slow, ignored test.
+/// The number of seeds as `(fast, total)`. The default test runs the first `fast` seeds, and the
+/// slow, ignored test runs the rest.
 const SEED_COUNTS: (u64, u64) = (2, 5);
 
 /// Summarizes the effects that a user could see on the page.
@@ -95,7 +95,7 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
     seen
 }
 
-fn observed_effects(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
+fn run_demo_and_collect_effects(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
     let mut run = BugRun::new(demo, has_bug, seed, RULE_REGISTRIES, SETTLE_MS);
     for step in &demo.steps {
         run.run_step(*step);
@@ -129,8 +129,8 @@ fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
         );
         let shown = seeds.clone().map(|seed| {
             let (with, without) = (
-                observed_effects(demo, true, seed),
-                observed_effects(demo, false, seed),
+                run_demo_and_collect_effects(demo, true, seed),
+                run_demo_and_collect_effects(demo, false, seed),
             );
             let effect: Vec<String> = with.difference(&without).cloned().collect();
             effect.join(", ")
@@ -212,7 +212,7 @@ fn missing_effects(demo: &Demo) -> Vec<String> {
     missing
 }
 
-/// Bugs whose effects are visible only in the inspector: a region epoch and a disk row.
+/// Bugs whose effect (a wrong region epoch or disk row) is visible only in the inspector.
 const INSPECTOR_ONLY_BUGS: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
 
 #[test]

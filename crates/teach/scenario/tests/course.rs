@@ -1,9 +1,9 @@
 //! Runs the cluster tests of TinyKV and MIT 6.824. Each is defined in `www/scenarios/course/` and
 //! has a test of the same name here.
 //!
-//! Each test must pass with the seed that the page uses, or with `COURSE_SEEDS` seeds if that is
-//! set. If its definition names a bug, the test must fail at the specified step when that bug is
-//! injected.
+//! Each test must pass with the seed that the web UI uses. Set the `COURSE_SEEDS` environment
+//! variable to run that many seeds instead. If a test's definition names a bug, the test must fail
+//! at the specified step when that bug is injected.
 
 // Unlike the library, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -82,7 +82,7 @@ tests! {
 }
 
 // The files are embedded because a browser has no file system.
-const FILES: [(&str, &str); 2] = [
+const COURSE_FILES: [(&str, &str); 2] = [
     (
         "tinykv.toml",
         include_str!("../../../../www/scenarios/course/tinykv.toml"),
@@ -95,7 +95,7 @@ const FILES: [(&str, &str); 2] = [
 
 fn load_tests() -> Vec<CourseTest> {
     let load = |(name, text)| parse_tests(name, text).unwrap_or_else(|error| panic!("{error}"));
-    FILES.map(load).concat()
+    COURSE_FILES.map(load).concat()
 }
 
 /// Normalizes a test name: both `TestPersist12C` and `persist1_2c` become `persist12c`.
@@ -119,7 +119,7 @@ fn assert_fails_only_with_bug(name: &str) {
         if seed == bug.seed {
             replay(&result.recording).unwrap_or_else(|error| panic!("replay failed: {error}"));
         }
-        check_run(result).unwrap_or_else(|reason| panic!("seed {seed}: {reason}"));
+        verify_test_run(result).unwrap_or_else(|reason| panic!("seed {seed}: {reason}"));
     }
     let result = run_test_with_bug_and_seed(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
     let run = result.unwrap_or_else(|error| panic!("{error}")).run;
@@ -145,13 +145,14 @@ fn every_course_test_passes_with_non_default_seed() {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
         let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
             .unwrap_or_else(|e| panic!("{e}"));
-        check_run(result).unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
+        verify_test_run(result)
+            .unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
     });
 }
 
 /// Checks that the steps passed, the replicas converge once all faults are cleared, the disks pass
 /// the audit, no invariant was violated, and the client history is linearizable.
-fn check_run(result: TestRun) -> Result<(), String> {
+fn verify_test_run(result: TestRun) -> Result<(), String> {
     let mut cluster = result.cluster;
     result.run.failure.map_or(Ok(()), Err)?;
     let sim = cluster.sim_mut();
@@ -239,7 +240,7 @@ fn every_course_test_is_run_and_documented() {
 }
 
 #[test]
-fn course_tests_list_their_names_in_each_course_edition() {
+fn course_test_lists_names_from_other_editions() {
     let tests = load_tests();
     let names = |name: &str| {
         let test = tests.iter().find(|test| test.name == name);

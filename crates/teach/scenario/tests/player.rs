@@ -37,10 +37,10 @@ struct Page {
 
 impl Page {
     fn open(id: &str, step: usize) -> Self {
-        Self::open_text(read_lesson(id), step)
+        Self::open_from_source(read_lesson(id), step)
     }
 
-    fn open_text((file, text): (String, String), step: usize) -> Self {
+    fn open_from_source((file, text): (String, String), step: usize) -> Self {
         let (player, begin) =
             LessonPlayer::open(&file, &text, step).unwrap_or_else(|error| panic!("{error}"));
         let mut page = Self {
@@ -175,11 +175,14 @@ impl Page {
 
     fn wait_for_step(&mut self, step: usize) {
         self.wait_until(|view| view.step == step && view.state != StepState::Preparing);
-        assert!(!is_late(self.view()), "step {step} cannot be reached");
+        assert!(
+            !has_step_timed_out(self.view()),
+            "step {step} cannot be reached"
+        );
     }
 }
 
-const fn is_late(view: &LessonView) -> bool {
+const fn has_step_timed_out(view: &LessonView) -> bool {
     matches!(view.state, StepState::Open { is_late: true, .. })
 }
 
@@ -281,7 +284,7 @@ fn stuck_step_times_out_and_can_be_retried() {
     let store = StoreId::new(1);
     page.act(1, Action::Crash { store });
     (page.speed_permille, page.is_running) = (10_000, true);
-    page.wait_until(is_late);
+    page.wait_until(has_step_timed_out);
     page.press(Press::Go(0));
     page.wait_for_step(0);
     page.press(Press::DoIt);
@@ -301,7 +304,7 @@ fn step_times_out_promptly_after_wrong_actions() {
     }
     let store = StoreId::new(3);
     page.act(2, Action::Crash { store });
-    page.wait_until(is_late);
+    page.wait_until(has_step_timed_out);
     let waited_ms = page.real_ms - acted_ms;
     assert!(waited_ms < 25_000, "{waited_ms} ms");
 }
@@ -372,13 +375,13 @@ fn failing_script_is_reported_and_can_be_retried() {
     let (file, text) = read_lesson("three-of-five");
     let never = text.replacen("\"leads(S1)\"", "\"leads(S2)\"", 1);
     assert_ne!(text, never);
-    let mut page = Page::open_text((file, never), 0);
-    page.wait_until(is_late);
+    let mut page = Page::open_from_source((file, never), 0);
+    page.wait_until(has_step_timed_out);
     let failure = page.failure.take().expect("the failure should be reported");
     assert!(failure.contains("leads(S2)"), "{failure}");
     page.press(Press::Go(0));
     assert_eq!(page.view().state, StepState::Preparing);
-    page.wait_until(is_late);
+    page.wait_until(has_step_timed_out);
 }
 
 #[test]

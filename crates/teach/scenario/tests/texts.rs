@@ -1,4 +1,5 @@
-//! Checks lesson texts against the style rules, and the index and the schema against the code.
+//! Checks that lesson texts follow the style rules, and that the lesson index and the JSON schema
+//! are up to date.
 
 // Unlike the library, tests may read files.
 #![allow(clippy::disallowed_methods)]
@@ -177,7 +178,7 @@ fn field_names<T: DeserializeOwned>() -> BTreeSet<String> {
 }
 
 #[test]
-fn schema_matches_fields_and_syntax() {
+fn schema_matches_struct_fields_and_line_syntax() {
     let schema: Value =
         serde_json::from_str(&read_scenario_file("schema.json")).expect("invalid schema");
     let definitions = &schema["definitions"];

@@ -119,7 +119,8 @@ impl Exercise {
         if let Some(region) = embed.region {
             host.conductor.select_region(region);
         }
-        let mut recording = Recording::decode(&host.conductor.take_chunk()).map_err(start_error)?;
+        let mut recording =
+            Recording::decode(&host.conductor.take_chunk()).map_err(to_start_error)?;
         let segment = recording.segments.remove(0);
         host.conductor.stop_recording();
         Ok(Self {
@@ -141,7 +142,7 @@ pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
     matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
 }
 
-fn start_error(reason: impl std::fmt::Display) -> ExerciseError {
+fn to_start_error(reason: impl std::fmt::Display) -> ExerciseError {
     ExerciseError::Start(reason.to_string())
 }
 
@@ -193,7 +194,7 @@ impl Embed {
             return Start::from_file(file);
         }
         if let Some(run) = &self.link {
-            let recording = Recording::decode_any(run).map_err(start_error)?;
+            let recording = Recording::decode_any(run).map_err(to_start_error)?;
             return Ok(Start::Recorded(recording));
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
@@ -210,7 +211,7 @@ impl Start {
         // Detect the file type: a recording is binary and always contains a NUL byte, whereas a
         // scenario is text and never does.
         if file.bytes.contains(&0) {
-            let recording = Recording::decode_any(&file.bytes).map_err(start_error)?;
+            let recording = Recording::decode_any(&file.bytes).map_err(to_start_error)?;
             return Ok(Self::Recorded(recording));
         }
         let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
@@ -232,7 +233,7 @@ impl Start {
                 let run = Continuation::new(recording, RULE_REGISTRIES);
                 let run = run.and_then(|run| run.advance(MAX_INSTANT));
                 Ok((
-                    Host::from_continued_run(run.map_err(start_error)?.finish()),
+                    Host::from_continued_run(run.map_err(to_start_error)?.finish()),
                     None,
                 ))
             }
@@ -260,7 +261,7 @@ fn run_scenario(
         Some(Script::read_continuation(texts(&scenario.after))?.with_line_numbers(later));
     loop {
         let frame = host.frame();
-        let next_at = host.conductor.next_at();
+        let next_at = host.conductor.next_event_time();
         let reached_target =
             at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
         let todo = script.next(&frame);

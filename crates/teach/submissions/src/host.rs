@@ -1,7 +1,9 @@
 //! The cluster that a submission is replayed on. It uses the same [`MemoryHost`] as an embed, so
 //! the same actions give the same run.
 
-use cluster::{Conductor, HistoryChecker, MemoryHost, Server, check_rules, replay::Continued};
+use cluster::{
+    Conductor, HistoryChecker, MemoryHost, Server, check_injected_bug_supported, replay::Continued,
+};
 use mutants::RULE_REGISTRIES;
 use types::{
     action::{Action, Misuse},
@@ -51,7 +53,7 @@ impl Host {
     }
 
     pub(crate) fn act(&mut self, action: Action) -> Result<(), Misuse> {
-        check_rules::<Server>(&RULE_REGISTRIES, &action)?;
+        check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action)?;
         self.conductor.act(action)?;
         self.stores.settle(&mut self.conductor);
         Ok(())
@@ -80,8 +82,8 @@ impl Host {
         self.stores.close_round(&mut self.conductor);
     }
 
-    /// Delivers one store's response to the conductor, if the current round of events is waiting
-    /// for it.
+    /// Delivers the pending response of `store` to the conductor. Does nothing unless the current
+    /// round of events is waiting for that response.
     pub(crate) fn deliver_response(&mut self, store: StoreId) {
         self.stores.deliver_report_from(&mut self.conductor, store);
     }

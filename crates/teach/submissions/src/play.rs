@@ -75,7 +75,7 @@ impl Exercise {
             is_overdue,
             iterations: 0,
         };
-        player.evaluate();
+        player.evaluate_goal_and_script();
         while let Some(first) = inputs.first() {
             let count = player.replay_input(first, inputs)?;
             inputs = &inputs[count..];
@@ -140,7 +140,7 @@ fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
     };
     let damaged = |_| Outcome::Unchecked(Unchecked::Damaged(fragment.len() - PREFIX.len()));
     let bytes = decode_fragment(fragment).unwrap_or_default();
-    let chunks = Recording::unpack(&bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
+    let chunks = Recording::decompress_link(&bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
     if let Some(engine) = Recording::engine_version(&chunks).filter(|only| *only != ENGINE_VERSION)
     {
         return Err(Outcome::Unchecked(Unchecked::OtherEngine(engine)));
@@ -166,8 +166,8 @@ struct Player<'a> {
     /// its scenario line.
     actions: Vec<(RecordedInput, String)>,
     decided: Option<Played>,
-    /// The next time at which the goal and the remaining script must be evaluated even if no event
-    /// occurs, because a duration that one of them waits for elapses.
+    /// The next time at which a duration in the goal or the remaining script elapses. Both must be
+    /// evaluated at that time, even if no event occurs.
     next_wakeup: Option<VirtualTime>,
     is_overdue: &'a dyn Fn() -> bool,
     iterations: u32,
@@ -212,7 +212,7 @@ impl Player<'_> {
             }
             _ => return Ok(1),
         }
-        self.evaluate();
+        self.evaluate_goal_and_script();
         Ok(count)
     }
 
@@ -238,9 +238,10 @@ impl Player<'_> {
         }
     }
 
-    /// If the remaining script's next actions are due and `inputs` starts with them, returns those
-    /// actions and the number of inputs consumed. The actions may have been recorded late, because
-    /// the script pauses while the student single-steps.
+    /// Checks whether `inputs` starts with the actions that the remaining script is due to perform
+    /// next. If so, returns those actions and the number of inputs consumed. The actions may have
+    /// been recorded later than they were due, because the script pauses while the student
+    /// single-steps.
     fn match_scripted_actions(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
         let mut sequel = self.sequel.take().filter(Script::is_at_instruction)?;
         let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
@@ -313,13 +314,13 @@ impl Player<'_> {
             } else if !self.host.open_round(until) && now == at.now {
                 return Err(REPLAY_MISMATCH);
             }
-            self.evaluate();
+            self.evaluate_goal_and_script();
         }
     }
 
     /// Evaluates the goal and the remaining script against the current frame, unless a round of
     /// events is still in progress.
-    fn evaluate(&mut self) {
+    fn evaluate_goal_and_script(&mut self) {
         if self.host.conductor.is_round_open() {
             return;
         }
@@ -339,7 +340,7 @@ impl Player<'_> {
                 GoalResult::Reached => Ending::Reached,
                 _ => Ending::Violated(self.goal.violated_conditions(&frame)),
             };
-            self.to_played(ending, &frame)
+            self.summarize_run(ending, &frame)
         });
         let wakes = [self.next_wakeup, self.goal.next_deadline(frame.now)];
         self.next_wakeup = wakes.into_iter().flatten().min();
@@ -349,11 +350,11 @@ impl Player<'_> {
         self.decided.take().unwrap_or_else(|| {
             let frame = self.host.frame();
             let missing = self.goal.unmet_conditions(&frame);
-            self.to_played(Ending::Unmet(missing), &frame)
+            self.summarize_run(Ending::Unmet(missing), &frame)
         })
     }
 
-    fn to_played(&self, ending: Ending, frame: &Frame) -> Played {
+    fn summarize_run(&self, ending: Ending, frame: &Frame) -> Played {
         let is_leader =
             |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
         let leaders = frame.stores.iter().filter(is_leader);

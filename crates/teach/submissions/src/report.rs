@@ -30,7 +30,7 @@ pub fn load_locale(lang: Lang) -> Locale {
 
 /// Builds the report row for a submission that has not been checked yet.
 #[must_use]
-pub fn pending_row(submission: &Submission, locale: &Locale) -> Row {
+pub fn build_pending_row(submission: &Submission, locale: &Locale) -> Row {
     Row {
         name: submission.name.clone(),
         verdict: locale.t("submissions-waiting"),
@@ -39,7 +39,7 @@ pub fn pending_row(submission: &Submission, locale: &Locale) -> Row {
 }
 
 #[must_use]
-pub fn result_row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
+pub fn build_result_row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
     let (status, verdict, details) = match outcome {
         Outcome::Played(played) if played.ending == Ending::Reached => {
             (Status::Reached, "submissions-reached", played.messages())

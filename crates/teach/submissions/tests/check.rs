@@ -29,7 +29,7 @@ const SOLUTION: [&str; 3] = ["run 20.25 ms", "partition S1 | S2 S3", "leads(S2|S
 const REFUSED_OTHER_RUN: Outcome = Outcome::Refused(Refusal::OtherRun);
 const REFUSED_OTHER_START: Outcome = Outcome::Refused(Refusal::OtherStart);
 
-fn file_task(file: &str, goal: &str) -> Task {
+fn task_from_file(file: &str, goal: &str) -> Task {
     let (name, bytes) = ("week5.toml".to_owned(), file.into());
     Task {
         file: Some(File { name, bytes }),
@@ -38,7 +38,7 @@ fn file_task(file: &str, goal: &str) -> Task {
     }
 }
 
-fn embed_task(attributes: &str) -> Task {
+fn task_from_embed(attributes: &str) -> Task {
     Task {
         embed: attributes.to_owned(),
         ..Task::default()
@@ -72,20 +72,20 @@ fn record_student_run(file: &str, lines: &[&str]) -> Recording {
         .expect("failed to record")
 }
 
-fn submission(name: &str, recording: &Recording) -> Submission {
+fn make_submission(name: &str, recording: &Recording) -> Submission {
     Submission {
         name: name.to_owned(),
         runs: vec![encode_fragment(&recording.encode_link())],
     }
 }
 
-fn check(task: &Task, recording: &Recording) -> Outcome {
+fn check_recording(task: &Task, recording: &Recording) -> Outcome {
     let exercise = Exercise::open(task).expect("invalid exercise");
-    exercise.check(&submission("Ada", recording), &|| false)
+    exercise.check(&make_submission("Ada", recording), &|| false)
 }
 
 fn check_against_default_exercise(recording: &Recording) -> Outcome {
-    check(&file_task(EXERCISE, ""), recording)
+    check_recording(&task_from_file(EXERCISE, ""), recording)
 }
 
 #[track_caller]
@@ -107,7 +107,7 @@ fn expect_forbidden(outcome: Outcome) -> (String, Permission) {
 }
 
 #[test]
-fn solution_is_accepted_when_goal_is_first_reached() {
+fn solution_ignores_actions_after_goal_is_reached() {
     let mut run = student_run(EXERCISE, &SOLUTION);
     let at = run.frame().now;
     let first = expect_played(check_against_default_exercise(
@@ -133,11 +133,14 @@ fn failed_run_reports_unmet_or_violated_conditions() {
     let missing = vec!["leads(S2) or leads(S3)".to_owned()];
     assert_eq!(idle.ending, Ending::Unmet(missing));
     assert_eq!(idle.leaders[0].0, StoreId::new(1));
-    let mut lenient = file_task(EXERCISE, "");
+    let mut lenient = task_from_file(EXERCISE, "");
     lenient.allow = "crash restart".to_owned();
     // No virtual time passes while S1 is down.
     let lines = ["crash S1", "restart S1", "leads(S2|S3)"];
-    let broke = expect_played(check(&lenient, &record_student_run(EXERCISE, &lines)));
+    let broke = expect_played(check_recording(
+        &lenient,
+        &record_student_run(EXERCISE, &lines),
+    ));
     assert_eq!(broke.ending, Ending::Violated(vec!["up(S1)".to_owned()]));
     assert_eq!(broke.actions, ["crash S1"]);
 }
@@ -147,8 +150,11 @@ fn duration_goal_can_be_reached_between_events() {
     let mut run = student_run(EXERCISE, &["partition S1 | S2 S3"]);
     let due = run.frame().now.plus(50_000);
     execute_lines(&mut run, &["run 1 s"]);
-    let goal = file_task(EXERCISE, "for 50 ms: partition(S1 | S2 S3)");
-    let result = expect_played(check(&goal, &run.recording().expect("failed to record")));
+    let goal = task_from_file(EXERCISE, "for 50 ms: partition(S1 | S2 S3)");
+    let result = expect_played(check_recording(
+        &goal,
+        &run.recording().expect("failed to record"),
+    ));
     assert_eq!((result.ending, result.at), (Ending::Reached, due));
 }
 
@@ -156,8 +162,8 @@ fn duration_goal_can_be_reached_between_events() {
 fn single_stepped_and_rewound_runs_can_be_submitted() {
     let mut run = student_run(EXERCISE, &SOLUTION[..2]);
     let begin = run.frame().now;
-    // None of these steps completes a disk write, which the simulator would record differently from
-    // an embed.
+    // These single steps must not complete a disk write, because the simulator and an embed record
+    // that differently.
     (0..7).for_each(|_| run.sim_mut().step());
     execute_lines(&mut run, &["put a = 1", "leads(S2|S3)"]);
     let reached = run.frame().now;
@@ -170,13 +176,19 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
             .seek(replay::Goal::Time(at))
             .expect("invalid position");
         let result = expect_played(check_against_default_exercise(
-            &playback.excerpt().expect("invalid position"),
+            &playback
+                .recording_up_to_position()
+                .expect("invalid position"),
         ));
         assert_eq!(result.ending == Ending::Reached, at >= reached, "{at}");
     }
     let early = replay::Goal::Time(VirtualTime::new(50_000));
     playback.seek(early).expect("invalid position");
-    let early = check_against_default_exercise(&playback.excerpt().expect("invalid position"));
+    let early = check_against_default_exercise(
+        &playback
+            .recording_up_to_position()
+            .expect("invalid position"),
+    );
     assert_eq!(early, Outcome::Refused(Refusal::EndsEarly));
 }
 
@@ -202,8 +214,10 @@ fn mid_round_crash_is_accepted_before_or_after_response() {
         segment.outputs.clear();
         let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
         playback.seek(replay::Goal::End).expect("replay failed");
-        let link = playback.excerpt().expect("invalid position");
-        let result = expect_played(check(&file_task(FILE, "down(S2)"), &link));
+        let link = playback
+            .recording_up_to_position()
+            .expect("invalid position");
+        let result = expect_played(check_recording(&task_from_file(FILE, "down(S2)"), &link));
         assert_eq!(result.ending, Ending::Reached);
         link.segments[0].end.run_hash
     });
@@ -250,7 +264,10 @@ fn mid_round_disk_fill_is_accepted_before_or_after_write() {
     const FILE: &str = "settings = { stores = 3 }";
     let hashes = [0, 1].map(|answers| {
         let link = record_mid_round_disk_fill(FILE, answers);
-        expect_played(check(&file_task(FILE, "regions = 99"), &link));
+        expect_played(check_recording(
+            &task_from_file(FILE, "regions = 99"),
+            &link,
+        ));
         link.segments[0].end.run_hash
     });
     assert_ne!(hashes[0], hashes[1]);
@@ -270,7 +287,7 @@ fn forged_write_to_full_disk_is_rejected() {
         .expect("no recorded action");
     inputs[fill].at = inputs[fill - 1].at;
     assert_eq!(
-        check(&file_task(FILE, "regions = 99"), &forged),
+        check_recording(&task_from_file(FILE, "regions = 99"), &forged),
         REFUSED_OTHER_RUN
     );
 }
@@ -319,38 +336,48 @@ fn scripted_actions_are_not_attributed_to_student() {
 
 #[test]
 fn exercise_can_start_from_timestamp_or_settings_or_link() {
-    let mut later = file_task(&EXERCISE.replace("for 20 ms: leads(S1)", "run 20 ms"), "");
+    let mut later = task_from_file(&EXERCISE.replace("for 20 ms: leads(S1)", "run 20 ms"), "");
     later.embed = "at=0.6".to_owned();
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
     let lines = [&after[..], &["run 300 ms"], &SOLUTION].concat();
     assert_eq!(
-        expect_played(check(&later, &record_student_run(EXERCISE, &lines)))
-            .actions
-            .len(),
+        expect_played(check_recording(
+            &later,
+            &record_student_run(EXERCISE, &lines)
+        ))
+        .actions
+        .len(),
         1
     );
     assert_eq!(
-        check(&later, &record_student_run(EXERCISE, &SOLUTION)),
+        check_recording(&later, &record_student_run(EXERCISE, &SOLUTION)),
         REFUSED_OTHER_START
     );
 
-    let plain = embed_task(
+    let plain = task_from_embed(
         r#"<script src="embed.js"></script>
         <raft-playground id=a stores="3" election-ticks='12' paused goal="leaders &gt;= 1" />"#,
     );
     let file = r#"settings = { stores = 3, election_ticks = 12, scheduler = "on" }"#;
-    let result = expect_played(check(&plain, &record_student_run(file, &["leaders = 1"])));
+    let result = expect_played(check_recording(
+        &plain,
+        &record_student_run(file, &["leaders = 1"]),
+    ));
     assert_eq!(result.ending, Ending::Reached);
 
-    let start = &submission("", &record_student_run(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
-    let linked = embed_task(&format!(
+    let start =
+        &make_submission("", &record_student_run(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
+    let linked = task_from_embed(&format!(
         "link='https://a.b/{start}' goal=up(S2) allow=restart"
     ));
     let lines = ["crash S2", "run 1 s", "restart S2", "up(S2)"];
-    let result = expect_played(check(&linked, &record_student_run(EXERCISE, &lines)));
+    let result = expect_played(check_recording(
+        &linked,
+        &record_student_run(EXERCISE, &lines),
+    ));
     assert_eq!((result.ending, result.actions.len()), (Ending::Reached, 1));
     assert_eq!(
-        check(&linked, &record_student_run(EXERCISE, &["run 2 s"])),
+        check_recording(&linked, &record_student_run(EXERCISE, &["run 2 s"])),
         REFUSED_OTHER_START
     );
 }
@@ -433,7 +460,7 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
     jumps.segments[0].end.now = VirtualTime::new(9_000_000);
     replays(&jumps);
     assert_eq!(
-        check(&file_task(EXERCISE, "for 5 s: leads(S1)"), &jumps),
+        check_recording(&task_from_file(EXERCISE, "for 5 s: leads(S1)"), &jumps),
         REFUSED_OTHER_RUN
     );
 
@@ -447,12 +474,15 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
     let input = ExternalInput::Exited(StoreId::new(1), Stop::Panic { message });
     died.segments[0].inputs.push(RecordedInput { at, input });
     replays(&died);
-    let result = expect_played(check(&file_task(EXERCISE, "down(S1)"), &died));
+    let result = expect_played(check_recording(
+        &task_from_file(EXERCISE, "down(S1)"),
+        &died,
+    ));
     assert_eq!(result.ending, Ending::Unmet(vec!["down(S1)".to_owned()]));
 }
 
 #[test]
-fn forged_end_and_oversized_run_are_rejected() {
+fn forged_end_position_and_oversized_run_are_rejected() {
     let forged = |forge: fn(&mut cluster::Segment)| {
         let mut recording = record_student_run(EXERCISE, &SOLUTION);
         forge(&mut recording.segments[0]);
@@ -474,8 +504,8 @@ fn forged_end_and_oversized_run_are_rejected() {
     assert_eq!(forged(flood), too_long);
     let newer = Outcome::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
     assert_eq!(forged(|it| it.engine_version += 1), newer);
-    let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
-    let long = submission("", &record_student_run(EXERCISE, &["run 10 s"]));
+    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
+    let long = make_submission("", &record_student_run(EXERCISE, &["run 10 s"]));
     assert_eq!(exercise.check(&long, &|| true), too_long);
 }
 
@@ -485,7 +515,7 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
     recording.segments[0].engine_version = 300;
     let mut bytes = recording.encode();
     bytes[4] += 1;
-    let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
+    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
     let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| {
         false
     });
@@ -496,19 +526,28 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
 fn invalid_exercise_reports_cause() {
     let lesson = include_str!("../../../../www/scenarios/lessons/three-of-five.toml");
     for (task, expected) in [
-        (embed_task("stores=3"), "no goal"),
-        (embed_task("goal='leads('"), "invalid goal"),
-        (embed_task("goal=whole allow=crush"), "crush"),
-        (embed_task("goal=whole stors=3"), "stors"),
-        (embed_task("goal=whole scenario=week5.toml"), "week5.toml"),
-        (embed_task("goal=whole disks=real"), "real disks"),
-        (embed_task("goal=whole scenario=minority at=soon"), "soon"),
-        (file_task("\nbefore = [\"crush S1\"]", "whole"), "line 2"),
+        (task_from_embed("stores=3"), "no goal"),
+        (task_from_embed("goal='leads('"), "invalid goal"),
+        (task_from_embed("goal=whole allow=crush"), "crush"),
+        (task_from_embed("goal=whole stors=3"), "stors"),
         (
-            file_task("before = [\"down(S1) within 1 s\"]", "whole"),
+            task_from_embed("goal=whole scenario=week5.toml"),
+            "week5.toml",
+        ),
+        (task_from_embed("goal=whole disks=real"), "real disks"),
+        (
+            task_from_embed("goal=whole scenario=minority at=soon"),
+            "soon",
+        ),
+        (
+            task_from_file("\nbefore = [\"crush S1\"]", "whole"),
+            "line 2",
+        ),
+        (
+            task_from_file("before = [\"down(S1) within 1 s\"]", "whole"),
             "line 1",
         ),
-        (file_task(lesson, "whole"), "lesson"),
+        (task_from_file(lesson, "whole"), "lesson"),
     ] {
         let error = Exercise::open(&task).expect_err(expected).to_string();
         assert!(error.contains(expected), "{error}");
@@ -540,22 +579,23 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
 
 #[test]
 fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
-    let solved = submission("", &record_student_run(EXERCISE, &SOLUTION))
+    let solved = make_submission("", &record_student_run(EXERCISE, &SOLUTION))
         .runs
         .remove(0);
     let longer = [&SOLUTION[..], &["run 1 s", "heal"]].concat();
-    let copied = submission("", &record_student_run(EXERCISE, &longer))
+    let copied = make_submission("", &record_student_run(EXERCISE, &longer))
         .runs
         .remove(0);
-    let idle = submission("", &record_student_run(EXERCISE, &["run 1 s"]))
+    let idle = make_submission("", &record_student_run(EXERCISE, &["run 1 s"]))
         .runs
         .remove(0);
     let cut = &solved[..55];
     let list =
         format!("=1+1,{solved}\n\n\"a\tb\x1b\",{copied}\nIda,{idle}\nIvo,{idle}\nCut,{cut}\nNone");
-    let exercise = Exercise::open(&file_task(EXERCISE, "")).expect("invalid exercise");
+    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
     let locale = report::load_locale(Lang::En);
-    let row = |one: &Submission| report::result_row(one, &exercise.check(one, &|| false), &locale);
+    let row =
+        |one: &Submission| report::build_result_row(one, &exercise.check(one, &|| false), &locale);
     let rows = parse_submission_list(&list).iter().map(row).collect();
     let Report {
         summary,

@@ -60,8 +60,8 @@ pub struct Question {
 /// The worker's response.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Answer {
-    /// The [`Question::number`] that this answer responds to. The worker sends an answer with
-    /// number zero at startup to signal that it is ready.
+    /// The [`Question::number`] of the question being answered. At startup, the worker sends an
+    /// answer with number zero to signal that it is ready.
     pub number: u32,
     /// The course that `found` and `tests` belong to, or `None` if the user has to select one.
     pub course: Option<Course>,

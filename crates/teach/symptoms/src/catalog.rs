@@ -102,7 +102,7 @@ impl Catalog {
         groups.retain(|group| !group.get("labs").is_empty());
         let mut tests = BTreeMap::new();
         for group in &groups {
-            for (stem, name) in group.words("test").zip(test_names(group)) {
+            for (stem, name) in group.words("test").zip(test_names_in_group(group)) {
                 for lab in group.words("labs") {
                     let (group, name) = (group.name, name.clone());
                     tests.insert(format!("{stem}{lab}"), Test { group, name });
@@ -178,14 +178,14 @@ impl Catalog {
             let labs = group.get("labs").replace(' ', " / ");
             TestGroup {
                 title: format!("{labs}: {}", group.get(lang.pick("en", "zh"))),
-                tests: test_names(group).collect(),
+                tests: test_names_in_group(group).collect(),
             }
         };
         self.groups.iter().map(group).collect()
     }
 }
 
-fn test_names(group: &Entry) -> impl Iterator<Item = String> {
+fn test_names_in_group(group: &Entry) -> impl Iterator<Item = String> {
     let lab = group.words("labs").next().unwrap_or_default();
     group.words("test").map(move |stem| format!("{stem}{lab}"))
 }
@@ -251,14 +251,14 @@ mod tests {
     use super::*;
     use crate::demo::DEMOS;
 
-    fn catalogs() -> [Catalog; 3] {
+    fn load_catalogs() -> [Catalog; 3] {
         let demos = parse_entries(DEMOS, None).expect("valid demos");
         Course::ALL.map(|course| Catalog::read(course, &demos).expect("valid data"))
     }
 
     #[test]
     fn every_sample_matches_only_its_symptom() {
-        for catalog in catalogs() {
+        for catalog in load_catalogs() {
             for symptom in &catalog.symptoms {
                 let name = symptom.entry.name;
                 let has_sample = !symptom.entry.get("sample").is_empty();
@@ -274,7 +274,7 @@ mod tests {
 
     #[test]
     fn every_cause_belongs_to_a_symptom() {
-        let catalogs = catalogs();
+        let catalogs = load_catalogs();
         let symptoms = catalogs.iter().flat_map(|catalog| &catalog.symptoms);
         let links = symptoms.flat_map(|symptom| &symptom.links);
         let linked: Vec<&str> = links.map(|link| link.cause.name).collect();
@@ -288,7 +288,7 @@ mod tests {
 
     #[test]
     fn every_symptom_is_listed_for_some_test() {
-        for catalog in catalogs()
+        for catalog in load_catalogs()
             .iter()
             .filter(|catalog| !catalog.tests.is_empty())
         {

@@ -17,8 +17,8 @@ pub struct Demo {
     pub target: Target,
     /// Whether the bug is injected into every store rather than only the target.
     pub is_everywhere: bool,
-    /// Whether the bug makes a store panic. Such a demo requires a live cluster, which contains the
-    /// panic by running each store in a separate worker.
+    /// Whether the bug makes a store panic. Such a demo requires a live cluster, where each store
+    /// runs in a separate worker and a panic stops only that store.
     pub is_fatal: bool,
     /// The steps, in order.
     pub steps: Vec<Step>,
@@ -87,7 +87,8 @@ pub enum Step {
     RemoveLeader,
     /// Remove the peers on both followers at the same time.
     RemoveTwo,
-    /// Remove the peer on the current leader and drop its last messages.
+    /// Remove the peer on the current leader, then isolate that store so that its in-flight
+    /// messages are lost.
     RemoveUnheard,
     /// Add a peer on the store.
     Add,

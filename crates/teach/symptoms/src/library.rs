@@ -158,7 +158,7 @@ impl<'a> Lookup<'a> {
     fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
         let matches = catalog.find_matches(input).into_iter();
         let mut found: Vec<Found> = matches
-            .map(|(symptom, matched)| symptom.to_found(input, Some(&matched), lang))
+            .map(|(symptom, matched)| symptom.to_search_result(input, Some(&matched), lang))
             .collect();
         let outcome = if input.text.trim().is_empty() {
             Outcome::Empty

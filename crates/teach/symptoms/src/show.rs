@@ -21,12 +21,17 @@ impl Symptom {
         let sample = Input::new(self.entry.get("sample"));
         Found {
             is_pasted: false,
-            ..self.to_found(&sample, self.find(&sample).as_ref(), lang)
+            ..self.to_search_result(&sample, self.find(&sample).as_ref(), lang)
         }
     }
 
     /// Converts the symptom for display, including the line of `input` that it matched.
-    pub(crate) fn to_found(&self, input: &Input, matched: Option<&Match>, lang: Lang) -> Found {
+    pub(crate) fn to_search_result(
+        &self,
+        input: &Input,
+        matched: Option<&Match>,
+        lang: Lang,
+    ) -> Found {
         let text = |en, zh| self.entry.get(lang.pick(en, zh));
         Found {
             id: self.entry.name.to_owned(),

@@ -155,13 +155,14 @@ impl Segment {
                 Part::Text(text) => left.starts_with(text).then_some(text.len()),
                 Part::Number => {
                     let sign = usize::from(left.starts_with('-'));
-                    let digits = count_leading(&left[sign..], |byte| byte.is_ascii_digit());
+                    let digits = count_leading_bytes(&left[sign..], |byte| byte.is_ascii_digit());
                     (digits > 0).then_some(sign + digits)
                 }
-                Part::Hex => Some(count_leading(left, |byte| byte.is_ascii_hexdigit())),
+                Part::Hex => Some(count_leading_bytes(left, |byte| byte.is_ascii_hexdigit())),
                 Part::Word => {
-                    let length =
-                        count_leading(left, |byte| byte.is_ascii_alphanumeric() || byte == b'_');
+                    let length = count_leading_bytes(left, |byte| {
+                        byte.is_ascii_alphanumeric() || byte == b'_'
+                    });
                     (length > 0).then_some(length)
                 }
             }?;
@@ -176,7 +177,7 @@ impl Segment {
     }
 }
 
-fn count_leading(text: &str, matches: impl Fn(u8) -> bool) -> usize {
+fn count_leading_bytes(text: &str, matches: impl Fn(u8) -> bool) -> usize {
     text.bytes().take_while(|byte| matches(*byte)).count()
 }
 

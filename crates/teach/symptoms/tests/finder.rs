@@ -11,7 +11,7 @@ static LIBRARY: LazyLock<Library> =
 
 const NIL_POINTER: &str = "panic: runtime error: invalid memory address or nil pointer dereference";
 
-fn question(text: &str, course: Option<Course>) -> Question {
+fn make_question(text: &str, course: Option<Course>) -> Question {
     let text = text.to_owned();
     Question {
         text,
@@ -21,14 +21,14 @@ fn question(text: &str, course: Option<Course>) -> Question {
 }
 
 fn lookup(text: &str, course: Option<Course>) -> Answer {
-    LIBRARY.answer(&question(text, course))
+    LIBRARY.answer(&make_question(text, course))
 }
 
-fn catalog(course: Course, lang: Lang) -> Vec<Found> {
+fn list_catalog(course: Course, lang: Lang) -> Vec<Found> {
     LIBRARY
         .answer(&Question {
             lang,
-            ..question("", Some(course))
+            ..make_question("", Some(course))
         })
         .found
 }
@@ -40,9 +40,9 @@ fn symptom_ids(answer: &Answer) -> Vec<&str> {
 #[test]
 fn catalogs_are_complete_in_both_languages() {
     for course in Course::ALL {
-        for (en, zh) in catalog(course, Lang::En)
+        for (en, zh) in list_catalog(course, Lang::En)
             .iter()
-            .zip(catalog(course, Lang::Zh))
+            .zip(list_catalog(course, Lang::Zh))
         {
             assert_eq!(en.ask.is_empty(), zh.ask.is_empty(), "{}", en.id);
             for found in [en, &zh] {
@@ -81,7 +81,7 @@ fn catalogs_do_not_mention_other_courses() {
         (Course::Etcd, [tinykv, mit].join(" ")),
     ] {
         for found in [Lang::En, Lang::Zh]
-            .map(|lang| catalog(course, lang))
+            .map(|lang| list_catalog(course, lang))
             .concat()
         {
             let text = format!("{found:?}");
@@ -155,7 +155,7 @@ fn error_from_unselected_course_does_not_match() {
     );
     assert_eq!(answer.outcome, Outcome::NoMatch);
     assert_eq!(answer.other_courses, [Course::Mit]);
-    assert_eq!(answer.found, catalog(Course::TinyKv, Lang::En));
+    assert_eq!(answer.found, list_catalog(Course::TinyKv, Lang::En));
 }
 
 #[test]
@@ -224,9 +224,9 @@ fn failing_test_filters_the_catalog() {
     let test = Some(String::new());
     let all = LIBRARY.answer(&Question {
         test,
-        ..question(output, None)
+        ..make_question(output, None)
     });
-    assert_eq!(all.found, catalog(Course::Mit, Lang::En));
+    assert_eq!(all.found, list_catalog(Course::Mit, Lang::En));
 }
 
 #[test]
@@ -240,7 +240,7 @@ fn every_listed_test_can_be_selected() {
             let test = Some(name.clone());
             let answer = LIBRARY.answer(&Question {
                 test,
-                ..question("", Some(course))
+                ..make_question("", Some(course))
             });
             assert_eq!(answer.test, name);
             assert_eq!(lookup(&name, None).course, Some(course), "{name}");

@@ -7,9 +7,9 @@ mod lesson;
 /// Starts either the lesson worker or the symptom finder worker, depending on this web worker's
 /// name.
 pub fn start() {
-    match port::role().as_str() {
+    match port::worker_role().as_str() {
         "lesson" => lesson::run(),
         "finder" => finder::run(),
-        role => port::fail(&format!("unknown role {role:?}")),
+        role => port::report_failure(&format!("unknown role {role:?}")),
     }
 }

@@ -18,9 +18,11 @@ use types::{
 /// How long the animation of one frame lasts, in real milliseconds. This is longer than the
 /// interval between frames, so the animation does not stall.
 pub const FRAME_PLAYBACK_MS: f64 = 185.0;
-/// A message that travels for less than this, in real milliseconds, is shown as a flash.
+/// Messages whose animation would be shorter than this many real milliseconds are drawn as a flash
+/// instead of a moving dot.
 const FLASH_MS: u64 = 100;
-/// Maximum number of messages drawn as moving dots. With more, each is shown as a flash.
+/// Maximum number of messages drawn as moving dots. If there are more messages, they are drawn as
+/// flashes instead.
 const MAX_DOTS: usize = 40;
 /// Above this speed, in thousandths of real time, messages are shown as flashes instead of moving
 /// dots.
@@ -141,7 +143,8 @@ impl Motion {
     /// The interval that remains to be played at real time `real_ms`.
     #[must_use]
     pub fn remaining_interval(&self, real_ms: f64) -> Play {
-        // `clamp` would pull in its panic message, and with it the float formatting code.
+        // Avoid `clamp`, because its panic message would add the float formatting code to the
+        // binary.
         let elapsed = (real_ms - self.started_ms).max(0.0).min(self.play.ms);
         Play {
             from: self.play.time_after(elapsed),
@@ -284,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn paused_playback_shows_frame_messages() {
+    fn paused_playback_ends_with_messages_of_latest_frame() {
         let mut motion = Motion::default();
         let mut first = frame(1_000_000);
         first.messages = vec![message(1, 990_000, 1_010_000)];

@@ -46,7 +46,7 @@ impl Catalog {
     }
 
     /// Adds the content of another locale file in the same language.
-    pub(super) fn add(&mut self, text: &str) {
+    pub(super) fn add_source(&mut self, text: &str) {
         *self = Self::parse(self.lang, &format!("{}{text}", self.file));
     }
 
@@ -65,7 +65,7 @@ impl Catalog {
     }
 
     /// Whether the catalog defines the message `key`.
-    pub(super) fn has(&self, key: &str) -> bool {
+    pub(super) fn has_message(&self, key: &str) -> bool {
         self.message_source(key).is_some()
     }
 
@@ -130,7 +130,7 @@ impl Catalog {
     }
 }
 
-/// The offset of the brace that closes the one opened just before `text`.
+/// Returns the offset of the matching `}` in `text`, which starts just after a `{`.
 fn find_closing_brace(text: &str) -> usize {
     let mut depth = 1;
     let mut bytes = text.bytes();

@@ -7,11 +7,11 @@ pub const MAX_SHOWN_BYTES: usize = 512;
 #[must_use]
 pub fn display_bytes(bytes: &[u8]) -> String {
     if bytes.len() <= MAX_SHOWN_BYTES {
-        return escape(bytes);
+        return escape_unprintable(bytes);
     }
     let is_continuation = |at: &usize| bytes[*at] & 0b1100_0000 == 0b1000_0000;
     let end = (MAX_SHOWN_BYTES - 3..=MAX_SHOWN_BYTES).rfind(|at| !is_continuation(at));
-    escape(&bytes[..end.unwrap_or(MAX_SHOWN_BYTES)]) + "…"
+    escape_unprintable(&bytes[..end.unwrap_or(MAX_SHOWN_BYTES)]) + "…"
 }
 
 /// Whether a character is invisible or changes the direction of text.
@@ -20,7 +20,7 @@ const fn is_invisible(ch: char) -> bool {
         | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
-fn escape(bytes: &[u8]) -> String {
+fn escape_unprintable(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
         for ch in chunk.valid().chars() {
@@ -53,7 +53,7 @@ pub fn display_bounds(start: &[u8], end: &[u8]) -> (String, String) {
 
 /// Truncates `text` to `limit` characters, and appends an ellipsis if it was longer.
 #[must_use]
-pub fn clip(text: &str, limit: usize) -> String {
+pub fn truncate(text: &str, limit: usize) -> String {
     match text.char_indices().nth(limit) {
         None => text.to_owned(),
         Some((end, _)) => format!("{}…", &text[..end]),
@@ -62,6 +62,6 @@ pub fn clip(text: &str, limit: usize) -> String {
 
 /// Formats microseconds as seconds with three decimals.
 #[must_use]
-pub fn seconds(us: u64) -> String {
+pub fn format_seconds(us: u64) -> String {
     format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }

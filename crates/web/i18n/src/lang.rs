@@ -18,7 +18,7 @@ impl Lang {
 
     /// The BCP 47 tag, as used in file names, URLs and storage.
     #[must_use]
-    pub const fn name(self) -> &'static str {
+    pub const fn tag(self) -> &'static str {
         ["en", "zh-CN"][self as usize]
     }
 
@@ -31,7 +31,7 @@ impl Lang {
     /// The language code: the BCP 47 tag without its region subtag, such as `zh`.
     #[must_use]
     pub fn code(self) -> &'static str {
-        primary_subtag(self.name())
+        primary_subtag(self.tag())
     }
 
     /// The language of a tag such as `zh`, `zh-CN` or `en-GB`.
@@ -41,8 +41,8 @@ impl Lang {
         Self::ALL.into_iter().find(matches)
     }
 
-    /// Returns `zh` for Chinese and `en` for any other language. Lessons and the symptom catalog
-    /// exist only in English and Chinese.
+    /// Returns the argument `zh` if this language is Chinese, and the argument `en` otherwise.
+    /// Lessons and the symptom catalog exist only in English and Chinese.
     pub fn pick<T>(self, en: T, zh: T) -> T {
         if self == Self::Zh { zh } else { en }
     }

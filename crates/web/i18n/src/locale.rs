@@ -25,27 +25,27 @@ impl Locale {
     }
 
     /// Adds the content of another Fluent file in the same language.
-    pub fn add(&mut self, source: &str) {
-        self.catalog.add(source);
+    pub fn add_source(&mut self, source: &str) {
+        self.catalog.add_source(source);
     }
 
     /// Formats the message `key`, which has no variables.
     #[must_use]
     pub fn t(&self, key: &str) -> String {
-        self.format(key, &[])
+        self.format_message(key, &[])
     }
 
     /// Formats the message `key` with `args`.
     #[must_use]
     pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
         let args = args.map(|(name, arg)| (name.into(), arg));
-        self.format(key, &args)
+        self.format_message(key, &args)
     }
 
     /// Formats a message.
     #[must_use]
     pub fn translate(&self, message: &Message) -> String {
-        self.format(&message.key, &message.args)
+        self.format_message(&message.key, &message.args)
     }
 
     /// Formats a single argument, outside of any message.
@@ -61,8 +61,8 @@ impl Locale {
 
     /// Whether a loaded file defines `key`.
     #[must_use]
-    pub fn has(&self, key: &str) -> bool {
-        self.catalog.has(key)
+    pub fn has_message(&self, key: &str) -> bool {
+        self.catalog.has_message(key)
     }
 
     /// The attribute `name` of the message `key`, if it has one.
@@ -71,7 +71,7 @@ impl Locale {
         self.catalog.attribute(key, name)
     }
 
-    fn format(&self, key: &str, args: &[(Cow<'static, str>, Arg)]) -> String {
+    fn format_message(&self, key: &str, args: &[(Cow<'static, str>, Arg)]) -> String {
         let value = |arg: &Arg| match arg {
             Arg::Count(number) | Arg::Number(number) => {
                 Value::Number(*number, self.format_arg(arg))

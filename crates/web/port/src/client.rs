@@ -16,7 +16,7 @@ use crate::{
 thread_local! {
     /// An `error` handler for terminated workers. It prevents the browser from reporting their late
     /// errors as uncaught errors in the page or worker that spawned them.
-    static IGNORE_ERROR: Function = {
+    static IGNORE_ERROR_HANDLER: Function = {
         let ignore = Closure::<dyn Fn(Event)>::new(|event: Event| event.prevent_default());
         ignore.into_js_value().unchecked_into()
     };
@@ -37,8 +37,8 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
         })
     }
 
-    /// Like [`Client::new`], but also passes the `ArrayBuffer` of each response, without freeing
-    /// it.
+    /// Like [`Client::new`], but also passes the `ArrayBuffer` of each response to `on_message`
+    /// instead of freeing it.
     pub fn with_buffers(
         worker: Worker,
         on_message: impl Fn(Result<(Resp, ArrayBuffer), Error>) + 'static,
@@ -115,6 +115,6 @@ impl Drop for Connection {
         self.worker.terminate();
         self.worker.set_onmessage(None);
         self.worker.set_onmessageerror(None);
-        IGNORE_ERROR.with(|ignore| self.worker.set_onerror(Some(ignore)));
+        IGNORE_ERROR_HANDLER.with(|ignore| self.worker.set_onerror(Some(ignore)));
     }
 }

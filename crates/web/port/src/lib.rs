@@ -21,8 +21,10 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue};
 
 pub use client::Client;
-pub use server::{Server, fail, listen, log_error, post_value, real_us, scope, set_panic_hook};
-pub use spawn::{role, script_url, spawn, spawn_child};
+pub use server::{
+    Server, global_scope, listen, log_error, post_value, real_us, report_failure, set_panic_hook,
+};
+pub use spawn::{script_url, spawn, spawn_child, worker_role};
 
 /// Buffers of up to this many bytes are copied instead of transferred, because transferring a small
 /// buffer takes twice as long as copying it.
@@ -30,7 +32,7 @@ const MAX_COPIED_BYTES: u32 = 16_384;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The worker did not start, could not decode a request, or called [`fail`].
+    /// The worker did not start, could not decode a request, or called [`report_failure`].
     #[error("{0}")]
     Failed(String),
     /// The worker's `error` event: its script did not load, or it threw an exception.
@@ -65,11 +67,12 @@ fn decode<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
 /// Decodes a message and frees its buffer.
 fn decode_and_free<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
     let message = decode(data)?;
-    memory::free(data.unchecked_ref());
+    memory::free_buffer(data.unchecked_ref());
     Ok(message)
 }
 
-/// Sends `bytes` with `post`, which is `postMessage` with a transfer list.
+/// Sends `bytes` as an `ArrayBuffer`. `post` must call `postMessage` with the given message and
+/// transfer list.
 fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), JsValue>) {
     let buffer = Uint8Array::from(bytes).buffer();
     let is_copied = buffer.byte_length() <= MAX_COPIED_BYTES;
@@ -79,7 +82,7 @@ fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), 
     }
     log_post_error(post(&buffer, &transfer));
     if is_copied {
-        memory::free(&buffer);
+        memory::free_buffer(&buffer);
     }
 }
 

@@ -30,7 +30,7 @@ thread_local! {
 }
 
 /// Frees the memory of a buffer that is no longer used.
-pub fn free(buffer: &ArrayBuffer) {
+pub fn free_buffer(buffer: &ArrayBuffer) {
     // Ignore the error: older browsers lack `ArrayBuffer.transfer`.
     let _ = buffer.unchecked_ref::<Buffer>().transfer(0);
 }
@@ -55,6 +55,6 @@ pub(crate) fn count_message() {
     } else if received == interval / 10
         && let Some(buffer) = PRESSURE_BUFFER.take()
     {
-        free(buffer.unchecked_ref());
+        free_buffer(buffer.unchecked_ref());
     }
 }

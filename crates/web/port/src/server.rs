@@ -21,7 +21,7 @@ impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
     pub const NEW: Self = Self(PhantomData);
 
     /// Passes each request to `on_request` for as long as the worker runs. A request that cannot
-    /// be decoded is reported with [`fail`].
+    /// be decoded is reported with [`report_failure`].
     pub fn serve(&self, mut on_request: impl FnMut(Req) + 'static) {
         listen(move |data| decode_and_free(data).map(&mut on_request));
     }
@@ -42,33 +42,34 @@ impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
     /// Forwards a response that is already encoded.
     pub fn send_encoded(&self, response: &[u8]) {
         post_bytes(response, |buffer, transfer| {
-            scope().post_message_with_transfer(buffer, transfer)
+            global_scope().post_message_with_transfer(buffer, transfer)
         });
     }
 }
 
-/// Like [`Server::serve`], for a worker that also receives values that are not encoded. An error
-/// returned by `on_data` is reported with [`fail`].
+/// Like [`Server::serve`], for a worker that also receives raw JavaScript values. An error returned
+/// by `on_data` is reported with [`report_failure`].
 pub fn listen(mut on_data: impl FnMut(&JsValue) -> Result<(), Error> + 'static) {
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         if accept_message()
             && let Err(error) = on_data(&event.data())
         {
-            fail(&format!("the worker received an invalid request: {error}"));
+            report_failure(&format!("the worker received an invalid request: {error}"));
         }
     });
     let on_message = on_message.into_js_value();
-    scope().set_onmessage(Some(on_message.unchecked_ref()));
-    scope().set_onmessageerror(Some(on_message.unchecked_ref()));
+    global_scope().set_onmessage(Some(on_message.unchecked_ref()));
+    global_scope().set_onmessageerror(Some(on_message.unchecked_ref()));
 }
 
-/// Sends a value that is not encoded, for an owner written in JavaScript.
+/// Sends a raw JavaScript value. Used when the code that spawned this worker is JavaScript and
+/// cannot decode our messages.
 pub fn post_value(value: &JsValue) {
-    log_post_error(scope().post_message(value));
+    log_post_error(global_scope().post_message(value));
 }
 
 /// Reports a failure of this worker. Its client receives [`Error::Failed`].
-pub fn fail(reason: &str) {
+pub fn report_failure(reason: &str) {
     post_value(&reason.into());
 }
 
@@ -92,7 +93,7 @@ pub(crate) fn accept_message() -> bool {
 /// The global scope of this worker. The cast is unchecked, because under Node.js the global object
 /// is not a `DedicatedWorkerGlobalScope`.
 #[must_use]
-pub fn scope() -> DedicatedWorkerGlobalScope {
+pub fn global_scope() -> DedicatedWorkerGlobalScope {
     js_sys::global().unchecked_into()
 }
 
@@ -104,7 +105,9 @@ pub fn log_error(line: &str) {
 /// Microseconds of real time since this worker started.
 #[must_use]
 pub fn real_us() -> u64 {
-    let ms = scope().performance().map_or(0.0, |clock| clock.now());
+    let ms = global_scope()
+        .performance()
+        .map_or(0.0, |clock| clock.now());
     // The cast cannot overflow: the value is non-negative and far below 2^53.
     (ms * 1_000.0) as u64
 }

@@ -8,7 +8,7 @@ use js_sys::{Array, Reflect};
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, BlobPropertyBag, Url, Worker, WorkerOptions, WorkerType};
 
-use crate::{Error, scope};
+use crate::{Error, global_scope};
 
 /// Starts a worker from the page. `script` is the absolute URL of `worker.js`.
 ///
@@ -24,16 +24,16 @@ pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
     send_module(worker, &JsValue::NULL)
 }
 
-/// Starts a child of the current worker, by URL or from a blob, whichever the current worker used.
+/// Starts a child worker in the same way as the current worker was started: by URL or from a blob.
 /// `module` is the role's compiled program, or null if the new worker must fetch and compile it.
 ///
 /// # Errors
 ///
 /// Returns an error if the browser refuses to start the worker.
 pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
-    let worker = match scope().name().split_once('|') {
+    let worker = match global_scope().name().split_once('|') {
         Some((_, script)) => spawn_from_blob(role, script)?,
-        None => spawn_by_url(role, &scope().location().href())?,
+        None => spawn_by_url(role, &global_scope().location().href())?,
     };
     send_module(worker, module)
 }
@@ -41,15 +41,15 @@ pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
 /// Returns the absolute URL of `worker.js`, even if this worker runs from a blob.
 #[must_use]
 pub fn script_url() -> String {
-    let name = scope().name();
+    let name = global_scope().name();
     let script = name.split_once('|').map(|(_, script)| script.to_owned());
-    script.unwrap_or_else(|| scope().location().href())
+    script.unwrap_or_else(|| global_scope().location().href())
 }
 
 /// The role that this worker was started with.
 #[must_use]
-pub fn role() -> String {
-    let name = scope().name();
+pub fn worker_role() -> String {
+    let name = global_scope().name();
     name.split('|').next().unwrap_or_default().to_owned()
 }
 

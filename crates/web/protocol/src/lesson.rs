@@ -258,7 +258,7 @@ pub struct LessonView {
 /// The state of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StepState {
-    /// The script is advancing the cluster to the start of the step.
+    /// The lesson's setup script is advancing the cluster to the start of the step.
     Preparing,
     /// Waiting for the reader to read the text and answer any question. [`Press::Next`] continues.
     Reading,

@@ -110,9 +110,9 @@ pub enum ToConductor {
         take_over: bool,
         /// Whether to start paused. A separate [`Run::Pause`] could arrive too late.
         is_paused: bool,
-        /// A recording, or the payload of a share link. The cluster resumes from the end of that
-        /// run, even after a reset, and its stores run in the conductor's worker.
-        /// [`FromConductor::Scripted`] is sent once the end is reached.
+        /// A recording, or the payload of a share link. If set, the cluster resumes from the end of
+        /// that run, also after a reset. Its stores then run in the conductor's worker.
+        /// [`FromConductor::Scripted`] is sent when the replay has finished.
         recording: Option<Vec<u8>>,
     },
     /// Executes an action on the cluster.
@@ -133,7 +133,7 @@ pub enum ToConductor {
     },
     /// Selects the region shown in frames. Falls back to the first region if it does not exist.
     Show(RegionId),
-    /// The page has processed a frame, and the conductor may send the next one.
+    /// Flow control: the page has processed a [`Frame`], so the conductor may send the next one.
     Credit,
     /// Wipes every disk and starts a new cluster with the same name.
     Reset {
@@ -171,7 +171,8 @@ pub enum ToConductor {
     Visible(bool),
     /// Runs a scenario script as fast as possible, then pauses. Only for simulated clusters.
     Script {
-        /// The lines that lead up to the scenario's key moment.
+        /// The script lines that lead up to the situation that the scenario demonstrates (its key
+        /// moment).
         lines: Vec<String>,
         /// The lines that follow the key moment.
         sequel: Vec<String>,
@@ -211,7 +212,7 @@ pub enum OtherRun {
         lines: Vec<u8>,
         /// The time at which the run opens.
         at: VirtualTime,
-        /// The server that was active at time `at`, if known.
+        /// The server that took a step at time `at`, if known.
         server: Option<StoreId>,
         /// The log index to focus on, or 0 for none.
         entry: u64,
@@ -259,30 +260,31 @@ pub enum ReplayJob {
         /// The region to show, if it existed at that moment.
         region: RegionId,
     },
-    /// Saves the live state, or the state at the last frame, as a new cluster with persistent
-    /// disks. Its stores start as after a power failure: disks are kept, in-flight messages are
+    /// Creates a new cluster with persistent disks from the live state or from the current replay
+    /// position. Its stores start as after a power failure: disks are kept, in-flight messages are
     /// lost.
     OnRealDisks {
         /// Name prefix of the new cluster. The first unused number is appended.
         stem: ClusterName,
         /// The settings of the new cluster.
         settings: Box<Settings>,
-        /// Whether to use the live state instead of the last frame.
+        /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
-    /// Saves the run up to the moment of the last frame as a [branch](ClusterName::is_branch).
+    /// Saves the run as a [branch](ClusterName::is_branch) that ends at the current replay
+    /// position.
     Branch {
         /// Actions to execute at the branch point.
         actions: Vec<Action>,
     },
-    /// Creates a share link to the live state or to the last frame.
+    /// Creates a share link to the live state or to the current replay position.
     Share {
-        /// Whether to use the live state instead of the last frame.
+        /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
-    /// Exports the run as a scenario, up to the live state or the last frame.
+    /// Exports the run as a scenario, up to the live state or the current replay position.
     Write {
-        /// Whether to use the live state instead of the last frame.
+        /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
     /// Returns frames spanning the whole recording.
@@ -321,13 +323,13 @@ pub enum ReplayJob {
     },
     /// Answers a query at the position of the last [`ReplayJob::Go`].
     Query(Query),
-    /// Explains part of a region's state, either live or at the last frame.
+    /// Explains part of a region's state, either live or at the current replay position.
     Why {
         /// What to explain.
         topic: WhyTopic,
         /// The region to inspect.
         region: RegionId,
-        /// Whether to use the live state instead of the last frame.
+        /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
 }
@@ -346,9 +348,9 @@ pub enum Goal {
     Event(EventId),
     /// The exact position of an earlier frame, including the user's actions up to that position.
     Moment(ReplayMoment),
-    /// One round back.
+    /// The end of the previous round of events.
     Back,
-    /// One round forward.
+    /// The end of the next round of events.
     Forward,
     /// The previous or next moment that matches a condition.
     Search {
@@ -477,8 +479,8 @@ pub enum Run {
     Pause,
     /// Deliver exactly one event.
     Step,
-    /// Set the speed, in thousandths of real time: 10 to 10,000, or to 1,000,000 if the cluster is
-    /// simulated.
+    /// Set the speed, in thousandths of real time. The minimum is 10. The maximum is 10,000, or
+    /// 1,000,000 for a simulated cluster.
     Speed(u32),
     /// Run until this condition is met, then pause.
     Until(Until),
@@ -563,7 +565,7 @@ pub enum QueryError {
     },
 }
 
-/// Test-only faults that simulate worker failures in browsers.
+/// A fault that tests can inject to make a web worker hang or panic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hook {
     /// Blocks a store's worker with a busy loop.
@@ -623,7 +625,7 @@ pub enum FromConductor {
         /// The conductor's [`BUILD`].
         build: String,
     },
-    /// The cluster is open, and frames follow.
+    /// The cluster has been opened. The conductor now starts sending [`Frame`]s.
     Opened {
         /// The cluster's name. It differs from the requested one only for [`NEW_CLUSTER`].
         cluster: ClusterName,
@@ -671,9 +673,9 @@ pub enum FromConductor {
     ReplayAt(VirtualTime),
     /// An invariant was violated. Virtual time was paused at the end of that round.
     Violated(Box<Violation>),
-    /// The script has reached its pause point, or has failed with this error. The value is `true`
-    /// if the cluster is past the end of `lines` in [`ToConductor::Script`]. Otherwise, this
-    /// message is sent again once it is.
+    /// The script has reached its pause point, or has failed with this error. `Ok(true)` means that
+    /// all `lines` of [`ToConductor::Script`] have run. After `Ok(false)`, this message is sent
+    /// again when they have.
     Scripted(Result<bool, String>),
     /// A notice to show to the user.
     Notice(Notice),

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, time::VirtualTime};
 
-/// Maximum playback step in microseconds. A larger step counts as a jump, and the skipped events
-/// are not shown.
+/// Maximum advance of the playback position that counts as continuous playback, in microseconds. A
+/// larger advance is treated as a seek, and the skipped events are not shown.
 pub const MAX_PLAYBACK_STEP_US: u64 = 300_000;
 
 /// A notable event that helps explain why a run of the user's servers passed or failed.

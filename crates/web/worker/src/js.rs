@@ -45,7 +45,7 @@ extern "C" {
 
 /// Creates a plain object with the given properties.
 #[must_use]
-pub fn object(properties: &[(&str, JsValue)]) -> Object {
+pub fn new_object(properties: &[(&str, JsValue)]) -> Object {
     let object = Object::new();
     for (name, value) in properties {
         let set = js_sys::Reflect::set(&object, &JsValue::from_str(name), value);

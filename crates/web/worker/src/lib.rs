@@ -34,21 +34,21 @@ const MESSAGES_PER_GC: u32 = 600;
 
 /// The entry point of `cluster-worker`.
 pub fn start() {
-    match port::role().as_str() {
+    match port::worker_role().as_str() {
         "conductor" => conductor::run(false),
         "simulated" => conductor::run(true),
         "store" => store::run(),
-        role => port::fail(&format!("unknown role {role:?}")),
+        role => port::report_failure(&format!("unknown role {role:?}")),
     }
 }
 
 /// The entry point of `replay-worker`.
 pub fn start_replay() {
-    match port::role().as_str() {
+    match port::worker_role().as_str() {
         "replay" => replay::run(),
         "continued" => conductor::run_with_resume_support(),
         "submissions" => submissions::run(),
         "checker" => submissions::run_checker(),
-        role => port::fail(&format!("unknown role {role:?}")),
+        role => port::report_failure(&format!("unknown role {role:?}")),
     }
 }

@@ -23,14 +23,14 @@ pub(crate) fn name_prefix() -> String {
 
 /// Returns the name of a cluster's lock and database. The conductor holds this lock.
 #[must_use]
-pub fn cluster_name(cluster: &ClusterName) -> String {
+pub fn cluster_storage_name(cluster: &ClusterName) -> String {
     name_prefix() + cluster.as_str()
 }
 
 /// Returns the name of a store's lock and database. The store's worker holds this lock.
 #[must_use]
-pub fn store_name(cluster: &ClusterName, store: StoreId) -> String {
-    format!("{}/{}", cluster_name(cluster), store.get())
+pub fn store_storage_name(cluster: &ClusterName, store: StoreId) -> String {
+    format!("{}/{}", cluster_storage_name(cluster), store.get())
 }
 
 /// How to request a lock.
@@ -96,10 +96,10 @@ pub async fn acquire(
         }
     });
     let ended = manager
-        .request(name, &request_options(mode), callback.unchecked_ref())
+        .request(name, &build_request_options(mode), callback.unchecked_ref())
         .map_err(|error| to_lock_error(&error))?;
     let released = Rc::new(Cell::new(false));
-    watch_rejection(ended, deny, Rc::clone(&released), on_stolen);
+    handle_lock_rejection(ended, deny, Rc::clone(&released), on_stolen);
     match JsFuture::from(granted).await {
         Ok(granted) if granted.is_truthy() => Ok(Some(Lock { release, released })),
         Ok(_) => Ok(None),
@@ -124,15 +124,15 @@ fn lock_manager() -> Result<LockManager, LockError> {
     }
 }
 
-fn request_options(mode: LockMode) -> js_sys::Object {
+fn build_request_options(mode: LockMode) -> js_sys::Object {
     match mode {
-        LockMode::Wait => js::object(&[]),
+        LockMode::Wait => js::new_object(&[]),
         LockMode::WaitFor(ms) => {
             let signal = web_sys::AbortSignal::timeout_with_u32(ms);
-            js::object(&[("signal", signal.into())])
+            js::new_object(&[("signal", signal.into())])
         }
-        LockMode::IfFree => js::object(&[("ifAvailable", JsValue::TRUE)]),
-        LockMode::Steal => js::object(&[("steal", JsValue::TRUE)]),
+        LockMode::IfFree => js::new_object(&[("ifAvailable", JsValue::TRUE)]),
+        LockMode::Steal => js::new_object(&[("steal", JsValue::TRUE)]),
     }
 }
 
@@ -151,7 +151,7 @@ fn new_promise() -> (Promise, Function, Function) {
 }
 
 /// Handles a rejected lock request: either it was never granted, or the lock was later stolen.
-fn watch_rejection(
+fn handle_lock_rejection(
     ended: Promise,
     deny: Function,
     released: Rc<Cell<bool>>,

@@ -29,7 +29,7 @@ use crate::{
 const MAX_OVERVIEW_FRAMES: u64 = 400;
 /// Number of events between saves of the checker state. After each save, the conductor can discard
 /// the events that the saved state covers.
-const CHECKPOINT_INTERVAL: usize = 2_048;
+const CHECKPOINT_INTERVAL_EVENTS: usize = 2_048;
 /// Interval between progress reports, in real microseconds.
 const REPORT_INTERVAL_US: u64 = 200_000;
 
@@ -52,7 +52,7 @@ fn report_progress(now: VirtualTime) {
 
 /// Starts the replay worker.
 pub(crate) fn run() {
-    port::set_panic_hook(port::fail);
+    port::set_panic_hook(port::report_failure);
     port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let (mut checker, mut playback, mut memory) = (HistoryChecker::new(true), None, u32::MAX);
     CONDUCTOR.serve(move |message| {
@@ -91,7 +91,7 @@ fn on_message(
             let result = run_job(&job, &recording, playback);
             let new = playback
                 .as_ref()
-                .and_then(|playback| cluster_to_save(job, playback));
+                .and_then(|playback| build_cluster_to_save(job, playback));
             let done = move |result| CONDUCTOR.send(&FromReplay::done(id, result));
             match (result, new) {
                 (Ok(_), Some(new)) => spawn_local(async move { done(save_cluster(new).await) }),
@@ -124,7 +124,7 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
         checker.observe(event);
     }
     let unsaved = EVENTS_SINCE_CHECKPOINT.get() + events.len();
-    let is_due = unsaved >= CHECKPOINT_INTERVAL;
+    let is_due = unsaved >= CHECKPOINT_INTERVAL_EVENTS;
     EVENTS_SINCE_CHECKPOINT.set(if is_due { 0 } else { unsaved });
     FromReplay::Checked {
         taken: events.len() as u64,
@@ -134,30 +134,31 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
 }
 
 /// Builds the cluster that a job should save, or returns `None` if the job does not save one.
-fn cluster_to_save(
+fn build_cluster_to_save(
     job: ReplayJob,
     run: &Playback<Server>,
 ) -> Option<Result<NewCluster, ReplayError>> {
     let new = match job {
-        ReplayJob::OnRealDisks { stem, settings, .. } => run.saved().map(|(mut saved, disks)| {
-            saved.settings = *settings;
-            NewCluster {
-                stem,
-                saved,
-                disks,
-                recording: None,
-            }
-        }),
-        ReplayJob::Branch { actions } => {
-            run.excerpt()
-                .zip(run.saved())
-                .map(|(run, (saved, _))| NewCluster {
-                    stem: ClusterName::try_from(BRANCH_PREFIX.to_owned()).expect("a valid name"),
+        ReplayJob::OnRealDisks { stem, settings, .. } => {
+            run.saved_state_and_disks().map(|(mut saved, disks)| {
+                saved.settings = *settings;
+                NewCluster {
+                    stem,
                     saved,
-                    disks: Vec::new(),
-                    recording: Some(run.append_actions(actions).encode()),
-                })
+                    disks,
+                    recording: None,
+                }
+            })
         }
+        ReplayJob::Branch { actions } => run
+            .recording_up_to_position()
+            .zip(run.saved_state_and_disks())
+            .map(|(run, (saved, _))| NewCluster {
+                stem: ClusterName::try_from(BRANCH_PREFIX.to_owned()).expect("a valid name"),
+                saved,
+                disks: Vec::new(),
+                recording: Some(run.append_actions(actions).encode()),
+            }),
         _ => return None,
     };
     Some(new.ok_or_else(no_position_error))
@@ -288,7 +289,9 @@ fn run_job(
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
-            let excerpt = playback.excerpt().ok_or_else(no_position_error)?;
+            let excerpt = playback
+                .recording_up_to_position()
+                .ok_or_else(no_position_error)?;
             Ok(ReplayResult {
                 link: encode_for_sharing(job, &excerpt),
                 ..ReplayResult::default()
@@ -487,7 +490,7 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
         }
         Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
         Query::Disks => {
-            let saved = playback.saved();
+            let saved = playback.saved_state_and_disks();
             Ok(Answer::Disks(
                 saved.map(|(_, disks)| disks).unwrap_or_default(),
             ))

@@ -37,7 +37,7 @@ const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 
 /// Starts the store worker.
 pub(crate) fn run() {
-    port::set_panic_hook(port::fail);
+    port::set_panic_hook(port::report_failure);
     port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let worker = Rc::new(StoreWorker::default());
     CONDUCTOR.serve(move |message| worker.on_message(message));
@@ -68,7 +68,7 @@ impl StoreWorker {
         match message {
             ToStore::Open(open) => {
                 let worker = Rc::clone(self);
-                spawn_local(async move { worker.open(open).await });
+                spawn_local(async move { worker.load_disk(open).await });
             }
             ToStore::Call(request) => self.handle_request(&request, false),
             ToStore::CallAndCrashAtVote(request) => self.handle_request(&request, true),
@@ -83,16 +83,16 @@ impl StoreWorker {
                 CONDUCTOR.send(&FromStore::Hash(question, hash));
             }
             ToStore::Fill(full) => self.is_full.set(full),
-            ToStore::BusyLoop { ms, then_write } => self.busy_loop(ms, then_write),
+            ToStore::BusyLoop { ms, then_write } => self.run_busy_loop(ms, then_write),
             ToStore::Panic => panic!("a test asked this store to panic"),
         }
     }
 
-    async fn open(&self, open: Open) {
+    async fn load_disk(&self, open: Open) {
         let image = match open.disk {
             StoreDisk::Memory(image) => Ok(image),
             StoreDisk::IndexedDb { may_create } => {
-                let name = locks::store_name(&open.cluster, open.store);
+                let name = locks::store_storage_name(&open.cluster, open.store);
                 self.open_database(name, may_create).await
             }
         };
@@ -137,7 +137,7 @@ impl StoreWorker {
         let crashes = crashes_at_vote && has_voted(&output);
         CONDUCTOR.send(&FromStore::Report(Report::Output(output)));
         if crashes {
-            return port::scope().close();
+            return port::global_scope().close();
         }
         // Queue the write only for an IndexedDB disk. The conductor applies writes to in-memory
         // disks.
@@ -159,7 +159,7 @@ impl StoreWorker {
         }
         let worker = Rc::clone(self);
         spawn_local(async move {
-            while let Some(write) = worker.next_write() {
+            while let Some(write) = worker.dequeue_write() {
                 worker.wait_for_space().await;
                 match disk.write(&write).await {
                     Ok(()) => CONDUCTOR.send(&FromStore::Durable(write.cycle)),
@@ -185,11 +185,11 @@ impl StoreWorker {
         }
     }
 
-    fn next_write(&self) -> Option<Arc<DiskWrite>> {
+    fn dequeue_write(&self) -> Option<Arc<DiskWrite>> {
         self.queue.borrow_mut().pop_front()
     }
 
-    fn busy_loop(&self, ms: u32, then_write: bool) {
+    fn run_busy_loop(&self, ms: u32, then_write: bool) {
         let end = port::real_us() + u64::from(ms) * 1_000;
         while port::real_us() < end {
             std::hint::spin_loop();
@@ -215,7 +215,7 @@ async fn lock_and_load_disk(
 ) -> Result<(Disk, Lock, DiskImage), DiskError> {
     let lock = lock_disk(name).await?;
     let disk = if may_create {
-        Disk::create(name).await?
+        Disk::open_or_create(name).await?
     } else {
         Disk::upgrade(name).await?
     };
@@ -252,8 +252,8 @@ impl OpenDisk {
         }
     }
 
-    /// Reopens the disk and returns whether `cycle` is already durable. Fails unless the disk's
-    /// last cycle is `cycle` or its predecessor.
+    /// Reopens the disk and returns whether the write numbered `cycle` is already durable. Fails
+    /// unless the last write on the disk has the number `cycle` or the preceding one.
     async fn reopen(&self, cycle: Cycle) -> Result<bool, DiskError> {
         let disk = Disk::open(&self.name, Durability::Relaxed).await?;
         let found = last_cycle(&disk.load().await?)?;

@@ -49,7 +49,7 @@ pub(crate) async fn find_leftovers(
 
 /// Returns the store of `cluster` that owns the database `name`, if any.
 fn database_owner(cluster: &ClusterName, name: &str) -> Option<StoreId> {
-    let id = name.strip_prefix(&locks::cluster_name(cluster))?;
+    let id = name.strip_prefix(&locks::cluster_storage_name(cluster))?;
     id.strip_prefix('/')?.parse().ok().map(StoreId::new)
 }
 
@@ -61,7 +61,7 @@ fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
 
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
 pub(crate) async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
-    let name = locks::cluster_name(cluster);
+    let name = locks::cluster_storage_name(cluster);
     if let Existing::Names(names) = Database::list_names().await
         && !names.contains(&name)
     {
@@ -88,7 +88,7 @@ pub(crate) async fn claim_unused_name<F: FnOnce() + 'static>(
             what: "name the cluster",
             reason: error.to_string(),
         })?;
-        let name = locks::cluster_name(&cluster);
+        let name = locks::cluster_storage_name(&cluster);
         if let Some(lock) = locks::acquire(&name, LockMode::IfFree, on_stolen()).await?
             && !is_name_taken(&cluster).await?
         {
@@ -115,15 +115,15 @@ pub(crate) struct NewCluster {
 pub(crate) async fn save_new_cluster(new: NewCluster) -> Result<ClusterName, DiskError> {
     let (cluster, _lock) = claim_unused_name(new.stem.as_str(), || || {}).await?;
     let written = async {
-        let db = ClusterDb::open(&locks::cluster_name(&cluster)).await?;
+        let db = ClusterDb::open(&locks::cluster_storage_name(&cluster)).await?;
         db.mark_deleted().await?;
         wipe_all_disks(&cluster).await?;
         for (store, image) in new.disks {
-            let name = locks::store_name(&cluster, store);
+            let name = locks::store_storage_name(&cluster, store);
             let _lock = lock_disk(&name).await?;
             let ops = image.rows.into_iter().map(RowOp::Put).collect();
             let cycle = Cycle::ZERO;
-            let disk = Disk::create(&name).await?;
+            let disk = Disk::open_or_create(&name).await?;
             disk.write(&DiskWrite { cycle, ops }).await?;
         }
         let chunks: Vec<Chunk> = new
@@ -150,9 +150,9 @@ pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
 /// Wipes the disks of all stores that the cluster ever had.
 pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskError> {
     for store in list_stores(cluster).await {
-        let name = locks::store_name(cluster, store);
+        let name = locks::store_storage_name(cluster, store);
         let _lock = lock_disk(&name).await?;
-        match Disk::create(&name).await {
+        match Disk::open_or_create(&name).await {
             Ok(disk) => disk.wipe().await?,
             // Do not wipe a disk with a newer or incomplete schema. The store reports the error
             // when it opens its disk.
@@ -185,8 +185,14 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
 }
 
 /// Deletes a cluster, unless it is open.
-pub(crate) async fn delete(cluster: &ClusterName) -> Result<(), DiskError> {
-    match locks::acquire(&locks::cluster_name(cluster), LockMode::IfFree, || {}).await? {
+pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskError> {
+    match locks::acquire(
+        &locks::cluster_storage_name(cluster),
+        LockMode::IfFree,
+        || {},
+    )
+    .await?
+    {
         Some(_lock) => delete_databases(cluster).await,
         None => Ok(()),
     }
@@ -195,13 +201,13 @@ pub(crate) async fn delete(cluster: &ClusterName) -> Result<(), DiskError> {
 /// Deletes a cluster's databases. The cluster's own database is deleted last, because it holds the
 /// tombstone that allows the disks to be wiped.
 async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
-    let name = locks::cluster_name(cluster);
+    let name = locks::cluster_storage_name(cluster);
     // Best effort: without a tombstone, an interruption only leaves orphaned disks for the user.
     if let Ok(db) = ClusterDb::open(&name).await {
         let _ = db.mark_deleted().await;
     }
     for store in list_stores(cluster).await {
-        let name = locks::store_name(cluster, store);
+        let name = locks::store_storage_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         Database::delete(&name).await?;
     }
@@ -226,16 +232,21 @@ pub(crate) async fn query_storage_usage() -> StorageUse {
     clusters.dedup();
     let mut others = Vec::new();
     for other in clusters {
-        let lock = locks::acquire(&locks::cluster_name(&other), LockMode::IfFree, || {}).await;
+        let lock = locks::acquire(
+            &locks::cluster_storage_name(&other),
+            LockMode::IfFree,
+            || {},
+        )
+        .await;
         if matches!(lock, Ok(Some(_))) {
             others.push(other);
         }
     }
-    let bytes = used_bytes().await;
+    let bytes = estimate_used_bytes().await;
     StorageUse { bytes, others }
 }
 
-async fn used_bytes() -> Option<u64> {
+async fn estimate_used_bytes() -> Option<u64> {
     let get = |target: &JsValue, name: &str| Reflect::get(target, &JsValue::from_str(name)).ok();
     let storage = get(&get(&js_sys::global(), "navigator")?, "storage")?;
     let estimate = get(&storage, "estimate")?.dyn_into::<js_sys::Function>();

@@ -28,7 +28,7 @@ enum Request {
 
 /// Starts a `checker` worker, which checks one submission at a time.
 pub(crate) fn run_checker() {
-    port::set_panic_hook(port::fail);
+    port::set_panic_hook(port::report_failure);
     let mut opened = None;
     COORDINATOR.serve(move |request| match request {
         Request::Open(task, lang) => {
@@ -40,17 +40,21 @@ pub(crate) fn run_checker() {
             let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
             let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
             let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
-            COORDINATOR.send(&Some(report::result_row(&submission, &outcome, locale)));
+            COORDINATOR.send(&Some(report::build_result_row(
+                &submission,
+                &outcome,
+                locale,
+            )));
         }
     });
 }
 
 /// Starts the `submissions` worker, which distributes the submissions over `checker` workers.
 pub(crate) fn run() {
-    port::set_panic_hook(port::fail);
+    port::set_panic_hook(port::report_failure);
     PAGE.serve(|job| match Coordinator::new(job) {
         Ok(coordinator) => {
-            let cores = port::scope().navigator().hardware_concurrency() as usize;
+            let cores = port::global_scope().navigator().hardware_concurrency() as usize;
             let count = cores.clamp(1, MAX_CHECKERS).min(coordinator.list.len());
             coordinator.send_report();
             let coordinator = Rc::new(RefCell::new(coordinator));
@@ -90,7 +94,7 @@ impl Coordinator {
         if list.iter().all(|submission| submission.runs.is_empty()) {
             return Err(locale.t("submissions-no-links"));
         }
-        let waiting = |submission| report::pending_row(submission, &locale);
+        let waiting = |submission| report::build_pending_row(submission, &locale);
         Ok(Self {
             open: Request::Open(task, lang),
             rows: list.iter().map(waiting).collect(),
@@ -112,17 +116,19 @@ impl Coordinator {
 fn start_checker(shared: &Rc<RefCell<Coordinator>>) {
     let worker = match port::spawn_child("checker", &wasm_bindgen::module()) {
         Ok(worker) => worker,
-        Err(error) => return port::fail(&error.to_string()),
+        Err(error) => return port::report_failure(&error.to_string()),
     };
     let mut this = shared.borrow_mut();
     let (id, shared) = (this.checkers.len(), Rc::clone(shared));
-    let client = Client::new(worker, move |response| on_response(&shared, id, response));
+    let client = Client::new(worker, move |response| {
+        on_checker_response(&shared, id, response)
+    });
     client.send(&this.open);
     let current = None;
     this.checkers.push(Some(Checker { client, current }));
 }
 
-fn on_response(
+fn on_checker_response(
     shared: &Rc<RefCell<Coordinator>>,
     id: usize,
     response: Result<Option<Row>, port::Error>,
@@ -153,10 +159,10 @@ fn on_response(
         }
         (Err(_), Some(index)) => {
             let failed = Outcome::Unchecked(Unchecked::Failed);
-            this.rows[index] = report::result_row(&this.list[index], &failed, &this.locale);
+            this.rows[index] = report::build_result_row(&this.list[index], &failed, &this.locale);
             drop(this);
             start_checker(shared);
         }
-        (Err(error), None) => port::fail(&error.to_string()),
+        (Err(error), None) => port::report_failure(&error.to_string()),
     }
 }

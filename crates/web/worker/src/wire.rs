@@ -47,7 +47,7 @@ pub enum ToStore {
 /// The recording that a replay job operates on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JobRecording {
-    /// The previous job's recording, or one that the job generates itself.
+    /// No recording is sent: the job uses the previous job's recording, or generates its own.
     Known,
     /// A different recording, in the download format.
     Other(Vec<u8>),
@@ -119,7 +119,8 @@ pub enum FromReplay {
         taken: u64,
         /// The result of the linearizability check so far.
         check: HistoryCheck,
-        /// A periodic snapshot of the checker state, which supersedes all events checked so far.
+        /// A periodic snapshot of the checker state. If set, the conductor can discard the events
+        /// checked so far.
         checker: Option<Bytes>,
     },
 }

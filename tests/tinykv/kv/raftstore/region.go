@@ -43,8 +43,8 @@ func splitCommand(region *metapb.Region, request *raft_cmdpb.SplitRequest) strin
 	return Change(&left, &right)
 }
 
-// applyChange applies a region change. There are no snapshots, so a new peer also receives the
-// changes that predate it, and skips them.
+// applyChange applies a region change. There are no snapshots, so a new peer replays the whole log
+// and must skip the changes made before it was added.
 func (s *Store) applyChange(p *Peer, regions []*metapb.Region, batch *engine_util.WriteBatch) error {
 	if regions[0].Changes() != p.region.Changes()+1 {
 		return batch.WriteToDB(s.engines.Kv)

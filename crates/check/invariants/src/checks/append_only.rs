@@ -7,11 +7,11 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
 
 pub(crate) fn check_truncate(replica: &Replica, from: LogIndex) -> CheckResult {
-    check_not_leader(replica, from, "truncated its own log")
+    reject_log_rewrite_by_leader(replica, from, "truncated its own log")
 }
 
 pub(crate) fn check_restore(replica: &Replica, last: LogIndex) -> CheckResult {
-    check_not_leader(replica, last, "replaced its own log with a snapshot")
+    reject_log_rewrite_by_leader(replica, last, "replaced its own log with a snapshot")
 }
 
 /// Checks that a leader appends only after its last entry.
@@ -19,10 +19,10 @@ pub(crate) fn check_append(replica: &Replica, first: LogIndex) -> CheckResult {
     if first > replica.log.last_index() {
         return Ok(());
     }
-    check_not_leader(replica, first, "overwrote its own log")
+    reject_log_rewrite_by_leader(replica, first, "overwrote its own log")
 }
 
-fn check_not_leader(replica: &Replica, index: LogIndex, action: &str) -> CheckResult {
+fn reject_log_rewrite_by_leader(replica: &Replica, index: LogIndex, action: &str) -> CheckResult {
     if !replica.is_leader() {
         return Ok(());
     }

@@ -50,13 +50,17 @@ pub(crate) fn check_truncate(replica: &Replica, from: LogIndex, ledger: &Ledger)
 }
 
 /// Checks that `at`, the last entry of a snapshot or of a compacted prefix, is committed.
-pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledger) -> CheckResult {
+pub(crate) fn check_entry_is_committed(
+    replica: &Replica,
+    at: LogPosition,
+    ledger: &Ledger,
+) -> CheckResult {
     if at.index == LogIndex::ZERO || ledger.is_discarded(at.index) {
         return Ok(());
     }
     match ledger.committed_term(at.index) {
         Some(term) if term == at.term => Ok(()),
-        Some(term) => Err(conflict_failure(at, term)),
+        Some(term) => Err(commit_conflict_failure(at, term)),
         None => {
             let message = format!(
                 "{} has a snapshot or a compacted log up to {at}, which was never committed",
@@ -80,9 +84,12 @@ pub(crate) fn last_durable_commit(replica: &Replica, ledger: &Ledger) -> Option<
     held(disk.log.last_index().min(ledger.commit_index())).or_else(|| held(disk.hard_state.commit))
 }
 
-/// Checks that a disk write kept `before`, the entry that [`last_durable_commit`] returned before
-/// the write.
-pub(crate) fn check_retained(replica: &Replica, before: Option<LogPosition>) -> CheckResult {
+/// Checks that the committed entry at position `before` is still on disk after a write. Obtain
+/// `before` by calling [`last_durable_commit`] before the write.
+pub(crate) fn check_committed_entry_retained(
+    replica: &Replica,
+    before: Option<LogPosition>,
+) -> CheckResult {
     match before {
         Some(at) if !replica.disk.log.has_entry(at) => {
             let message = format!("the disk of {} lost the committed entry {at}", replica.peer);
@@ -111,10 +118,10 @@ fn record_commits(
 fn record_commit(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
     ledger
         .mark_committed(at)
-        .map_err(|term| conflict_failure(at, term))
+        .map_err(|term| commit_conflict_failure(at, term))
 }
 
-fn conflict_failure(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
+fn commit_conflict_failure(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
     let message = format!(
         "{at} is considered committed, but the entry from {committed} was committed at that index"
     );
@@ -195,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_disk_truncating_more_than_memory() {
+    fn detects_disk_log_truncated_further_than_memory_log() {
         let mut cluster = cluster_with_stale_leader();
         cluster.follow_leader(1, 3, 3);
         cluster.copy_log(3, 1);

@@ -84,7 +84,7 @@ pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, expect_violation, peer, voters};
+    use crate::test_cluster::{TestCluster, conf_with_voters, expect_violation, peer};
     use types::raft::{ConfState, Role};
 
     #[test]
@@ -95,7 +95,7 @@ mod tests {
         cluster.elect(2, 2, &[3, 5]);
         cluster.grant_vote(3, 2, 2);
         cluster
-            .count_vote(1, 5)
+            .report_vote_counted(1, 5)
             .expect("a delayed vote should count");
         cluster.become_leader(1, 1);
         assert_eq!(cluster.checker.counts().leaders, 2);
@@ -141,8 +141,8 @@ mod tests {
             cluster.follow_leader(new_peer, 1, 1);
         }
         let joint = ConfState {
-            outgoing: voters(&[1, 2, 3]).voters,
-            ..voters(&[1, 4, 5])
+            outgoing: conf_with_voters(&[1, 2, 3]).voters,
+            ..conf_with_voters(&[1, 4, 5])
         };
         cluster.change_membership(1, &[2, 3], &joint);
         cluster.campaign(1, 2);
@@ -170,7 +170,7 @@ mod tests {
         cluster.follow_leader(4, 1, 1);
         let learning = ConfState {
             learners: vec![peer(4)],
-            ..voters(&[1, 2, 3])
+            ..conf_with_voters(&[1, 2, 3])
         };
         cluster.change_membership(1, &[2, 3], &learning);
         cluster.campaign(1, 2);

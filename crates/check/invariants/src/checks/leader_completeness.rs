@@ -69,7 +69,7 @@ mod tests {
         cluster.elect(2, 2, &[3]);
         cluster.write_entry(2, &[3], EntryKind::NoOp);
         cluster
-            .count_vote(1, 3)
+            .report_vote_counted(1, 3)
             .expect("a delayed vote should count");
         cluster.become_leader(1, 1);
         assert_eq!(cluster.last_index(1), 0);

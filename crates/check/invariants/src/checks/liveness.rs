@@ -24,13 +24,13 @@ pub(crate) fn check_converged(
             None => Ok(()),
         };
     };
-    check_not_joint(leader)?;
+    check_not_in_joint_config(leader)?;
     check_fully_committed(leader)?;
     for replica in replicas {
         check_follows_leader(replica, leader)?;
-        check_equal_log(replica, leader, ledger)?;
-        check_equal_data(replica, leader, applied)?;
-        check_not_joint(replica)?;
+        check_log_matches_leader(replica, leader, ledger)?;
+        check_data_matches_leader(replica, leader, applied)?;
+        check_not_in_joint_config(replica)?;
     }
     let is_written = leader.commit >= written && ledger.commit_index() >= written;
     if is_written {
@@ -44,10 +44,10 @@ pub(crate) fn check_converged(
     }
 }
 
-/// Returns a liveness failure for `store`, which should host a member of the group but never
-/// started. The failure takes its term from `other`, which is any peer that did start. Returns `Ok`
-/// if `other` is `None`.
-pub(crate) fn report_missing_store(store: StoreId, other: Option<&Replica>) -> CheckResult {
+/// Returns a liveness failure because `store` should host a member of the group but never started.
+/// `other` is any peer that did start, and supplies the term for the failure. Returns `Ok` if no
+/// peer has started.
+pub(crate) fn fail_on_missing_store(store: StoreId, other: Option<&Replica>) -> CheckResult {
     match other {
         Some(replica) => Err(liveness_failure(replica, format!("{store} never started"))),
         None => Ok(()),
@@ -67,7 +67,7 @@ fn check_follows_leader(replica: &Replica, leader: &Replica) -> CheckResult {
     Err(liveness_failure(replica, message))
 }
 
-fn check_equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResult {
+fn check_log_matches_leader(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResult {
     let ends = |replica: &Replica| (replica.log.last(), replica.commit);
     let (own, leaders) = (ends(replica), ends(leader));
     if own != leaders {
@@ -100,7 +100,11 @@ fn check_fully_committed(leader: &Replica) -> CheckResult {
     Err(liveness_failure(leader, message))
 }
 
-fn check_equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> CheckResult {
+fn check_data_matches_leader(
+    replica: &Replica,
+    leader: &Replica,
+    applied: &AppliedHashes,
+) -> CheckResult {
     let (own, leaders) = (replica.applied, leader.applied);
     if own != leader.commit || own != leaders {
         let message = format!(
@@ -120,7 +124,7 @@ fn check_equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes
 }
 
 /// Checks that the peer has left the joint configuration (R13).
-fn check_not_joint(replica: &Replica) -> CheckResult {
+fn check_not_in_joint_config(replica: &Replica) -> CheckResult {
     match replica.applied_config.membership() {
         Some(membership) if membership.is_joint() => {
             let message = format!(
@@ -142,7 +146,7 @@ fn liveness_failure(replica: &Replica, message: String) -> FailedCheck {
 mod tests {
     use super::*;
     use crate::checker::ConvergenceInput;
-    use crate::test_cluster::{Outcome, REGION, TestCluster, expect_violation, voters};
+    use crate::test_cluster::{Outcome, REGION, TestCluster, conf_with_voters, expect_violation};
     use types::raft::{ConfState, EntryKind};
 
     fn check_cluster_converged(cluster: &TestCluster, written: u64) -> Outcome {
@@ -259,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn follower_need_not_report_reelected_leader() {
+    fn group_converges_after_same_leader_is_reelected() {
         let mut cluster = TestCluster::settled();
         cluster.campaign(1, 2);
         cluster.grant_vote(2, 1, 2);
@@ -317,15 +321,15 @@ mod tests {
     fn detects_stuck_joint_configuration() {
         let mut cluster = TestCluster::settled();
         let joint = ConfState {
-            outgoing: voters(&[1, 2, 3]).voters,
-            ..voters(&[1, 2])
+            outgoing: conf_with_voters(&[1, 2, 3]).voters,
+            ..conf_with_voters(&[1, 2])
         };
         cluster.change_membership(1, &[2, 3], &joint);
         assert_eq!(
             expect_violation(check_cluster_converged(&cluster, 4)),
             Invariant::Membership
         );
-        cluster.change_membership(1, &[2, 3], &voters(&[1, 2]));
+        cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
         check_cluster_converged(&cluster, 5).expect("should pass after leaving the joint state");
     }
 }

@@ -125,7 +125,7 @@ mod tests {
     use types::raft::{EntryKind, RaftFact};
     use types::view::FactBody;
 
-    fn log_write(from: u64, entries: &[EntryBrief]) -> DiskChange {
+    fn log_disk_change(from: u64, entries: &[EntryBrief]) -> DiskChange {
         let log = LogChange {
             from: index(from),
             entries: entries.to_vec(),
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_different_payload_by_hash() {
+    fn detects_payload_mismatch_using_prefix_hash() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let same = entry_brief(4, 1, EntryKind::Normal);
@@ -211,7 +211,7 @@ mod tests {
             Invariant::LogMatching
         );
         assert_eq!(
-            expect_violation(cluster.report_disk_write(1, log_write(5, &invalid))),
+            expect_violation(cluster.report_disk_write(1, log_disk_change(5, &invalid))),
             Invariant::LogMatching
         );
     }
@@ -232,7 +232,7 @@ mod tests {
         let invalid = entry_brief(3, 1, EntryKind::NoOp);
         let outcome = cluster
             .clone()
-            .report_disk_write(2, log_write(3, &[invalid]));
+            .report_disk_write(2, log_disk_change(3, &[invalid]));
         assert_eq!(expect_violation(outcome), Invariant::LogMatching);
         let FactBody::Started {
             incarnation,
@@ -270,7 +270,7 @@ mod tests {
         cluster.copy_log(1, 2);
         let run: Vec<EntryBrief> = cluster.peers[&1].log[1..].to_vec();
         cluster
-            .report_disk_write(2, log_write(2, &run))
+            .report_disk_write(2, log_disk_change(2, &run))
             .expect("compacted entries should be ignored");
         let to = index(4);
         cluster

@@ -34,8 +34,8 @@ pub(crate) struct Memberships {
     is_complete: bool,
 }
 
-/// Whether a peer has started or restored a snapshot since it last reported its membership. This
-/// determines which membership it may report next.
+/// Whether a peer has just started, has just restored a snapshot, or is applying entries normally.
+/// This determines which membership the peer may report next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
     /// The peer has started and may report the membership loaded from disk.
@@ -107,8 +107,8 @@ impl AppliedConfig {
         while self.entries.pop_back_if(|index| *index >= from).is_some() {}
     }
 
-    /// Records that the peer applied more entries. Marks the membership changes up to `before`, the
-    /// previous applied index, as applied.
+    /// Records that the peer's applied index advanced beyond `before`. Membership changes up to
+    /// `before` are marked as applied, even if the peer never reported them.
     pub(crate) fn on_apply(&mut self, before: LogIndex) {
         self.phase = Phase::Applying;
         self.mark_applied(before);
@@ -207,9 +207,9 @@ impl Memberships {
         Ok(change)
     }
 
-    /// Returns the index of the entry that produced the membership `reported`. This is the oldest
-    /// committed but unapplied change that is not known to produce a different membership. If there
-    /// is no such change, falls back to the oldest committed but unapplied one.
+    /// Returns the index of the entry that produced the membership `reported`. The candidates are
+    /// the committed but unapplied changes. Picks the oldest candidate that is not known to produce
+    /// a different membership, or else the oldest candidate overall.
     fn find_change_entry(&self, replica: &Replica, reported: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
         let mut committed = committed
@@ -401,7 +401,7 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
     match (before.is_joint(), after.is_joint()) {
         (false, false) => {
-            let differing = count_changed_peers(&before.voters, &after.voters);
+            let differing = count_added_and_removed_peers(&before.voters, &after.voters);
             (differing > 1).then_some("more than one voter changed without a joint phase")
         }
         (false, true) if after.outgoing != before.voters => {
@@ -422,7 +422,7 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
 }
 
-fn count_changed_peers(left: &[PeerId], right: &[PeerId]) -> usize {
+fn count_added_and_removed_peers(left: &[PeerId], right: &[PeerId]) -> usize {
     let only = |of: &[PeerId], not: &[PeerId]| of.iter().filter(|peer| !not.contains(peer)).count();
     only(left, right) + only(right, left)
 }

@@ -123,8 +123,8 @@ pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult 
     Ok(())
 }
 
-/// Checks that the term and the vote are preserved when a split replaces the uninitialized peer
-/// `before` without a store restart.
+/// Checks that a peer created by a split keeps the term and the vote of `before`, the uninitialized
+/// peer that it replaces on a running store.
 pub(crate) fn check_replacement(before: &Replica, start: &Start<'_>) -> CheckResult {
     check_hard_state_retained(before, start.hard_state)
 }
@@ -187,7 +187,7 @@ mod tests {
     use types::store::{PeerMeta, Region, RegionEpoch};
     use types::view::FactBody;
 
-    fn compaction_write(to: u64) -> DiskChange {
+    fn compaction_disk_change(to: u64) -> DiskChange {
         DiskChange {
             truncated: Some(log_position(to, 1)),
             applied: Some(index(to)),
@@ -261,7 +261,7 @@ mod tests {
             Invariant::Monotonic
         );
         assert_eq!(
-            expect_violation(cluster.report_disk_write(2, compaction_write(2))),
+            expect_violation(cluster.report_disk_write(2, compaction_disk_change(2))),
             Invariant::Monotonic
         );
     }
@@ -280,7 +280,7 @@ mod tests {
     }
 
     /// Returns a disk write that stores peer 4's region metadata with `peers` as the members.
-    fn region_write(peers: &[PeerMeta]) -> DiskChange {
+    fn region_disk_change(peers: &[PeerMeta]) -> DiskChange {
         DiskChange {
             peer: Some(PeerOnDisk::Present {
                 peer: peer(4),
@@ -348,14 +348,14 @@ mod tests {
             .report_fact(4, kept.clone())
             .expect("the split may initialize the peer");
         cluster
-            .report_disk_write(4, region_write(&[]))
+            .report_disk_write(4, region_disk_change(&[]))
             .expect("the empty peer may write");
         cluster
             .clone()
             .report_fact(4, kept.clone())
             .expect("the peer is still uninitialized");
         let (id, store) = (peer(4), StoreId::new(4));
-        let created = cluster.report_disk_write(4, region_write(&[PeerMeta { id, store }]));
+        let created = cluster.report_disk_write(4, region_disk_change(&[PeerMeta { id, store }]));
         created.expect("the split may initialize the peer");
         assert_eq!(
             expect_violation(cluster.report_fact(4, kept)),
@@ -415,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_loss_of_write_completed_after_crash() {
+    fn detects_restart_missing_write_that_finished_while_down() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let entry = cluster.peers[&1].log[3];

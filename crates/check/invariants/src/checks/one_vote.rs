@@ -45,7 +45,7 @@ mod tests {
     use crate::test_cluster::{TestCluster, expect_violation, peer, term};
     use types::raft::Role;
 
-    fn hard_state_write(vote: Option<u64>, in_term: u64) -> DiskChange {
+    fn hard_state_disk_change(vote: Option<u64>, in_term: u64) -> DiskChange {
         let hard_state = HardState {
             term: term(in_term),
             vote: vote.map(peer),
@@ -65,7 +65,7 @@ mod tests {
             .report_vote(2, 1, 1)
             .expect("a vote may be repeated");
         cluster
-            .report_disk_write(2, hard_state_write(Some(1), 1))
+            .report_disk_write(2, hard_state_disk_change(Some(1), 1))
             .expect("the same vote may be rewritten");
         cluster.elect(3, 2, &[1, 2]);
         assert_eq!(cluster.checker.counts().elections, 2);
@@ -89,16 +89,16 @@ mod tests {
     fn detects_changed_or_cleared_vote_on_disk() {
         let mut cluster = TestCluster::new(3);
         cluster
-            .report_disk_write(2, hard_state_write(None, 1))
+            .report_disk_write(2, hard_state_disk_change(None, 1))
             .expect("a term may have no vote");
         cluster
-            .report_disk_write(2, hard_state_write(Some(1), 1))
+            .report_disk_write(2, hard_state_disk_change(Some(1), 1))
             .expect("the first vote should pass");
         assert_eq!(
             expect_violation(
                 cluster
                     .clone()
-                    .report_disk_write(2, hard_state_write(Some(3), 1))
+                    .report_disk_write(2, hard_state_disk_change(Some(3), 1))
             ),
             Invariant::OneVotePerTerm
         );
@@ -106,12 +106,12 @@ mod tests {
             expect_violation(
                 cluster
                     .clone()
-                    .report_disk_write(2, hard_state_write(None, 1))
+                    .report_disk_write(2, hard_state_disk_change(None, 1))
             ),
             Invariant::OneVotePerTerm
         );
         cluster
-            .report_disk_write(2, hard_state_write(Some(3), 2))
+            .report_disk_write(2, hard_state_disk_change(Some(3), 2))
             .expect("a new term allows a new vote");
     }
 

@@ -57,7 +57,7 @@ pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
 
 /// Checks that the state machine is flushed only up to the applied index.
 pub(crate) fn check_flush(replica: &Replica, to: LogIndex) -> CheckResult {
-    check_within_applied(replica, "flushed", to)
+    check_not_beyond_applied_index(replica, "flushed", to)
 }
 
 /// Checks that only applied entries are compacted.
@@ -71,12 +71,12 @@ pub(crate) fn check_compaction(replica: &Replica, to: LogPosition) -> CheckResul
         );
         return Err(replica.failure(Invariant::Order, to.index, message));
     }
-    check_within_applied(replica, "compacted its log", to.index)
+    check_not_beyond_applied_index(replica, "compacted its log", to.index)
 }
 
 /// Checks that an outgoing snapshot contains only applied entries.
 pub(crate) fn check_snapshot_sent(replica: &Replica, last: LogIndex) -> CheckResult {
-    check_within_applied(replica, "sent a snapshot", last)
+    check_not_beyond_applied_index(replica, "sent a snapshot", last)
 }
 
 /// Checks that the persisted truncated index does not exceed the persisted applied index. Otherwise
@@ -91,7 +91,7 @@ pub(crate) fn check_write(replica: &Replica) -> CheckResult {
     Err(replica.failure(Invariant::Order, truncated, message))
 }
 
-fn check_within_applied(replica: &Replica, action: &str, to: LogIndex) -> CheckResult {
+fn check_not_beyond_applied_index(replica: &Replica, action: &str, to: LogIndex) -> CheckResult {
     let reached = replica.effective_applied_index();
     if to <= reached {
         return Ok(());
@@ -112,7 +112,7 @@ mod tests {
     use types::view::FactBody;
 
     #[test]
-    fn apply_then_flush_then_compact_is_allowed() {
+    fn applied_entries_may_be_flushed_and_compacted() {
         let mut cluster = TestCluster::settled();
         let to = index(3);
         cluster

@@ -46,13 +46,16 @@ pub(crate) fn check_election(replica: &Replica, term: Term) -> CheckResult {
     ))
 }
 
-/// Checks a peer's report that its log is persisted up to `to`.
-pub(crate) fn check_durable_report(replica: &Replica, to: LogIndex) -> CheckResult {
+/// Checks that the log is really on disk up to index `to` when a peer reports it as persisted.
+pub(crate) fn check_reported_durable_index(replica: &Replica, to: LogIndex) -> CheckResult {
     check_log_persisted(replica, to, "treated its log as durable")
 }
 
 /// Checks that a leader's own match index does not exceed its persisted log.
-pub(crate) fn check_own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> CheckResult {
+pub(crate) fn check_own_match_index(
+    replica: &Replica,
+    matched: &[(PeerId, LogIndex)],
+) -> CheckResult {
     match matched.iter().find(|(peer, _)| *peer == replica.peer) {
         Some((_, index)) => check_log_persisted(replica, *index, "counted its own log"),
         None => Ok(()),
@@ -247,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_vote_differing_from_disk() {
+    fn detects_sent_vote_that_differs_from_persisted_vote() {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.grant_vote(2, 1, 1);
@@ -329,7 +332,7 @@ mod tests {
             .report_role(1, Role::Candidate, 1)
             .expect("an in-memory change should pass");
         assert_eq!(
-            expect_violation(cluster.clone().count_vote(1, 1)),
+            expect_violation(cluster.clone().report_vote_counted(1, 1)),
             EXPECTED_INVARIANT
         );
         assert_eq!(

@@ -18,7 +18,7 @@ pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>)
         return Ok(());
     }
     for seen in report.seen {
-        check_match_below_next(replica, seen.peer, seen.matched, seen.next)?;
+        check_match_index_below_next_index(replica, seen.peer, seen.matched, seen.next)?;
         check_inflight_limits(replica, seen, report.limits)?;
         check_no_entries_during_snapshot(replica, seen)?;
         let now = FollowerView {
@@ -30,8 +30,8 @@ pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>)
     Ok(())
 }
 
-/// Checks that `matched < next` in a `Progressed` fact, and discards the progress recorded for
-/// follower `peer`, which is now outdated.
+/// Handles a leader's report that the progress of follower `peer` changed. Discards the previously
+/// recorded progress and checks that `matched < next`.
 pub(crate) fn on_progress(
     replica: &mut Replica,
     peer: PeerId,
@@ -39,11 +39,11 @@ pub(crate) fn on_progress(
     next: LogIndex,
 ) -> CheckResult {
     replica.follower_views.remove(&peer);
-    check_match_below_next(replica, peer, matched, next)
+    check_match_index_below_next_index(replica, peer, matched, next)
 }
 
-/// Increments `FollowerView::appends` for the recipient if `message` is an append with at least one
-/// entry.
+/// Counts `message` toward the appends sent to its recipient (`FollowerView::appends`) if it is an
+/// append with at least one entry.
 pub(crate) fn on_sent(replica: &mut Replica, message: &Message) {
     if let MessageBody::Append { entries, .. } = &message.body
         && !entries.is_empty()
@@ -53,7 +53,7 @@ pub(crate) fn on_sent(replica: &mut Replica, message: &Message) {
     }
 }
 
-fn check_match_below_next(
+fn check_match_index_below_next_index(
     replica: &Replica,
     peer: PeerId,
     matched: LogIndex,
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_match_not_below_next() {
+    fn detects_match_index_at_or_above_next_index() {
         let mut cluster = TestCluster::settled();
         assert_eq!(
             expect_violation(cluster.clone().report_raft_fact(1, progress_fact(4, 4))),

@@ -81,10 +81,11 @@ pub(crate) fn check_follower_commit(
     Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
 }
 
-/// Checks the commit index `to` that a peer loaded at startup. The checker may not have seen this
-/// commit if the leader crashed right after making it. In that case, a quorum of either the peer's
-/// own membership or the `newest` one must have persisted the entry. Peers that never started are
-/// assumed to have it.
+/// Checks the commit index `to` that a peer loaded at startup.
+///
+/// If the leader crashed right after committing, the checker may not have observed the commit. The
+/// entry must then be persisted on a quorum of the peer's own membership or of the group's `newest`
+/// membership. Peers that never started are assumed to have the entry.
 pub(crate) fn check_restart(
     replica: &Replica,
     to: LogIndex,
@@ -135,7 +136,7 @@ fn no_quorum_failure(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, expect_violation, index, peer, voters};
+    use crate::test_cluster::{TestCluster, conf_with_voters, expect_violation, index, peer};
     use types::raft::{CommitEvidence, EntryKind, Role};
     use types::view::FactBody;
 
@@ -195,7 +196,7 @@ mod tests {
         cluster.start(5).expect("a new peer should start");
         let joint = ConfState {
             outgoing: cluster.conf.voters.clone(),
-            ..voters(&[1, 4, 5])
+            ..conf_with_voters(&[1, 4, 5])
         };
         cluster.change_membership(1, &[2, 3], &joint);
         let last = cluster.append(1, EntryKind::Normal);
@@ -260,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn unreported_commit_on_restart_requires_quorum() {
+    fn commit_index_loaded_on_restart_requires_quorum() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);

@@ -114,8 +114,8 @@ impl Reads {
     }
 }
 
-/// Checks that a heartbeat quorum or a valid lease confirmed the leader's leadership for a read.
-/// `newest` is the highest term that has a leader, and that leader's store.
+/// Checks that the leader confirmed its leadership for a read, with a heartbeat quorum or a valid
+/// lease. `newest` is the highest term that has a leader, and that leader's store.
 pub(crate) fn check_read_evidence(
     leader: &Replica,
     index: LogIndex,
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_unrequested_read_and_non_leader_read() {
+    fn detects_read_confirmed_without_request_or_by_non_leader() {
         let mut cluster = TestCluster::settled();
         let outcome = confirm_read_by_heartbeat(&mut cluster, 1, 1, 9, 3);
         assert_eq!(

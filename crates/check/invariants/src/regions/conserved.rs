@@ -22,8 +22,8 @@ impl SplitHashes {
         self.created.insert((store, child), parent);
     }
 
-    /// Records a region's data hash. For the first hash of a region created by a split, checks that
-    /// it and the parent's current hash add up to the parent's hash before the split.
+    /// Records a region's data hash. When a region created by a split reports its first hash,
+    /// checks that the hashes of the two halves add up to the parent's hash before the split.
     pub(super) fn check_apply(
         &mut self,
         store: StoreId,

@@ -35,7 +35,8 @@ impl StoreData {
 }
 
 impl DataRanges {
-    /// Records a region loaded at startup, unless keys are already tracked for this disk.
+    /// Records a region that `store` loaded at startup. Does nothing if the checker already tracks
+    /// keys on that store's disk.
     pub(super) fn on_start(&mut self, store: StoreId, region: &Region) {
         let disk = self.disks.entry(store).or_default();
         if !region.peers.is_empty() && disk.keys.is_empty() {
@@ -125,14 +126,14 @@ mod tests {
         (ColumnFamily::Lock, Bytes::from_static(key.as_bytes()))
     }
 
-    fn data_write(keys: &[&'static str]) -> DataChange {
+    fn put_keys_change(keys: &[&'static str]) -> DataChange {
         DataChange {
             put: keys.iter().copied().map(data_key).collect(),
             ..DataChange::default()
         }
     }
 
-    fn peer_write(region: &Region) -> DiskChange {
+    fn peer_disk_change(region: &Region) -> DiskChange {
         DiskChange {
             region: region.id,
             peer: Some(PeerOnDisk::Present {
@@ -147,9 +148,12 @@ mod tests {
     fn two_region_disk() -> DataRanges {
         let mut ranges = DataRanges::default();
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
-            ranges.on_disk_write(S1, &peer_write(&region));
+            ranges.on_disk_write(S1, &peer_disk_change(&region));
         }
-        assert_eq!(ranges.check_write(S1, &data_write(&["a", "x"])), Ok(()));
+        assert_eq!(
+            ranges.check_write(S1, &put_keys_change(&["a", "x"])),
+            Ok(())
+        );
         ranges
     }
 
@@ -172,7 +176,7 @@ mod tests {
             ..DataChange::default()
         };
         assert_eq!(left_over.check_write(S1, &removal), Ok(()));
-        let invalid = left_over.check_write(S1, &data_write(&["y"]));
+        let invalid = left_over.check_write(S1, &put_keys_change(&["y"]));
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
     }
 
@@ -183,7 +187,7 @@ mod tests {
             ..DataChange::default()
         };
         let mut ranges = two_region_disk();
-        ranges.on_disk_write(S1, &peer_write(&region(1, "", "m", (2, 2))));
+        ranges.on_disk_write(S1, &peer_disk_change(&region(1, "", "m", (2, 2))));
         let invalid = ranges.check_write(S1, &removal);
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
     }

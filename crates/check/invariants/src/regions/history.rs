@@ -89,9 +89,9 @@ impl RegionHistory {
             let message = format!("{} has an empty range: {region:?}", region.id);
             return Err(region_failure(Invariant::SplitCoverage, message));
         }
-        self.check_removed_peers(store, region)?;
+        self.check_removal_is_permanent(store, region)?;
         self.check_epoch(region)?;
-        self.check_peer_ids(region)?;
+        self.check_peer_ids_not_reused(region)?;
         let before = self.held.entry(store).or_default().remove(&region.id);
         if let Some(before) = &before {
             check_epoch_monotonic(before, region)?;
@@ -106,7 +106,7 @@ impl RegionHistory {
     }
 
     /// M8: a removed peer can return to a store only by a later membership change.
-    fn check_removed_peers(&self, store: StoreId, region: &Region) -> CheckResult {
+    fn check_removal_is_permanent(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.removed_at.get(&(store, region.id)) {
             Some(removed) if region.epoch.conf_ver <= *removed => {
                 let (id, epoch) = (region.id, region.epoch);
@@ -151,7 +151,7 @@ impl RegionHistory {
     }
 
     /// M8: a peer ID is never reused for another region or store.
-    fn check_peer_ids(&mut self, region: &Region) -> CheckResult {
+    fn check_peer_ids_not_reused(&mut self, region: &Region) -> CheckResult {
         for peer in &region.peers {
             let location = (region.id, peer.store);
             let known = *self.peer_locations.entry(peer.id).or_insert(location);
@@ -208,7 +208,7 @@ mod tests {
     use super::super::test_regions::{S1, fact, region, region_changed_fact};
     use super::*;
 
-    fn report_change(
+    fn report_region_change(
         history: &mut RegionHistory,
         region: &Region,
         by: RegionChange,
@@ -223,17 +223,17 @@ mod tests {
         let mut history = RegionHistory::default();
         let whole = region(1, "", "", (1, 1));
         assert_eq!(
-            report_change(&mut history, &whole, RegionChange::Snapshot),
+            report_region_change(&mut history, &whole, RegionChange::Snapshot),
             None
         );
         if is_split {
             let (left, right) = (region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2)));
             assert_eq!(
-                report_change(&mut history, &left, RegionChange::Split),
+                report_region_change(&mut history, &left, RegionChange::Split),
                 None
             );
             assert_eq!(
-                report_change(&mut history, &right, RegionChange::Split),
+                report_region_change(&mut history, &right, RegionChange::Split),
                 None
             );
         }
@@ -243,7 +243,7 @@ mod tests {
     #[test]
     fn detects_overlapping_regions_on_store() {
         let overlapping = region(3, "x", "", (1, 1));
-        let found = report_change(
+        let found = report_region_change(
             &mut single_store_history(true),
             &overlapping,
             RegionChange::Snapshot,
@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn detects_epoch_regression_and_ambiguous_epoch() {
         let older = region(1, "", "", (1, 1));
-        let found = report_change(
+        let found = report_region_change(
             &mut single_store_history(true),
             &older,
             RegionChange::Snapshot,
@@ -262,7 +262,7 @@ mod tests {
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let mut other = region(1, "", "", (1, 1));
         other.end = Bytes::from_static(b"z");
-        let found = report_change(
+        let found = report_region_change(
             &mut single_store_history(false),
             &other,
             RegionChange::Snapshot,
@@ -273,14 +273,15 @@ mod tests {
     #[test]
     fn detects_spurious_conf_ver_increment_and_empty_range() {
         let again = region(1, "", "", (2, 1));
-        let found = report_change(
+        let found = report_region_change(
             &mut single_store_history(false),
             &again,
             RegionChange::Membership,
         );
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let empty = region(3, "m", "m", (1, 2));
-        let found = report_change(&mut single_store_history(true), &empty, RegionChange::Split);
+        let found =
+            report_region_change(&mut single_store_history(true), &empty, RegionChange::Split);
         assert_eq!(found, Some(Invariant::SplitCoverage));
     }
 
@@ -289,11 +290,11 @@ mod tests {
         let mut history = single_store_history(false);
         let left = region(1, "", "m", (1, 2));
         assert_eq!(
-            report_change(&mut history, &left, RegionChange::Split),
+            report_region_change(&mut history, &left, RegionChange::Split),
             None
         );
         let child = region(2, "n", "", (1, 2));
-        let found = report_change(&mut history, &child, RegionChange::Split);
+        let found = report_region_change(&mut history, &child, RegionChange::Split);
         assert_eq!(found, Some(Invariant::SplitCoverage));
     }
 
@@ -304,11 +305,11 @@ mod tests {
         let gone = fact(RegionId::new(1), FactBody::PeerRemoved { peer });
         assert_eq!(history.on_fact(S1, &gone), Ok(()));
         let same = region(1, "", "", (1, 1));
-        let found = report_change(&mut history.clone(), &same, RegionChange::Snapshot);
+        let found = report_region_change(&mut history.clone(), &same, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::RemovalPermanent));
         let later = region(1, "", "", (3, 1));
         assert_eq!(
-            report_change(&mut history, &later, RegionChange::Snapshot),
+            report_region_change(&mut history, &later, RegionChange::Snapshot),
             None
         );
     }
@@ -318,7 +319,7 @@ mod tests {
         let mut history = single_store_history(true);
         let mut other = region(1, "", "m", (2, 2));
         other.peers[0].id = PeerId::new(21);
-        let found = report_change(&mut history, &other, RegionChange::Membership);
+        let found = report_region_change(&mut history, &other, RegionChange::Membership);
         assert_eq!(found, Some(Invariant::RemovalPermanent));
     }
 }

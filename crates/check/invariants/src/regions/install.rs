@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     /// Returns a disk write that contains every part of a snapshot installation.
-    fn snapshot_write() -> DiskChange {
+    fn complete_snapshot_write() -> DiskChange {
         let index = LogIndex::new(20);
         let region = region(1, "", "", (1, 1));
         DiskChange {
@@ -98,7 +98,10 @@ mod tests {
     #[test]
     fn detects_partial_snapshot_install() {
         let mut installs = Installs::default();
-        assert_eq!(installs.check_disk_write(S1, &snapshot_write()), Ok(()));
+        assert_eq!(
+            installs.check_disk_write(S1, &complete_snapshot_write()),
+            Ok(())
+        );
         let mutations: [fn(&mut DiskChange); 5] = [
             |change| change.truncated = None,
             |change| change.applied = Some(LogIndex::new(19)),
@@ -107,7 +110,7 @@ mod tests {
             |change| change.peer = None,
         ];
         for (nth, mutate) in mutations.into_iter().enumerate() {
-            let mut change = snapshot_write();
+            let mut change = complete_snapshot_write();
             mutate(&mut change);
             let invalid = installs.clone().check_disk_write(S1, &change);
             assert_eq!(

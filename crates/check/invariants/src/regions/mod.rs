@@ -37,7 +37,7 @@ pub(crate) struct Regions {
     conserved: conserved::SplitHashes,
 }
 
-/// Builds a failure that has no associated term or index.
+/// Builds a [`FailedCheck`] for a multi-region invariant, which has no term or log index.
 fn region_failure(invariant: Invariant, message: String) -> FailedCheck {
     failure(invariant, Term::ZERO, LogIndex::ZERO, message)
 }
@@ -60,7 +60,7 @@ impl Regions {
         store: StoreId,
         observation: Observation<'_>,
     ) -> CheckResult {
-        self.tiling.check_previous_output((store, event))?;
+        self.tiling.check_coverage_after_batch((store, event))?;
         match observation {
             Observation::Fact(fact) => self.on_fact(event, store, fact),
             Observation::Disk(change) => self.on_disk_write(store, change),

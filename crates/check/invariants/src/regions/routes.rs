@@ -65,7 +65,7 @@ mod tests {
     use super::super::test_regions::{region, violated_invariant};
     use super::*;
 
-    fn check_lookup(routes: &mut Routes, region: Region) -> Option<Invariant> {
+    fn check_route_reply(routes: &mut Routes, region: Region) -> Option<Invariant> {
         let id = RequestId {
             client: ClientId::new(1),
             seq: 1,
@@ -78,20 +78,29 @@ mod tests {
     #[test]
     fn detects_route_regression() {
         let mut routes = Routes::default();
-        assert_eq!(check_lookup(&mut routes, region(1, "", "", (3, 1))), None);
+        assert_eq!(
+            check_route_reply(&mut routes, region(1, "", "", (3, 1))),
+            None
+        );
         let older = region(1, "", "", (2, 1));
         assert_eq!(
-            check_lookup(&mut routes.clone(), older),
+            check_route_reply(&mut routes.clone(), older),
             Some(Invariant::MonotonicRoutes)
         );
-        assert_eq!(check_lookup(&mut routes, region(2, "m", "", (3, 2))), None);
+        assert_eq!(
+            check_route_reply(&mut routes, region(2, "m", "", (3, 2))),
+            None
+        );
         let over = region(3, "", "", (9, 1));
         assert_eq!(
-            check_lookup(&mut routes.clone(), over),
+            check_route_reply(&mut routes.clone(), over),
             Some(Invariant::MonotonicRoutes)
         );
         routes.discard_state();
-        assert_eq!(check_lookup(&mut routes, region(3, "", "", (9, 1))), None);
+        assert_eq!(
+            check_route_reply(&mut routes, region(3, "", "", (9, 1))),
+            None
+        );
     }
 
     #[test]
@@ -99,7 +108,10 @@ mod tests {
         let mut routes = Routes::default();
         let mut right = region(2, "m", "", (1, 2));
         right.end = Bytes::from_static(b"x");
-        assert_eq!(check_lookup(&mut routes, right), None);
-        assert_eq!(check_lookup(&mut routes, region(1, "x", "", (1, 1))), None);
+        assert_eq!(check_route_reply(&mut routes, right), None);
+        assert_eq!(
+            check_route_reply(&mut routes, region(1, "x", "", (1, 1))),
+            None
+        );
     }
 }

@@ -31,7 +31,8 @@ struct TrackedRequest {
     keys: Vec<Bytes>,
 }
 
-/// A region's current metadata on a store, preceded by its earlier versions from the same event.
+/// All versions of a region's metadata that a store had during one event, ending with the current
+/// version.
 #[derive(Debug, Clone)]
 struct RecentVersions {
     event: EventId,
@@ -136,7 +137,7 @@ mod tests {
     };
     use super::*;
 
-    fn get_request(key: &'static str, version: u64, session: Option<u64>) -> Request {
+    fn build_get_request(key: &'static str, version: u64, session: Option<u64>) -> Request {
         Request {
             id: RequestId {
                 client: ClientId::new(1),
@@ -180,16 +181,16 @@ mod tests {
 
     #[test]
     fn detects_key_out_of_range_and_version_mismatch() {
-        let inside = get_request("a", 2, None);
+        let inside = build_get_request("a", 2, None);
         assert_eq!(serve_request(&mut tracker_after_split(), 6, &inside), None);
-        let outside = get_request("x", 2, None);
+        let outside = build_get_request("x", 2, None);
         let found = serve_request(&mut tracker_after_split(), 6, &outside);
         assert_eq!(found, Some(Invariant::ServedInRange));
         for version in [1, 3] {
             let found = serve_request(
                 &mut tracker_after_split(),
                 6,
-                &get_request("a", version, None),
+                &build_get_request("a", version, None),
             );
             assert_eq!(found, Some(Invariant::EpochChecked), "{version}");
         }
@@ -198,7 +199,11 @@ mod tests {
     #[test]
     fn reply_in_split_event_may_use_old_range() {
         assert_eq!(
-            serve_request(&mut tracker_after_split(), 5, &get_request("x", 1, None)),
+            serve_request(
+                &mut tracker_after_split(),
+                5,
+                &build_get_request("x", 1, None)
+            ),
             None
         );
     }
@@ -206,10 +211,10 @@ mod tests {
     #[test]
     fn retried_session_operation_is_not_checked() {
         let mut served = tracker_after_split();
-        let first = get_request("a", 2, Some(7));
+        let first = build_get_request("a", 2, Some(7));
         assert_eq!(serve_request(&mut served, 6, &first), None);
         assert_eq!(
-            serve_request(&mut served, 7, &get_request("x", 1, Some(7))),
+            serve_request(&mut served, 7, &build_get_request("x", 1, Some(7))),
             None
         );
     }

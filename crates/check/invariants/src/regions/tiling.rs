@@ -18,8 +18,8 @@ pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
     /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
-    /// The batch of facts that last changed a region, or `None` if key coverage has been checked
-    /// since. More facts from the same batch may follow.
+    /// The batch of facts that last changed a region and may still be incomplete. `None` if key
+    /// coverage has been checked since that change.
     open: Option<OutputId>,
 }
 
@@ -28,10 +28,10 @@ impl Tiling {
         self.sees_whole_run = true;
     }
 
-    /// Checks key coverage if an earlier batch of facts changed a region and `output` identifies a
-    /// different batch, which means that the earlier one is complete. Call this before each
-    /// observation.
-    pub(super) fn check_previous_output(&mut self, output: OutputId) -> CheckResult {
+    /// Checks key coverage once a batch of facts that changed a region is complete. A batch is
+    /// complete when `output`, the batch of the next observation, differs from it. Call this before
+    /// each observation.
+    pub(super) fn check_coverage_after_batch(&mut self, output: OutputId) -> CheckResult {
         if !self.sees_whole_run || self.open.is_none_or(|open| open == output) {
             return Ok(());
         }
@@ -60,10 +60,10 @@ mod tests {
         let mut tiling = Tiling::default();
         tiling.assume_full_history();
         for region in regions {
-            violated_invariant(tiling.check_previous_output((S1, event_id(1))));
+            violated_invariant(tiling.check_coverage_after_batch((S1, event_id(1))));
             tiling.record_region((S1, event_id(1)), region);
         }
-        violated_invariant(tiling.check_previous_output((S1, event_id(2))))
+        violated_invariant(tiling.check_coverage_after_batch((S1, event_id(2))))
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub(crate) fn find_gap_or_overlap<'a>(
 
 /// M12: finds a peer that is still on a store although the newest version of its region does not
 /// include it.
-pub(crate) fn find_removed_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
+pub(crate) fn find_leftover_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let newest = |id: RegionId| {
         let region_peers = peers.iter().filter(|reported| reported.region == id);
@@ -82,11 +82,11 @@ mod tests {
         let mut new = region(1, "", "", (2, 1));
         new.peers.remove(2);
         let together = [reported_peer(1, 11, &new), reported_peer(2, 12, &new)];
-        assert_eq!(find_removed_peer(&together), None);
+        assert_eq!(find_leftover_peer(&together), None);
         for removed_peer in [reported_peer(3, 13, &old), reported_peer(2, 9, &new)] {
             let peers = [&together[..1], std::slice::from_ref(&removed_peer)].concat();
             let (found, failure) =
-                find_removed_peer(&peers).expect("the removed peer should be found");
+                find_leftover_peer(&peers).expect("the removed peer should be found");
             assert_eq!(
                 (found, failure.invariant),
                 (&removed_peer, Invariant::PeerCleanup)
@@ -106,7 +106,7 @@ mod tests {
         for shape in [old, uninitialized] {
             let removed_peer = reported_peer(3, 13, &shape);
             let peers = [stays.clone(), removed_peer.clone()];
-            let (found, _) = find_removed_peer(&peers).expect("the removed peer should be found");
+            let (found, _) = find_leftover_peer(&peers).expect("the removed peer should be found");
             assert_eq!(found, &removed_peer);
         }
     }

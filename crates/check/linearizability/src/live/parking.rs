@@ -29,7 +29,8 @@ impl Key {
         }
     }
 
-    /// Whether some configuration is possible only if the operation at `slot` took effect.
+    /// Whether some configuration (possible state of the key) is reachable only if the pending
+    /// operation at `slot` took effect.
     fn is_needed_by_any_configuration(&self, slot: usize) -> bool {
         let mut all = self.configurations.keys();
         all.any(|configuration| {

@@ -70,7 +70,7 @@ impl Search<'_> {
                     frontier.insert(self.add_candidate(&mut tree));
                 }
                 self.save_prefix_if_longer();
-                self.undo_to(tree.path.len());
+                self.undo_moves_to_depth(tree.path.len());
                 last = Some(mv);
             }
             self.save_prefix_if_longer();
@@ -78,8 +78,8 @@ impl Search<'_> {
         Some(false)
     }
 
-    /// Adds the moves made since the end of `tree.path` to the tree, and returns a candidate for
-    /// the resulting configuration.
+    /// Adds a tree node for each move that is not yet in `tree.path`, and returns the resulting
+    /// configuration as a candidate to expand.
     fn add_candidate(&mut self, tree: &mut Tree) -> Candidate {
         let mut parent = tree.path.last().copied().unwrap_or(ROOT_NODE);
         for frame in &self.frames[tree.path.len()..] {
@@ -107,7 +107,7 @@ impl Search<'_> {
             ahead.push(at);
             at = tree.nodes[at].parent;
         }
-        self.undo_to(tree.nodes[at].depth);
+        self.undo_moves_to_depth(tree.nodes[at].depth);
         tree.path.truncate(tree.nodes[at].depth);
         while let Some(next) = ahead.pop() {
             self.make_move(tree.nodes[next].mv, true);
@@ -115,7 +115,7 @@ impl Search<'_> {
         }
     }
 
-    fn undo_to(&mut self, moves: usize) {
+    fn undo_moves_to_depth(&mut self, moves: usize) {
         while self.frames.len() > moves {
             self.undo_move();
         }

@@ -12,7 +12,7 @@ impl Search<'_> {
         let seen = match last {
             None => self.find_place_move(self.remaining.first()),
             Some(Move::Place(last)) => {
-                let next = self.find_place_move(self.remaining.next_call(last));
+                let next = self.find_place_move(self.remaining.next_in_invocation_order(last));
                 if !self.call(last).is_required() {
                     return next;
                 }
@@ -46,15 +46,17 @@ impl Search<'_> {
             {
                 return Some(Move::Place(call));
             }
-            at = self.remaining.next_call(call);
+            at = self.remaining.next_in_invocation_order(call);
         }
         None
     }
 
     /// Returns a `Hide` move for the first call that can be placed where its effect is never read.
-    /// Scans in return order, starting at call `at`. Only calls that block others qualify: the
-    /// first call to return, and calls that return at the same instant and must precede another
-    /// call by the same client.
+    /// Scans in return order, starting at call `at`.
+    ///
+    /// Only calls that block other calls qualify. The earliest-returning call always qualifies. A
+    /// call that returns at the same instant qualifies if another call by its client must follow
+    /// it.
     fn find_hide_move(&self, mut at: Option<usize>) -> Option<Move> {
         let first = self.remaining.first_to_return();
         let barrier = self.earliest_return_time();

@@ -6,10 +6,10 @@ use crate::search::moves::View;
 use crate::seen::hash;
 use crate::value::KeyState;
 
-const KIND_CALL: u64 = 1;
-const KIND_ABSENT: u64 = 2;
-const KIND_PREFIX: u64 = 3;
-const KIND_OTHER: u64 = 4;
+const HASH_TAG_CALL: u64 = 1;
+const HASH_TAG_ABSENT: u64 = 2;
+const HASH_TAG_PREFIX: u64 = 3;
+const HASH_TAG_OTHER: u64 = 4;
 /// A constant added to a configuration's hash when `ValueSegment::awaited` is set, that is, when a
 /// later call must still read the current value.
 const AWAITED_SALT: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
@@ -17,7 +17,7 @@ const AWAITED_SALT: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
 /// Returns a pseudo-random hash for a call. A set of calls is hashed by summing the hashes of its
 /// members.
 pub(super) fn call_hash(call: usize) -> u128 {
-    hash([KIND_CALL, call as u64, 0])
+    hash([HASH_TAG_CALL, call as u64, 0])
 }
 
 impl Search<'_> {
@@ -35,8 +35,8 @@ impl Search<'_> {
         true
     }
 
-    /// Whether the current configuration was already visited with only some of the optional calls
-    /// in `set`, which must be the currently placed ones.
+    /// Whether the current configuration was already visited with a proper subset of `set`. `set`
+    /// must hold the optional calls that are currently placed.
     pub(super) fn is_subsumed(&self, set: Set) -> bool {
         self.was_visited(self.configuration_hash(), Some(set))
     }
@@ -60,9 +60,11 @@ impl Search<'_> {
             return self.sum;
         };
         let state = match segment.state {
-            KeyState::Absent => [KIND_ABSENT, 0, 0],
-            KeyState::Prefix { first, length, .. } => [KIND_PREFIX, first as u64, length as u64],
-            KeyState::Other => [KIND_OTHER, 0, 0],
+            KeyState::Absent => [HASH_TAG_ABSENT, 0, 0],
+            KeyState::Prefix { first, length, .. } => {
+                [HASH_TAG_PREFIX, first as u64, length as u64]
+            }
+            KeyState::Other => [HASH_TAG_OTHER, 0, 0],
         };
         let awaited = if segment.awaited { AWAITED_SALT } else { 0 };
         self.sum

@@ -10,7 +10,7 @@ use crate::value::{KeyState, ValueId};
 pub(super) enum Visibility {
     Readable,
     Unread,
-    /// A call must read this value, but is invoked only after the value must be overwritten.
+    /// A call needs to read this value, but the value is overwritten before that call is invoked.
     TooLate,
 }
 
@@ -21,7 +21,7 @@ impl Search<'_> {
     pub(super) fn makes_read_unsatisfiable(&self, mv: Move, before: View) -> bool {
         let values = &self.problem.values;
         let state = match before {
-            View::Visible(segment) => values.id_of(segment.state),
+            View::Visible(segment) => values.id_of_state(segment.state),
             View::Hidden => None,
         };
         let hidden = match mv {
@@ -44,8 +44,8 @@ impl Search<'_> {
             .any(|id| self.is_value_unreachable(id))
     }
 
-    /// Whether a remaining call must read `id` but the key cannot take that value before the call
-    /// returns.
+    /// Whether a remaining call must read the value `id`, but no write can produce that value
+    /// before the call returns.
     fn is_value_unreachable(&self, id: ValueId) -> bool {
         let Some(reader) = self.remaining.first_reader_of(id) else {
             return false;
@@ -62,8 +62,8 @@ impl Search<'_> {
         is_unreachable
     }
 
-    /// Whether a remaining call invoked by `until` can write `id`, or a value that appends can
-    /// extend to it.
+    /// Whether a remaining call that was invoked no later than `until` can write the value `id`, or
+    /// a prefix that appends can extend to that value.
     fn can_be_written(&self, id: ValueId, until: u64) -> bool {
         let writes = |id: ValueId| {
             self.count_step();
@@ -82,7 +82,7 @@ impl Search<'_> {
             return Visibility::Unread;
         };
         let values = &self.problem.values;
-        let id = values.id_of(state);
+        let id = values.id_of_state(state);
         // Find a reader that needs the current value and returns before any remaining call could
         // write that value again.
         let waiting_reader = id.and_then(|id| {
@@ -141,7 +141,7 @@ impl Search<'_> {
             };
             let is_written =
                 id == self.problem.first || self.remaining.first_writer_of(id).is_some();
-            if !is_written && values.requires_put(id) {
+            if !is_written && values.is_unreachable_by_append(id) {
                 self.record_blocking_return(reader);
                 return true;
             }

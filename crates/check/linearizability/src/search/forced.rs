@@ -76,7 +76,7 @@ impl Search<'_> {
             {
                 return false;
             }
-            at = self.remaining.next_call(index);
+            at = self.remaining.next_in_invocation_order(index);
         }
         true
     }
@@ -135,10 +135,11 @@ impl Search<'_> {
         })
     }
 
-    /// Whether every call that can read `id` from this write can be placed directly after it.
+    /// Whether all calls that could read the value `id` from the call `write` can be placed
+    /// directly after `write`.
     fn can_place_all_readers(&self, write: usize, id: ValueId) -> bool {
         let values = &self.problem.values;
-        if values.can_grow(values.state_of(id)) {
+        if values.can_extend_to_named_value(values.state_of(id)) {
             return false;
         }
         let overwrite_time = self.overwrite_time(write);
@@ -149,7 +150,7 @@ impl Search<'_> {
             Precondition::IsNot(excluded) => excluded != id,
         };
         let calls_needing = self.remaining.calls_needing(id).take_while(is_in_time);
-        let failed_cas = self.remaining.failed_cas().take_while(is_in_time);
+        let failed_cas = self.remaining.failed_cas_calls().take_while(is_in_time);
         let failed_cas = failed_cas.filter(|&call| values.has_appends() || can_read(call));
         let mut readers = calls_needing.chain(failed_cas).peekable();
         if readers.peek().is_none() {

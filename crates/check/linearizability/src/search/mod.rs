@@ -69,10 +69,10 @@ pub(crate) enum Strategy {
     BreadthFirst,
 }
 
-/// Base step limit for the first search attempt, to which `STEPS_PER_CALL` is added for each call.
-/// Each later attempt switches strategy and multiplies the limit by [`STEP_GROWTH_FACTOR`].
-const INITIAL_STEPS: u64 = 1_000_000;
-const STEPS_PER_CALL: u64 = 100;
+/// Base step limit for the first search attempt, to which `STEP_LIMIT_PER_CALL` is added for each
+/// call. Each later attempt switches strategy and multiplies the limit by [`STEP_GROWTH_FACTOR`].
+const INITIAL_STEP_LIMIT: u64 = 1_000_000;
+const STEP_LIMIT_PER_CALL: u64 = 100;
 const STEP_GROWTH_FACTOR: u64 = 4;
 
 /// Searches for a linearization of `problem`. The limit `limits.steps` is cumulative: the steps
@@ -95,7 +95,7 @@ pub(crate) fn search_with_strategies(
     usage: &mut Usage,
 ) -> SearchResult {
     let mut best = Partial::default();
-    let mut share = STEPS_PER_CALL * problem.calls.len() as u64 + INITIAL_STEPS;
+    let mut share = STEP_LIMIT_PER_CALL * problem.calls.len() as u64 + INITIAL_STEP_LIMIT;
     for strategy in strategies.iter().cycle() {
         let steps = limits.steps.min(usage.steps.saturating_add(share));
         let mut search = Search::new(problem, Budget { steps, ..limits }, usage.steps);
@@ -106,7 +106,7 @@ pub(crate) fn search_with_strategies(
         usage.steps = search.steps.get();
         usage.cache_size = usage.cache_size.max(search.seen.len());
         if found == Some(true) {
-            return SearchResult::Order(search.complete_order());
+            return SearchResult::Order(search.build_complete_order());
         }
         best = best.longer_of(search.longest_prefix());
         if found == Some(false) {
@@ -126,11 +126,11 @@ const STEPS_PER_MOVE: u64 = 4;
 
 struct Search<'a> {
     problem: &'a Problem<'a>,
-    /// For each value, its longest written prefix from which appends can produce it. See
-    /// [`Values::origins`](crate::value::Values::origins).
+    /// For each value, the longest prefix that some call writes and that appends can extend to the
+    /// value. See [`Values::origins`](crate::value::Values::origins).
     origins: Vec<Option<ValueId>>,
-    /// For each call, the call after which its value is unreadable. See
-    /// [`overwritten::overwriters`].
+    /// For each write, the call after which the written value can no longer be read. See
+    /// [`overwritten::find_overwriters`].
     overwriters: Vec<Option<usize>>,
     remaining: Remaining,
     view: View,
@@ -142,7 +142,8 @@ struct Search<'a> {
     optional: OptionalCalls,
     /// A pseudo-random hash for each call, from which `sum` is computed.
     call_hashes: Vec<u128>,
-    /// The sum of `call_hashes` over the placed calls that are not optional: a hash of their set.
+    /// A hash of the set of required calls placed so far, computed as the sum of their
+    /// `call_hashes`.
     sum: u128,
     /// Number of placed non-optional calls.
     done: usize,
@@ -162,7 +163,7 @@ impl<'a> Search<'a> {
         Self {
             problem,
             origins: problem.values.origins(is_written),
-            overwriters: overwritten::overwriters(calls),
+            overwriters: overwritten::find_overwriters(calls),
             remaining,
             view: View::Visible(ValueSegment::initial(problem)),
             frames: Vec::with_capacity(calls.len()),
@@ -219,7 +220,7 @@ impl<'a> Search<'a> {
         let View::Visible(ValueSegment { state, .. }) = self.view else {
             return call.is_blind();
         };
-        let id = self.problem.values.id_of(state);
+        let id = self.problem.values.id_of_state(state);
         match call.precondition {
             Precondition::Anything => true,
             Precondition::Is(wanted) => id == Some(wanted),
@@ -227,15 +228,20 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether a remaining call invoked by `until` could read `state`, unchanged or after appends.
+    /// Whether a remaining call that was invoked no later than `until` could read the value
+    /// `state`, either unchanged or extended by appends.
     fn can_be_read(&self, state: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
         let is_in_time = |call: usize| self.call(call).from <= until;
         let calls_needing = values
-            .id_of(state)
+            .id_of_state(state)
             .and_then(|id| self.remaining.calls_needing(id).next());
-        values.can_grow(state)
+        values.can_extend_to_named_value(state)
             || calls_needing.is_some_and(is_in_time)
-            || self.remaining.failed_cas().next().is_some_and(is_in_time)
+            || self
+                .remaining
+                .failed_cas_calls()
+                .next()
+                .is_some_and(is_in_time)
     }
 }

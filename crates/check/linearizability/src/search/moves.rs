@@ -4,7 +4,7 @@ use crate::problem::{Effect, Problem};
 use crate::search::Search;
 use crate::value::KeyState;
 
-/// What later calls can observe at the end of the current order.
+/// Whether the calls placed next can read the key's current value.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum View {
     /// Later calls can read the key's value.
@@ -20,8 +20,8 @@ pub(super) struct ValueSegment {
     pub(super) state: KeyState,
     /// The index of the move that placed the blind write at the start of this segment.
     pub(super) start: usize,
-    /// Blind calls invoked by this time can also be placed just before the segment's first write,
-    /// which hides their effects.
+    /// The latest invocation time at which a put, append or delete can still be placed just before
+    /// the segment's first write, where its effect is never read.
     pub(super) reach: Option<u64>,
     /// The sum of the hashes of the unplaced blind calls that can be placed before the segment's
     /// first write.
@@ -50,9 +50,9 @@ pub(super) enum Move {
     Place(usize),
     /// Ends the current segment, so that no read can be placed until after the next blind write.
     EndSegment,
-    /// Places a put, append or delete just before another put or delete, so that its effect is
-    /// never read. It goes before the next such write if the view is `Hidden`, and before the
-    /// previous one otherwise.
+    /// Places a put, append or delete just before an overwriting put or delete, so that its effect
+    /// is never read. The overwriting call is the next one if the view is `Hidden`, and the most
+    /// recent one otherwise.
     Hide(usize),
 }
 
@@ -72,7 +72,7 @@ impl Search<'_> {
         self.count_move();
         let before = self.view;
         self.view = match mv {
-            Move::Place(call) => View::Visible(self.segment_after(call)),
+            Move::Place(call) => View::Visible(self.segment_after_placing(call)),
             Move::EndSegment => View::Hidden,
             Move::Hide(call) => match before {
                 View::Hidden => View::Hidden,
@@ -98,7 +98,7 @@ impl Search<'_> {
         !self.makes_read_unsatisfiable(mv, before)
     }
 
-    fn segment_after(&self, index: usize) -> ValueSegment {
+    fn segment_after_placing(&self, index: usize) -> ValueSegment {
         let call = self.call(index);
         let values = &self.problem.values;
         match (self.view, call.effect) {
@@ -131,7 +131,8 @@ impl Search<'_> {
         }
     }
 
-    /// Sums `call_hashes` over the blind calls, other than `except`, that could be placed now.
+    /// Returns a hash of the set of required puts, appends and deletes that could be placed next,
+    /// excluding the call `except`.
     fn hash_pending_blind_calls(&self, except: usize) -> u128 {
         let barrier = self.earliest_return_time();
         let mut sum = 0_u128;

@@ -48,9 +48,9 @@ impl Search<'_> {
         }
     }
 
-    /// Returns the current order followed by the remaining required calls, whose effects are never
-    /// read.
-    pub(super) fn complete_order(&self) -> Vec<usize> {
+    /// Returns the full linearization: the calls placed so far, followed by the remaining required
+    /// calls, whose effects are never read.
+    pub(super) fn build_complete_order(&self) -> Vec<usize> {
         let mut order = frames_to_order(self.problem, &self.frames);
         let unseen = self.remaining.iter().map(|call| self.call(call));
         order.extend(

@@ -50,8 +50,9 @@ fn apply_operation(operation: &Operation, current: Option<&[u8]>) -> Option<Opti
     }
 }
 
-/// Whether there is an order of all operations in `required` and any of the others.
-fn can_be_ordered(
+/// Whether a linearization exists that contains every operation marked in `required`. It may also
+/// contain any of the other operations.
+fn has_valid_order(
     operations: &[Operation],
     required: &[bool],
     placed: &mut [bool],
@@ -71,7 +72,7 @@ fn can_be_ordered(
             return false;
         };
         placed[position] = true;
-        let found = can_be_ordered(operations, required, placed, next.as_deref());
+        let found = has_valid_order(operations, required, placed, next.as_deref());
         placed[position] = false;
         found
     })
@@ -96,7 +97,7 @@ fn is_prefix_linearizable(operations: &[Operation], cut: usize) -> bool {
         required[position] = true;
     }
     let mut placed = vec![false; operations.len()];
-    can_be_ordered(operations, &required, &mut placed, None)
+    has_valid_order(operations, &required, &mut placed, None)
 }
 
 /// Whether a history of one key is linearizable.
@@ -149,7 +150,7 @@ pub(super) fn assert_valid_order(
     }
 }
 
-/// Compares the verdict on a history of one key with brute force.
+/// Asserts that the checker's verdict on a single-key history matches the brute-force result.
 fn assert_matches_brute_force(operations: &[Operation], linearizable: bool) {
     match check_operations(operations).verdict {
         Verdict::Linearizable { witness } => {
@@ -179,8 +180,8 @@ fn assert_matches_brute_force(operations: &[Operation], linearizable: bool) {
     }
 }
 
-/// Compares `count` linearizable and `count` non-linearizable histories with brute force, using the
-/// seeds after `seed`.
+/// Asserts that the checker agrees with brute force on `count` linearizable and `count`
+/// non-linearizable histories, generated from the seeds after `seed`.
 fn compare_with_brute_force(count: u32, mut seed: u64) {
     let (mut valid, mut invalid, mut open, mut ties) = (0, 0, 0, 0);
     while valid < count || invalid < count {
@@ -227,7 +228,7 @@ fn verdict_matches_brute_force_on_many_seeds() {
 fn each_strategy_matches_brute_force() {
     for seed in 0..20_000 {
         let mut random = Random::new(2 << 40 | seed);
-        let operations = super::random::random_responses(&mut random);
+        let operations = super::random::history_with_random_responses(&mut random);
         let history = History::new(operations.clone()).expect("history should be valid");
         let (_, all) = history.keys().next().expect("history should have one key");
         let returns = Problem::return_order(&history, all);
@@ -260,7 +261,7 @@ fn verdict_matches_brute_force_on_random_responses() {
     let (mut valid, mut invalid) = (0, 0);
     for seed in 0..40_000 {
         let mut random = Random::new(1 << 40 | seed);
-        let operations = super::random::random_responses(&mut random);
+        let operations = super::random::history_with_random_responses(&mut random);
         let linearizable = is_linearizable(&operations);
         assert_matches_brute_force(&operations, linearizable);
         valid += u32::from(linearizable);
@@ -273,7 +274,7 @@ fn verdict_matches_brute_force_on_random_responses() {
 }
 
 /// Rewrites a history so that a missing key is represented by the empty value.
-fn missing_as_empty(operations: &[Operation]) -> Vec<Operation> {
+fn replace_missing_with_empty(operations: &[Operation]) -> Vec<Operation> {
     let mut operations = operations.to_vec();
     for Operation { action, .. } in &mut operations {
         match action {
@@ -294,14 +295,15 @@ fn missing_as_empty(operations: &[Operation]) -> Vec<Operation> {
 fn missing_key_as_empty_matches_brute_force() {
     let (mut valid, mut invalid) = (0, 0);
     for seed in 0..20_000 {
-        let operations = super::random::random_responses(&mut Random::new(1 << 41 | seed));
+        let operations =
+            super::random::history_with_random_responses(&mut Random::new(1 << 41 | seed));
         let required: Vec<bool> = operations
             .iter()
             .map(|operation| operation.returned.is_some())
             .collect();
         let mut placed = vec![false; operations.len()];
-        let plain = missing_as_empty(&operations);
-        let linearizable = can_be_ordered(&plain, &required, &mut placed, Some(&[]));
+        let plain = replace_missing_with_empty(&operations);
+        let linearizable = has_valid_order(&plain, &required, &mut placed, Some(&[]));
         let history = History::new(operations).expect("history should be valid");
         let history = history.with_absent_as_empty(true);
         let verdict = check(&history, Budget::default()).verdict;

@@ -108,7 +108,7 @@ fn stale_read_in_large_history_is_found_in_few_steps() {
             found += 1;
         }
     }
-    // With a thousand values, the old one may have been written again by chance.
+    // Allow one miss, because the stale value may have been written again by chance.
     assert!(found >= 19, "{found} of 20 were found");
 }
 
@@ -143,8 +143,9 @@ fn concurrent_operations_stay_within_budget() {
 
 #[test]
 fn concurrent_compare_and_sets_stay_within_budget() {
-    // Each value is written by two calls and expected by two. A third call expecting one of them
-    // makes the history non-linearizable, which no pruning rule detects without searching.
+    // Two calls write each value, and two calls expect it. Adding a third call that expects one of
+    // the values makes the history non-linearizable. No pruning rule detects this, so the checker
+    // must search.
     let name = |number: usize| (number % 50).to_string();
     let mut operations = vec![put(1_000, "0", 0, 1)];
     for client in 0..100 {
@@ -240,7 +241,7 @@ fn expensive_key_does_not_mask_violation() {
 
 /// Generates a highly concurrent single-key history with unique values, plus timed-out writes that
 /// are never read.
-fn history_with_lost_writes(seed: u64) -> Vec<Operation> {
+fn history_with_timed_out_writes(seed: u64) -> Vec<Operation> {
     let mut random = Random::new(seed);
     let random_history = RandomHistory {
         operations: 400,
@@ -274,14 +275,14 @@ fn history_with_lost_writes(seed: u64) -> Vec<Operation> {
 #[test]
 fn unread_timed_out_writes_in_busy_history_take_few_steps() {
     for seed in 0..20 {
-        let report = check_with_budget(history_with_lost_writes(seed), 2_000_000, 100_000);
+        let report = check_with_budget(history_with_timed_out_writes(seed), 2_000_000, 100_000);
         let is_ok = matches!(report, Verdict::Linearizable { .. });
         assert!(is_ok, "seed {seed}: {report:?}");
     }
 }
 
 #[test]
-fn appends_with_later_or_timed_out_put_take_few_steps() {
+fn concurrent_appends_and_unread_put_take_few_steps() {
     let mut operations: Vec<Operation> = (0..12)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();

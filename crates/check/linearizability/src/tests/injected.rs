@@ -8,7 +8,7 @@ use super::{
 use crate::{Operation, Verdict};
 
 /// The client of the injected operations. All generated clients have smaller IDs.
-const CLIENT: u64 = 100;
+const INJECTED_CLIENT: u64 = 100;
 
 /// Surrounds `injected` with 300 correct operations on each side, all on the same key. Returns the
 /// history and the position of the first injected operation.
@@ -28,7 +28,7 @@ fn embed_in_history(injected: &[Operation], seed: u64) -> (Vec<Operation>, usize
     let mut first = 0;
     let before = random_history.generate(&mut random);
     // This delete makes the later operations independent of the key's earlier value.
-    let mut after = vec![delete(CLIENT, 0, 1)];
+    let mut after = vec![delete(INJECTED_CLIENT, 0, 1)];
     for mut operation in random_history.generate(&mut random) {
         operation.invoked += 2;
         operation.returned = operation.returned.map(|returned| returned + 2);
@@ -75,8 +75,8 @@ fn assert_detected(valid: &[Operation], invalid: &[Operation], culprit: usize) {
 fn detects_stale_read() {
     let history = |seen| {
         [
-            put(CLIENT, "a", 0, 1),
-            put(CLIENT, "b", 2, 4),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            put(INJECTED_CLIENT, "b", 2, 4),
             get(101, Some(seen), 5, 6),
         ]
     };
@@ -85,8 +85,8 @@ fn detects_stale_read() {
     // the new value, the old one is stale.
     let history = |first, second| {
         [
-            put(CLIENT, "a", 0, 1),
-            put(CLIENT, "b", 2, 9),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            put(INJECTED_CLIENT, "b", 2, 9),
             get(101, Some(first), 3, 4),
             get(102, Some(second), 5, 6),
         ]
@@ -99,18 +99,18 @@ fn detects_stale_read() {
 fn detects_lost_write() {
     let history = |value| {
         [
-            delete(CLIENT, 0, 1),
-            put(CLIENT, "a", 2, 3),
-            get(CLIENT, value, 4, 5),
+            delete(INJECTED_CLIENT, 0, 1),
+            put(INJECTED_CLIENT, "a", 2, 3),
+            get(INJECTED_CLIENT, value, 4, 5),
         ]
     };
     assert_detected(&history(Some("a")), &history(None), 2);
     // A write with an unknown outcome may be lost.
     let unknown = |value| {
         [
-            delete(CLIENT, 0, 1),
-            without_response(put(CLIENT, "a", 2, 3)),
-            get(CLIENT, value, 4, 5),
+            delete(INJECTED_CLIENT, 0, 1),
+            without_response(put(INJECTED_CLIENT, "a", 2, 3)),
+            get(INJECTED_CLIENT, value, 4, 5),
         ]
     };
     assert_detected(&unknown(None), &history(None), 2);
@@ -121,9 +121,9 @@ fn detects_lost_write() {
 fn detects_duplicated_append() {
     let history = |value| {
         [
-            put(CLIENT, "a", 0, 1),
-            append(CLIENT, "b", 2, 3),
-            get(CLIENT, Some(value), 4, 5),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            append(INJECTED_CLIENT, "b", 2, 3),
+            get(INJECTED_CLIENT, Some(value), 4, 5),
         ]
     };
     assert_detected(&history("ab"), &history("abb"), 2);
@@ -132,10 +132,10 @@ fn detects_duplicated_append() {
     // Two concurrent appends can take effect in either order, but each only once.
     let history = |value| {
         [
-            put(CLIENT, "a", 0, 1),
-            append(CLIENT, "b", 2, 5),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            append(INJECTED_CLIENT, "b", 2, 5),
             without_response(append(101, "c", 2, 5)),
-            get(CLIENT, Some(value), 6, 7),
+            get(INJECTED_CLIENT, Some(value), 6, 7),
         ]
     };
     assert_detected(&history("acb"), &history("abbc"), 3);
@@ -144,13 +144,18 @@ fn detects_duplicated_append() {
 
 #[test]
 fn detects_value_never_written() {
-    let history = |value| [put(CLIENT, "a", 0, 1), get(CLIENT, Some(value), 2, 3)];
+    let history = |value| {
+        [
+            put(INJECTED_CLIENT, "a", 0, 1),
+            get(INJECTED_CLIENT, Some(value), 2, 3),
+        ]
+    };
     assert_detected(&history("a"), &history("nowhere"), 1);
     // A value cannot be read before its write was sent.
     let history = |from| {
         [
-            put(CLIENT, "a", 0, 1),
-            get(CLIENT, Some("early"), 5, 6),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            get(INJECTED_CLIENT, Some("early"), 5, 6),
             put(101, "early", from, 20),
         ]
     };
@@ -161,9 +166,9 @@ fn detects_value_never_written() {
 fn detects_wrong_compare_and_set_result() {
     let history = |expected, ok| {
         [
-            put(CLIENT, "a", 0, 1),
-            cas(CLIENT, (expected, "b"), ok, 2, 3),
-            put(CLIENT, "c", 4, 5),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            cas(INJECTED_CLIENT, (expected, "b"), ok, 2, 3),
+            put(INJECTED_CLIENT, "c", 4, 5),
         ]
     };
     assert_detected(&history(Some("a"), true), &history(Some("x"), true), 1);
@@ -172,17 +177,23 @@ fn detects_wrong_compare_and_set_result() {
     // A compare-and-set that failed changed nothing.
     let history = |ok, value| {
         [
-            put(CLIENT, "a", 0, 1),
-            cas(CLIENT, (Some(if ok { "a" } else { "x" }), "b"), ok, 2, 3),
-            get(CLIENT, Some(value), 4, 5),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            cas(
+                INJECTED_CLIENT,
+                (Some(if ok { "a" } else { "x" }), "b"),
+                ok,
+                2,
+                3,
+            ),
+            get(INJECTED_CLIENT, Some(value), 4, 5),
         ]
     };
     assert_detected(&history(true, "b"), &history(false, "b"), 2);
     // Only one of two compare-and-sets with the same expected value can succeed.
     let both = |first, second| {
         [
-            put(CLIENT, "a", 0, 1),
-            cas(CLIENT, (Some("a"), "b"), first, 2, 5),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            cas(INJECTED_CLIENT, (Some("a"), "b"), first, 2, 5),
             cas(101, (Some("a"), "c"), second, 2, 6),
         ]
     };
@@ -194,8 +205,8 @@ fn detects_wrong_compare_and_set_result() {
 fn detects_read_of_deleted_value() {
     let history = |value| {
         [
-            put(CLIENT, "a", 0, 1),
-            delete(CLIENT, 2, 3),
+            put(INJECTED_CLIENT, "a", 0, 1),
+            delete(INJECTED_CLIENT, 2, 3),
             get(101, value, 4, 5),
         ]
     };
@@ -203,7 +214,7 @@ fn detects_read_of_deleted_value() {
     // A write without a response may take effect after the delete, but only once.
     let history = |last| {
         [
-            without_response(put(CLIENT, "a", 0, 1)),
+            without_response(put(INJECTED_CLIENT, "a", 0, 1)),
             get(101, Some("a"), 2, 3),
             delete(101, 4, 5),
             get(101, last, 6, 7),
@@ -213,13 +224,13 @@ fn detects_read_of_deleted_value() {
 }
 
 #[test]
-fn detects_misordered_timestamps() {
+fn detects_read_that_contradicts_real_time_order() {
     let history = |invoked, returned| {
         [
-            put(CLIENT, "a", 0, 1),
+            put(INJECTED_CLIENT, "a", 0, 1),
             put(101, "b", invoked, returned),
-            get(CLIENT, Some("a"), 5, 6),
-            get(CLIENT, Some("b"), 10, 11),
+            get(INJECTED_CLIENT, Some("a"), 5, 6),
+            get(INJECTED_CLIENT, Some("b"), 10, 11),
         ]
     };
     assert_detected(&history(7, 8), &history(2, 3), 2);
@@ -228,11 +239,11 @@ fn detects_misordered_timestamps() {
 
 #[test]
 fn equal_timestamps_imply_order_only_within_one_client() {
-    let history = |client| [put(CLIENT, "a", 0, 5), get(client, None, 5, 9)];
+    let history = |client| [put(INJECTED_CLIENT, "a", 0, 5), get(client, None, 5, 9)];
     let after_delete = |client| [&[delete(client, 0, 0)], &history(client)[..]].concat();
     assert!(unplaceable_operation(&check_operations(&after_delete(101))).is_none());
     assert_eq!(
-        unplaceable_operation(&check_operations(&after_delete(CLIENT))),
+        unplaceable_operation(&check_operations(&after_delete(INJECTED_CLIENT))),
         Some((2, true))
     );
 }

@@ -37,7 +37,7 @@ fn with_distinct_times(operations: &[Operation], events: &[Event]) -> Vec<Operat
     distinct
 }
 
-fn to_request(action: &Action) -> Action {
+fn clear_response_fields(action: &Action) -> Action {
     match action.clone() {
         Action::Get { .. } => Action::Get { value: None },
         Action::CompareAndSet {
@@ -64,7 +64,7 @@ fn first_violation(
         if *returns {
             live.complete(id, &operation.action);
         } else {
-            live.invoke(id, &operation.key, to_request(&operation.action));
+            live.invoke(id, &operation.key, clear_response_fields(&operation.action));
             // A late response to a put is still checked after the client has abandoned the put.
             let is_late = id % 2 == 0 && matches!(operation.action, Action::Put { .. });
             if abandons && (operation.returned.is_none() || is_late) {
@@ -92,7 +92,7 @@ fn is_linearizable(operations: &[Operation]) -> bool {
 }
 
 #[test]
-fn matches_offline_verdict_on_small_histories() {
+fn live_verdict_matches_offline_on_small_histories() {
     let mut random = Random::new(7);
     let (mut good, mut bad) = (0, 0);
     for round in 0..10_000 {
@@ -105,7 +105,7 @@ fn matches_offline_verdict_on_small_histories() {
         let found = first_violation(&distinct, &events, true, round % 2 == 0);
         assert_eq!(found.is_none(), is_linearizable(&distinct), "{distinct:?}");
         if found.is_none() {
-            // An unknown initial value can only allow more responses.
+            // Treating the initial value as unknown must never make a linearizable history fail.
             assert_eq!(
                 first_violation(&distinct, &events, false, true),
                 None,
@@ -234,7 +234,7 @@ fn key_is_still_checked_after_many_abandoned_puts() {
     let mut ids = 1_000..;
     let mut execute = |action: Action| {
         let id = ids.next().expect("the ID range is unbounded");
-        live.invoke(id, b"k", to_request(&action));
+        live.invoke(id, b"k", clear_response_fields(&action));
         live.complete(id, &action);
         live.verdict() == &LiveVerdict::Linearizable
     };

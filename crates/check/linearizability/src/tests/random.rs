@@ -44,8 +44,9 @@ pub(super) struct RandomHistory {
     pub(super) others: usize,
 }
 
-/// The values used in histories with few distinct values. Appends can turn some into others.
-const FEW_VALUES: [&str; 4] = ["0", "", "1", "01"];
+/// The values to write in histories with few distinct values. They are chosen so that appending one
+/// to another can produce a third.
+const SMALL_VALUE_SET: [&str; 4] = ["0", "", "1", "01"];
 
 /// A pending operation.
 struct PendingOp {
@@ -61,7 +62,7 @@ impl RandomHistory {
             operations: 1 + random.gen_below(8),
             clients: 1 + random.gen_below(4),
             keys: 1,
-            values: 1 + random.gen_below(FEW_VALUES.len()),
+            values: 1 + random.gen_below(SMALL_VALUE_SET.len()),
             lost: [0, 20, 50][random.gen_below(3)],
             max_pause: random.gen_below(3),
             others: [0, 10, 20][random.gen_below(3)],
@@ -143,8 +144,8 @@ impl RandomHistory {
 
     fn random_value(&self, random: &mut Random) -> Vec<u8> {
         let number = random.gen_below(self.values);
-        match FEW_VALUES.get(number) {
-            Some(value) if self.values <= FEW_VALUES.len() => value.as_bytes().to_vec(),
+        match SMALL_VALUE_SET.get(number) {
+            Some(value) if self.values <= SMALL_VALUE_SET.len() => value.as_bytes().to_vec(),
             _ => number.to_string().into_bytes(),
         }
     }
@@ -190,10 +191,10 @@ pub(super) fn inject_error(operations: &mut [Operation], random: &mut Random) {
 }
 
 /// Generates up to seven operations with random responses.
-pub(super) fn random_responses(random: &mut Random) -> Vec<Operation> {
+pub(super) fn history_with_random_responses(random: &mut Random) -> Vec<Operation> {
     let random_history = RandomHistory {
         operations: 1 + random.gen_below(7),
-        values: 1 + random.gen_below(FEW_VALUES.len()),
+        values: 1 + random.gen_below(SMALL_VALUE_SET.len()),
         others: 16,
         ..RandomHistory::small(random)
     };

@@ -4,8 +4,8 @@
 use super::brute::assert_valid_order;
 use super::random::Random;
 use super::recordings::{
-    Recording, append_request, inject_lost_append, inject_stale_read, jepsen_register_request,
-    kv_lab_request, read_write_request, single_key_request,
+    Recording, append_or_get_request, get_or_put_request, inject_lost_append, inject_stale_read,
+    jepsen_register_request, kv_lab_request, single_key_request,
 };
 use super::{check_operations, unplaceable_operation};
 use crate::{Operation, Report, Verdict};
@@ -61,7 +61,7 @@ fn workloads() -> Vec<(&'static str, Recording, u64)> {
         ),
         (
             "appends of fifty clients on one key",
-            many_clients(append_request),
+            many_clients(append_or_get_request),
             200,
         ),
         (
@@ -69,7 +69,7 @@ fn workloads() -> Vec<(&'static str, Recording, u64)> {
             Recording {
                 clients: 20,
                 operations: 20_000,
-                ..with_requests(read_write_request)
+                ..with_requests(get_or_put_request)
             },
             200,
         ),
@@ -132,7 +132,7 @@ fn wrong_response_is_found_in_few_steps() {
 }
 
 #[test]
-fn register_with_timeouts_takes_few_steps() {
+fn jepsen_register_with_timeouts_takes_few_steps() {
     for (clients, operations, lost) in [(5, 200, 20), (10, 200, 10), (10, 2_000, 5)] {
         for seed in 0..10 {
             let recording = Recording {

@@ -135,7 +135,11 @@ pub(super) fn single_key_request(
 }
 
 /// Generates an append or a get, always for the same key.
-pub(super) fn append_request(random: &mut Random, client: usize, count: usize) -> (usize, Action) {
+pub(super) fn append_or_get_request(
+    random: &mut Random,
+    client: usize,
+    count: usize,
+) -> (usize, Action) {
     let value = format!("x {client} {count} y").into_bytes();
     let action = match random.gen_below(2) {
         0 => Action::Append { value },
@@ -162,7 +166,7 @@ pub(super) fn jepsen_register_request(random: &mut Random, _: usize, _: usize) -
 }
 
 /// Generates a get or a put of one of 100 distinct values, always for the same key.
-pub(super) fn read_write_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
+pub(super) fn get_or_put_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
     let value = random.gen_below(100).to_string().into_bytes();
     let action = match random.gen_below(2) {
         0 => Action::Get { value: None },
@@ -171,8 +175,8 @@ pub(super) fn read_write_request(random: &mut Random, _: usize, _: usize) -> (us
     (0, action)
 }
 
-/// Replaces the response of a get in the second half with a provably stale one. Returns the get's
-/// position, or `None` if no candidate was found.
+/// Picks a get in the second half of the history and replaces its response with a provably stale
+/// value. Returns the get's position, or `None` if no candidate was found.
 pub(super) fn inject_stale_read(
     operations: &mut [Operation],
     random: &mut Random,
@@ -188,7 +192,7 @@ pub(super) fn inject_stale_read(
     for _ in 0..1_000 {
         let new = reads[reads.len() / 2 + random.gen_below(reads.len() / 2)];
         let old = reads[random.gen_below(reads.len())];
-        if is_overwritten(operations, old, new) {
+        if is_overwritten_between_reads(operations, old, new) {
             operations[new].action = operations[old].action.clone();
             return Some(new);
         }
@@ -196,9 +200,9 @@ pub(super) fn inject_stale_read(
     None
 }
 
-/// Whether the value read by `old` was definitely overwritten before `new` was invoked, by a write
-/// that follows both `old` and every put of that value.
-fn is_overwritten(operations: &[Operation], old: usize, new: usize) -> bool {
+/// Whether the value that the get `old` read was definitely overwritten before the get `new` was
+/// invoked. The overwriting operation must follow both `old` and every put of that value.
+fn is_overwritten_between_reads(operations: &[Operation], old: usize, new: usize) -> bool {
     let (old, new) = (&operations[old], &operations[new]);
     let Action::Get { value: Some(value) } = &old.action else {
         return false;
@@ -227,8 +231,9 @@ fn is_overwritten(operations: &[Operation], old: usize, new: usize) -> bool {
         })
 }
 
-/// Removes one append from the response of a get in the second half, keeping a later append.
-/// Returns the get's position, or `None` if no candidate was found.
+/// Simulates a lost append: picks a get in the second half of the history and removes one appended
+/// string from its response, while keeping a later one. Returns the get's position, or `None` if no
+/// candidate was found.
 pub(super) fn inject_lost_append(
     operations: &mut [Operation],
     random: &mut Random,

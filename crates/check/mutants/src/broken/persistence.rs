@@ -1,6 +1,6 @@
 //! Injected bugs that act on state before it is persisted.
 
-use raft::rules::{PersistCheck, Release, decide_release};
+use raft::rules::{PersistCheck, Release, decide_message_release};
 use types::raft::{LogIndex, MessageKind};
 
 /// Releases messages of `kind` without waiting for the disk. Other messages are unaffected.
@@ -8,7 +8,7 @@ fn release_immediately(check: &PersistCheck, kind: MessageKind) -> Release {
     if check.kind == kind {
         Release::Immediate
     } else {
-        decide_release(check)
+        decide_message_release(check)
     }
 }
 

@@ -20,7 +20,8 @@ pub(super) fn read_without_lease(_check: &LeaseCheck) -> bool {
     true
 }
 
-/// With clock drift, followers can vote before the leader's lease expires.
+/// A leader does not shorten its lease by the clock drift margin, so followers can vote for a new
+/// leader before the lease expires.
 pub(super) fn ignore_drift_margin(check: &LeaseCheck) -> bool {
     let until_us = check.until_us.map(|us| us.saturating_add(check.margin_us));
     holds_lease(&LeaseCheck { until_us, ..*check })

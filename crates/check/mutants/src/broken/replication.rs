@@ -2,12 +2,13 @@
 
 use raft::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, SnapshotCheck,
-    SnapshotVerdict, Splice, SpliceCheck, decide_commit, decide_splice,
+    SnapshotVerdict, Splice, SpliceCheck, decide_commit, decide_log_splice,
 };
 use types::raft::{LogIndex, Term};
 use types::sort;
 
-/// A new leader tries to send entries from before the start of the log.
+/// A new leader initializes each follower's next index to zero, so it tries to send entries from
+/// before the start of the log.
 pub(super) fn start_next_index_at_zero(_last: LogIndex) -> LogIndex {
     LogIndex::ZERO
 }
@@ -18,17 +19,18 @@ pub(super) fn send_after_step_down(_led: Term, _own: Term) -> bool {
     true
 }
 
-/// A follower appends entries after a gap or after conflicting entries.
+/// A follower does not compare the term of the previous log entry with the leader's, so it appends
+/// entries after a conflicting entry.
 pub(super) fn skip_prev_term_check(check: &PrevCheck) -> PrevVerdict {
     match check.own_term {
         Some(_) => PrevVerdict::Matches,
-        None => raft::rules::check_prev(check),
+        None => raft::rules::check_log_consistency(check),
     }
 }
 
 /// A follower keeps entries that conflict with the leader's and acknowledges them.
 pub(super) fn keep_conflicting_entries(check: &SpliceCheck) -> Splice {
-    match decide_splice(check) {
+    match decide_log_splice(check) {
         Splice::Replace { .. } => Splice::Keep,
         kept => kept,
     }
@@ -40,17 +42,18 @@ pub(super) fn always_truncate(check: &SpliceCheck) -> Splice {
     if check.first <= check.own_last {
         Splice::Replace { from: check.first }
     } else {
-        decide_splice(check)
+        decide_log_splice(check)
     }
 }
 
-/// A follower acknowledges its whole log instead of only the appended entries, including stale
-/// entries that the leader does not have.
+/// A follower acknowledges its whole log instead of only the appended entries. The acknowledgment
+/// can thus cover stale entries that the leader does not have.
 pub(super) fn ack_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
 
-/// A follower commits entries that were never compared with the leader's log.
+/// A follower caps its commit index at its own last index instead of the last matching index, so it
+/// can commit entries that were never compared with the leader's log.
 pub(super) fn commit_to_last_index(
     leader_commit: LogIndex,
     _message_end: LogIndex,
@@ -67,7 +70,7 @@ pub(super) fn ignore_snapshot(_check: &SnapshotCheck) -> SnapshotVerdict {
 
 /// A snapshot raises the commit index, but conflicting old entries stay in the log.
 pub(super) fn keep_log_on_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {
-    match raft::rules::decide_snapshot(check) {
+    match raft::rules::decide_snapshot_restore(check) {
         SnapshotVerdict::Restore if check.own_term.is_some() => SnapshotVerdict::FastForward,
         verdict => verdict,
     }

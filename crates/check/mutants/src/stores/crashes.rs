@@ -12,9 +12,9 @@ fn offset_or_panic(index: LogIndex, base: LogIndex) -> u64 {
 /// A follower panics with an out-of-bounds log access if the previous log index of an append is
 /// already compacted.
 pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
-    check_prev: |check| {
+    check_log_consistency: |check| {
         offset_or_panic(check.prev.index, check.truncated);
-        rules::check_prev(check)
+        rules::check_log_consistency(check)
     },
     ..CORRECT
 };
@@ -22,9 +22,9 @@ pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
 /// A follower panics on a negative offset if the previous log index of an append precedes the first
 /// entry in its log.
 pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
-    check_prev: |check| {
+    check_log_consistency: |check| {
         offset_or_panic(check.prev.index, check.truncated.next());
-        rules::check_prev(check)
+        rules::check_log_consistency(check)
     },
     ..CORRECT
 };
@@ -32,16 +32,16 @@ pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
 /// A follower panics instead of rejecting an append whose previous log index is beyond the end of
 /// its log.
 pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
-    check_prev: |check| {
+    check_log_consistency: |check| {
         assert!(check.own_term.is_some(), "the entry is unavailable");
-        rules::check_prev(check)
+        rules::check_log_consistency(check)
     },
     ..CORRECT
 };
 
 /// A restarted peer starts with an empty membership instead of loading it from disk.
 pub(super) static MEMBERSHIP_NOT_LOADED: Rules = Rules {
-    members_at_start: |_, _| ConfState::default(),
+    membership_at_startup: |_, _| ConfState::default(),
     ..CORRECT
 };
 

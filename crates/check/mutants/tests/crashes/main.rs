@@ -28,11 +28,11 @@ use types::{
     time::VirtualTime,
 };
 
-use harness::{CrashPlan, CrashPoint, Observer, R1, R2, StoreEvent, TestEnv, b, config};
+use harness::{CrashPlan, CrashPoint, Observer, R1, R2, StoreEvent, TestEnv, config, to_bytes};
 use support::map_on_two_threads;
 
 /// The region created by the "split in half" step.
-const R3: RegionId = RegionId::new(3);
+const SPLIT_REGION: RegionId = RegionId::new(3);
 /// Number of script commands to run after the one that crashes.
 const COMMANDS_AFTER_CRASH: usize = 2;
 
@@ -100,7 +100,7 @@ static SCRIPTS: [Script; 2] = [
                     to_leader(
                         R1,
                         AdminCommand::Split {
-                            key: b("k5"),
+                            key: to_bytes("k5"),
                             new_region: R2,
                             new_peers: (11..=14).map(PeerId::new).collect(),
                         },
@@ -230,16 +230,16 @@ fn invariant_observer(label: String) -> Observer {
 fn two_cf_batch(key: &str, value: &str) -> Command {
     let put = |cf| Change {
         cf,
-        key: b(key),
-        value: Some(b(value)),
+        key: to_bytes(key),
+        value: Some(to_bytes(value)),
     };
     Command::Batch {
         changes: [ColumnFamily::Default, ColumnFamily::Lock].map(put).into(),
     }
 }
 
-/// The disk writes that a command caused, and how many of them had to complete before messages
-/// could be sent.
+/// Counts of the disk writes that a command caused, including how many of them had messages waiting
+/// for their completion.
 #[derive(Debug, Default)]
 struct Writes {
     numbers: Vec<u64>,
@@ -277,7 +277,7 @@ impl Run {
 
     /// Finds the region that contains `key`. Returns the store ID of its leader, and the region.
     fn locate_key(&self, key: &str) -> Option<(u64, Region)> {
-        [R1, R2, R3].into_iter().find_map(|region| {
+        [R1, R2, SPLIT_REGION].into_iter().find_map(|region| {
             let leader = self.cluster.leader_of(region)?;
             let view = self.cluster.nodes[leader as usize - 1].peer(region)?;
             let holds = view.region.contains(key.as_bytes());
@@ -319,7 +319,7 @@ impl Run {
         panic!("{}: failed to write {key}", self.label);
     }
 
-    fn send_admin(&mut self, region: RegionId, command: AdminCommand, to_follower: bool) {
+    fn send_admin_command(&mut self, region: RegionId, command: AdminCommand, to_follower: bool) {
         let leader = self.cluster.wait_for_leader_of(region);
         let view = self.cluster.nodes[leader as usize - 1].peer(region);
         let peers = view.map(|view| view.region.peers).unwrap_or_default();
@@ -341,7 +341,7 @@ impl Run {
                     region: region.id,
                     epoch: region.epoch,
                     key,
-                    new_region: R3,
+                    new_region: SPLIT_REGION,
                     new_peers: ids.map(PeerId::new).collect(),
                 };
                 self.cluster
@@ -360,8 +360,12 @@ impl Run {
 
     fn run_step(&mut self, step: ScriptStep) {
         match step {
-            ScriptStep::ToLeader(region, command) => self.send_admin(region, command, false),
-            ScriptStep::ToFollower(region, command) => self.send_admin(region, command, true),
+            ScriptStep::ToLeader(region, command) => {
+                self.send_admin_command(region, command, false)
+            }
+            ScriptStep::ToFollower(region, command) => {
+                self.send_admin_command(region, command, true)
+            }
             ScriptStep::Set(change) => self.update_store_options(change),
             ScriptStep::SetAndWrite(change) => {
                 self.update_store_options(change);
@@ -421,7 +425,7 @@ impl Run {
     /// Asserts that no store has partially applied a batch.
     fn assert_batches_atomic(&self) {
         let nodes = self.cluster.nodes.iter();
-        let peers = nodes.flat_map(|node| [R1, R2, R3].map(|region| node.peer(region)));
+        let peers = nodes.flat_map(|node| [R1, R2, SPLIT_REGION].map(|region| node.peer(region)));
         for peer in peers.flatten() {
             let pairs_in = |wanted| {
                 let pairs = peer.data.iter().filter(move |(cf, ..)| *cf == wanted);
@@ -464,7 +468,8 @@ fn all_crash_points() -> Vec<(&'static Script, CrashPlan)> {
                 name == FORGET_LEADER_STEP || count > 0,
                 "{name} caused no disk write"
             );
-            // If no message waits for a write, two of its three crash points are equivalent.
+            // If no message waits for a disk write, crashing after the write is equivalent to
+            // crashing after sending the messages.
             println!(
                 "{name}: {} crashes at {count} writes",
                 2 * count + writes.with_messages
@@ -512,7 +517,7 @@ fn admin_commands_survive_sampled_crash_points() {
 
 #[test]
 #[ignore = "slow: more crash points"]
-fn admin_commands_survive_unsampled_crash_points() {
+fn admin_commands_survive_extended_crash_point_set() {
     let crashes = all_crash_points().into_iter().enumerate();
     let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
     run_crash_cases(others.map(|(_, crash)| crash).collect());

@@ -31,7 +31,7 @@ pub(crate) fn map_on_two_threads<T: Send, R: Send>(
 }
 
 /// Writes a report file to the `target` directory.
-pub(crate) fn write_file(name: &str, text: &str) {
+pub(crate) fn write_report_file(name: &str, text: &str) {
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
     std::fs::create_dir_all(target).expect("failed to create target directory");
     std::fs::write(format!("{target}/{name}"), text).expect("failed to write report");

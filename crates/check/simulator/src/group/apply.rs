@@ -45,7 +45,7 @@ impl GroupNode {
             EntryKind::Normal => codec::decode::<Request>(&entry.data).ok(),
             EntryKind::NoOp => None,
             EntryKind::ConfChange => {
-                self.apply_change(entry);
+                self.apply_conf_change_entry(entry);
                 None
             }
         }
@@ -61,7 +61,7 @@ impl GroupNode {
     }
 
     /// Applies a membership change. An invalid change is a no-op on every peer.
-    fn apply_change(&mut self, entry: &Entry) {
+    fn apply_conf_change_entry(&mut self, entry: &Entry) {
         let Some(change) = raft::decode_conf_change(entry) else {
             return;
         };

@@ -39,8 +39,8 @@ pub(super) struct Batch {
     pub(super) flushes: Option<LogIndex>,
 }
 
-/// The position of the last compacted entry, after which the persisted log starts, and the log hash
-/// at that position.
+/// The start of the persisted log: the position of the last compacted entry, and the log hash at
+/// that position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub(super) struct LogStart {
     pub(super) truncated: LogPosition,
@@ -106,7 +106,7 @@ fn log_key(region: RegionId, first: LogIndex) -> RowKey {
     RowKey::RaftLog { region, first }
 }
 
-fn push_state_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec<RowOp>) {
+fn push_state_row_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec<RowOp>) {
     let key = RowKey::Data {
         cf: ColumnFamily::Default,
         key: Bytes::from_static(STATE_KEY),
@@ -137,14 +137,14 @@ impl GroupNode {
                 truncated: state.applied,
                 hash: state.log_hash,
             };
-            push_state_ops(region, state, self.log_start, &mut ops);
+            push_state_row_ops(region, state, self.log_start, &mut ops);
             batch.flushes = Some(state.index());
         } else if batch.flush {
             ops.push(RowOp::DeleteRange {
                 from: log_key(region, LogIndex::ZERO),
                 to: log_key(region, self.log_start.truncated.index.next()),
             });
-            push_state_ops(region, &self.state, self.log_start, &mut ops);
+            push_state_row_ops(region, &self.state, self.log_start, &mut ops);
             batch.flushes = Some(self.state.index());
         }
         if let Some(first) = batch.entries.first() {

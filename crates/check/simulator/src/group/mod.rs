@@ -160,7 +160,7 @@ impl Node for GroupNode {
                     }
                 }
                 Input::Request(request) => self.handle_request(request, output),
-                Input::Durable(cycle) => self.on_durable(*cycle, cause, output),
+                Input::Durable(cycle) => self.on_write_persisted(*cycle, cause, output),
                 Input::Admin(request) => self.handle_admin(&request.command),
                 // A raw group cannot switch its Raft rules at runtime.
                 Input::Rules(_) => {}
@@ -229,8 +229,8 @@ impl GroupNode {
         self.raft.role() == Role::Leader && !self.raft.conf_state().contains(self.own.id)
     }
 
-    /// Steps Raft with a message. Rejected messages are dropped, and the first one that indicates a
-    /// faulty sender is recorded.
+    /// Passes a message to Raft, and drops it if Raft rejects it. The first rejection that
+    /// indicates a faulty sender is saved in `illegal_message`.
     fn step(&mut self, message: Message) {
         let Err(error) = self.raft.step(message) else {
             return;
@@ -281,7 +281,7 @@ impl GroupNode {
         output.replies.push(Reply { id, result });
     }
 
-    fn on_durable(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
+    fn on_write_persisted(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
         assert_eq!(
             cycle, self.written,
             "{}: unexpected write cycle",
@@ -381,7 +381,7 @@ impl GroupNode {
         }
         let mut batch = std::mem::take(&mut self.next_batch);
         if batch.is_needed {
-            self.maybe_flush(&mut batch);
+            self.maybe_flush_state_machine(&mut batch);
             output.write = Some(Arc::new(self.build_write(&mut batch)));
             self.open_batch = Some(batch);
         } else {
@@ -399,8 +399,8 @@ impl GroupNode {
         let others = [
             timer,
             backlog,
-            self.read_deadline(),
-            self.snapshot_deadline(),
+            self.next_read_retry_tick(),
+            self.next_snapshot_expiry_tick(),
         ];
         let next = others.into_iter().flatten().min()?;
         Some(StoreTime::new(next.max(self.ticks + 1) * self.tick_us))

@@ -24,7 +24,7 @@ pub(super) struct PendingRead {
 }
 
 /// Maximum number of attempts before a read request is rejected.
-const MAX_ATTEMPTS: u32 = 4;
+const MAX_READ_ATTEMPTS: u32 = 4;
 
 impl GroupNode {
     pub(super) fn start_read(&mut self, request: &Request, output: &mut Output) {
@@ -65,7 +65,7 @@ impl GroupNode {
             let Some(mut read) = self.reads.remove(&id) else {
                 continue;
             };
-            if read.attempts < MAX_ATTEMPTS && self.raft.read_index(id).is_ok() {
+            if read.attempts < MAX_READ_ATTEMPTS && self.raft.read_index(id).is_ok() {
                 (read.sent_tick, read.attempts) = (self.ticks, read.attempts + 1);
                 self.reads.insert(id, read);
             } else {
@@ -74,7 +74,7 @@ impl GroupNode {
         }
     }
 
-    pub(super) fn read_deadline(&self) -> Option<u64> {
+    pub(super) fn next_read_retry_tick(&self) -> Option<u64> {
         let open = self.reads.values().filter(|read| read.index.is_none());
         open.map(|read| read.sent_tick + self.election_ticks).min()
     }

@@ -8,13 +8,13 @@ use super::{GroupNode, disk::Batch, state::State};
 
 /// How long a leader waits for a snapshot to be acknowledged before treating it as lost, in
 /// multiples of the minimum election timeout.
-const SNAPSHOT_ELECTION_TIMEOUTS: u64 = 2;
+const SNAPSHOT_ACK_TIMEOUT_MULTIPLIER: u64 = 2;
 
 // Leader side.
 
 impl GroupNode {
-    /// Provides the snapshots that Raft requested. Some are randomly treated as unavailable, in
-    /// which case the host reports a failure or ignores the request. Raft retries either way.
+    /// Provides the snapshots that Raft requested for the peers in `wanted`. To exercise Raft's
+    /// retries, some requests are randomly failed or ignored.
     pub(super) fn provide_snapshots(&mut self, wanted: &[PeerId]) {
         for &to in wanted {
             if self.rng.chance(self.host_options.not_ready_permille) {
@@ -36,7 +36,10 @@ impl GroupNode {
             .filter(|follower| is_sent(follower.state()));
         let open: Vec<PeerId> = sent.map(raft::progress::Progress::id).collect();
         self.snapshots_sent.retain(|to, _| open.contains(to));
-        let (now, time_limit) = (self.ticks, SNAPSHOT_ELECTION_TIMEOUTS * self.election_ticks);
+        let (now, time_limit) = (
+            self.ticks,
+            SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks,
+        );
         let is_lost = |since: &u64| now.saturating_sub(*since) >= time_limit;
         for to in open {
             if self.snapshots_sent.get(&to).is_some_and(is_lost) {
@@ -46,13 +49,13 @@ impl GroupNode {
         }
     }
 
-    pub(super) fn snapshot_deadline(&self) -> Option<u64> {
+    pub(super) fn next_snapshot_expiry_tick(&self) -> Option<u64> {
         let since = self.snapshots_sent.values().min()?;
-        Some(since + SNAPSHOT_ELECTION_TIMEOUTS * self.election_ticks)
+        Some(since + SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks)
     }
 
     /// Decides at random whether this write also saves the state machine.
-    pub(super) fn maybe_flush(&mut self, batch: &mut Batch) {
+    pub(super) fn maybe_flush_state_machine(&mut self, batch: &mut Batch) {
         let is_chosen = self.rng.chance(self.host_options.flush_permille);
         batch.flush |= is_chosen && batch.snapshot.is_none();
     }

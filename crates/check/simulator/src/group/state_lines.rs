@@ -59,7 +59,7 @@ fn format_state(node: &GroupNode, incarnation: u64) -> String {
     let vote = hard_state
         .vote
         .map_or("null".to_owned(), |vote| vote.get().to_string());
-    let terms = term_starts(raft.log()).into_iter().rev();
+    let terms = term_start_positions(raft.log()).into_iter().rev();
     let terms: Vec<String> = terms
         .map(|start| format!("[{},{}]", start.index.get(), start.term.get()))
         .collect();
@@ -79,7 +79,7 @@ fn format_state(node: &GroupNode, incarnation: u64) -> String {
 
 /// Returns the first position of each term in the log, newest first, ending with the truncated
 /// position.
-fn term_starts(log: &Log<Instrumented>) -> Vec<LogPosition> {
+fn term_start_positions(log: &Log<Instrumented>) -> Vec<LogPosition> {
     let (truncated, mut last) = (log.truncated(), log.last());
     let mut starts = Vec::new();
     while last.index > truncated.index {

@@ -22,8 +22,8 @@ pub(crate) fn list_steps(
     end: VirtualTime,
 ) -> (Vec<Step>, VirtualTime) {
     let planned = planned.iter().filter(|(at, _)| *at <= end);
-    // Each planned step gets its own pause, whereas chosen steps share the pause that precedes
-    // them.
+    // Insert a pause before each planned step. Chosen steps need none, because their pauses are
+    // already recorded in `chosen`.
     let planned =
         planned.map(|(at, script_step)| (*at, Some(Origin::Planned(script_step.clone()))));
     let mut all: Vec<(VirtualTime, Option<Origin>)> = planned.collect();

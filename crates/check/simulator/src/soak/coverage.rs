@@ -6,7 +6,7 @@ use crate::FaultKind;
 /// Minimum number of seeds for the thresholds to apply.
 pub const MIN_COVERAGE_SEEDS: u64 = 1_000;
 /// Minimum median number of acknowledged operations per run, for each profile with clients.
-pub const MIN_ACKNOWLEDGED: u64 = 300;
+pub const MIN_MEDIAN_ACKED_OPS: u64 = 300;
 /// Minimum share of virtual time with a leader, in thousandths, for each profile with clients.
 pub const MIN_LEADER_PERMILLE: u64 = 500;
 /// Each kind of fault must take effect at least this often per [`MIN_COVERAGE_SEEDS`] seeds.
@@ -19,7 +19,7 @@ pub const MAX_UNAVAILABLE_PERMILLE: u64 = 20;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CoverageGap {
     #[error(
-        "the median {run} run completed {median} operations; the minimum is {MIN_ACKNOWLEDGED}"
+        "the median {run} run completed {median} operations; the minimum is {MIN_MEDIAN_ACKED_OPS}"
     )]
     Acknowledged { run: Profile, median: u64 },
     #[error(
@@ -52,7 +52,7 @@ pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
     for run in totals.profile.profiles_with_clients() {
         let activity = totals.activity.get(&run).cloned().unwrap_or_default();
         let median = activity.median_acknowledged();
-        if median < MIN_ACKNOWLEDGED {
+        if median < MIN_MEDIAN_ACKED_OPS {
             missed.push(CoverageGap::Acknowledged { run, median });
         }
         let permille = activity.leader_permille();

@@ -57,7 +57,7 @@ pub(super) fn expected_unavailable(voters: &[Condition]) -> Option<ExpectedUnava
 mod tests {
     use super::*;
 
-    fn conditions(available: usize, total: usize, others: Condition) -> Vec<Condition> {
+    fn build_voter_conditions(available: usize, total: usize, others: Condition) -> Vec<Condition> {
         let mut all = vec![others; total];
         all[..available].fill(Condition::Available);
         all
@@ -74,14 +74,17 @@ mod tests {
             for size in 3..=9 {
                 let quorum = size / 2 + 1;
                 assert_eq!(
-                    expected_unavailable(&conditions(quorum - 1, size, others)),
+                    expected_unavailable(&build_voter_conditions(quorum - 1, size, others)),
                     Some(wanted)
                 );
                 assert_eq!(
-                    expected_unavailable(&conditions(quorum, size, others)),
+                    expected_unavailable(&build_voter_conditions(quorum, size, others)),
                     None
                 );
-                assert_eq!(expected_unavailable(&conditions(size, size, others)), None);
+                assert_eq!(
+                    expected_unavailable(&build_voter_conditions(size, size, others)),
+                    None
+                );
             }
         }
     }

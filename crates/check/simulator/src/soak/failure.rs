@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn line_shows_dash_for_unknown_parts() {
+    fn failure_line_shows_dash_for_unknown_location_parts() {
         let location = Location {
             region: Some(RegionId::new(7)),
             ..Location::default()

@@ -34,7 +34,7 @@ pub(super) struct OutcomeCounts {
     pub(super) acknowledged: u64,
     /// Operations that timed out on the client.
     pub(super) unknown: u64,
-    /// Number of `unknown` operations that received a late response.
+    /// Number of timed-out operations that received a response after the timeout.
     pub(super) late: u64,
 }
 
@@ -90,7 +90,7 @@ pub(super) mod tests {
 
     use super::*;
 
-    const fn at_ms(ms: u64) -> VirtualTime {
+    const fn time_from_ms(ms: u64) -> VirtualTime {
         VirtualTime::new(ms * 1_000)
     }
 
@@ -134,24 +134,29 @@ pub(super) mod tests {
         let returned = |ms: u64, state| HistoryEvent::Returned {
             client,
             operation,
-            at: at_ms(ms),
+            at: time_from_ms(ms),
             state,
         };
         let mut events = vec![
             HistoryEvent::Invoked {
                 client,
                 operation,
-                at: at_ms(10),
+                at: time_from_ms(10),
                 command: Command::put(key, value),
             },
-            returned(20, OperationState::Unknown { since: at_ms(20) }),
+            returned(
+                20,
+                OperationState::Unknown {
+                    since: time_from_ms(20),
+                },
+            ),
         ];
         events.extend(late.map(|ms| {
             let result = CommandResult::Put;
             returned(
                 ms,
                 OperationState::Done {
-                    at: at_ms(ms),
+                    at: time_from_ms(ms),
                     result,
                 },
             )
@@ -165,7 +170,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn late_response_also_counts_as_unknown() {
+    fn response_after_timeout_counts_as_late_and_unknown() {
         let outcomes = client_history(Some(30)).outcomes();
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
@@ -192,7 +197,7 @@ pub(super) mod tests {
             client_history.add(verification_read(
                 Bytes::from_static(b"k"),
                 value,
-                at_ms(50),
+                time_from_ms(50),
             ));
             assert_eq!(client_history.outcomes(), before);
             let history =

@@ -16,13 +16,14 @@ use cluster::{HostEvent, Observed};
 /// Metrics computed from the observed events of all stores.
 #[derive(Debug, Clone)]
 pub(crate) struct SoakMetrics {
-    /// The region for which time with a leader is measured.
+    /// The cluster's first region. Leader uptime is measured only for this region.
     first: RegionId,
     leaders: BTreeSet<StoreId>,
     since: VirtualTime,
     leader_us: u64,
     elections: BTreeMap<(RegionId, Term), Election>,
-    /// Splits that some stores have not applied yet, by the region's version after the split.
+    /// Splits that some stores have not applied yet, keyed by the region ID and the region's
+    /// version after the split.
     splits: BTreeMap<(RegionId, u64), PendingSplit>,
     /// Regions that a split created, with their first version.
     children: BTreeSet<(RegionId, u64)>,
@@ -88,7 +89,7 @@ impl SoakMetrics {
         {
             match host_event {
                 HostEvent::Fact(fact) => self.record_fact(*store, fact, *at),
-                HostEvent::Down => self.set_leader(*store, false, *at),
+                HostEvent::Down => self.update_leader_status(*store, false, *at),
                 _ => {}
             }
         }
@@ -98,7 +99,7 @@ impl SoakMetrics {
         match &fact.body {
             FactBody::Raft(RaftFact::RoleChanged { role, term, .. }) => {
                 if fact.region == self.first {
-                    self.set_leader(store, *role == Role::Leader, at);
+                    self.update_leader_status(store, *role == Role::Leader, at);
                 }
                 self.record_role(store, fact.region, *role, *term);
             }
@@ -158,8 +159,8 @@ impl SoakMetrics {
         self.counts
     }
 
-    fn set_leader(&mut self, store: StoreId, is_leader: bool, at: VirtualTime) {
-        self.advance_to(at);
+    fn update_leader_status(&mut self, store: StoreId, is_leader: bool, at: VirtualTime) {
+        self.accumulate_leader_time(at);
         if is_leader {
             self.leaders.insert(store);
         } else {
@@ -167,14 +168,14 @@ impl SoakMetrics {
         }
     }
 
-    fn advance_to(&mut self, at: VirtualTime) {
+    fn accumulate_leader_time(&mut self, at: VirtualTime) {
         if !self.leaders.is_empty() {
             self.leader_us += at.since(self.since);
         }
         self.since = self.since.max(at);
     }
 
-    /// The time with a leader until `now`, in microseconds.
+    /// Returns how long the first region has had a leader, in total up to `now`, in microseconds.
     pub(crate) fn leader_us(&self, now: VirtualTime) -> u64 {
         let last = if self.leaders.is_empty() {
             0

@@ -36,7 +36,7 @@ pub use shrunk::{ShrunkFailure, shrink};
 pub use totals::{ActivityTotals, Totals};
 
 pub(crate) use metrics::SoakMetrics;
-pub(crate) use store::end_hashes;
+pub(crate) use store::run_and_state_hashes;
 
 use crate::group::trial;
 use cluster::RuleRegistries;
@@ -65,13 +65,13 @@ impl InjectedBug {
     #[must_use]
     pub fn can_run_in(&self, profile: Profile) -> bool {
         profile.has_raw_groups() && self.raft.is_some()
-            || profile.has_single_region() && self.applies_to(Profile::Store)
-            || profile.has_multi_region() && self.applies_to(Profile::MultiRaft)
+            || profile.has_single_region() && self.affects_stores_or_scheduler(Profile::Store)
+            || profile.has_multi_region() && self.affects_stores_or_scheduler(Profile::MultiRaft)
     }
 
     /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
     /// cluster has no scheduler.
-    fn applies_to(&self, profile: Profile) -> bool {
+    fn affects_stores_or_scheduler(&self, profile: Profile) -> bool {
         self.rule_registries.stores.contains(self.name)
             || profile == Profile::MultiRaft && self.rule_registries.scheduler.contains(self.name)
     }
@@ -85,7 +85,7 @@ const BUG_SEARCH_MESSAGES: u64 = 4_000;
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);
-    let is_wanted = |cluster| bug.is_none_or(|bug| bug.applies_to(cluster));
+    let is_wanted = |cluster| bug.is_none_or(|bug| bug.affects_stores_or_scheduler(cluster));
     if profile.has_single_region() && is_wanted(Profile::Store) {
         store::run(seed, Profile::Store, bug, &mut report);
     }

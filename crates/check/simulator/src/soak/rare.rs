@@ -73,7 +73,7 @@ events! {
     ReadByRound: Members;
     /// The leader served a read under its lease, without a round of heartbeats.
     ReadByLease: Members;
-    /// A store received a client operation again because the client retried it within its session.
+    /// A store received a duplicate of an operation that a client retried within its session.
     SessionRetry: Regions;
     Split: Regions;
     /// The leader changed after some stores, but not all, had applied a split.

@@ -30,7 +30,8 @@ pub struct SeedReport {
     pub faults: BTreeMap<FaultKind, u64>,
     /// Number of occurrences of each rare event.
     pub rare: BTreeMap<RareEvent, u64>,
-    /// The reason for each run that was expected to stay unavailable.
+    /// For each run whose cluster was allowed to stay unavailable after the faults ended, the
+    /// reason why it had no quorum.
     pub excused: Vec<ExpectedUnavailable>,
     /// Number of histories for which the linearizability checker ran out of budget.
     pub unknown: u64,
@@ -77,7 +78,7 @@ impl SeedReport {
     }
 
     /// Adds the counts of the rare events that occur both in store clusters and in raw Raft groups.
-    pub(super) fn add_common_counts(
+    pub(super) fn add_common_rare_event_counts(
         &mut self,
         counts: &Counts,
         split_votes: u64,
@@ -103,7 +104,11 @@ impl SeedReport {
         };
         self.activity.insert(Profile::Raft, activity);
         self.add_fault_counts(&outcome.effective_faults);
-        self.add_common_counts(&outcome.counts, outcome.split_votes, outcome.entries_lost);
+        self.add_common_rare_event_counts(
+            &outcome.counts,
+            outcome.split_votes,
+            outcome.entries_lost,
+        );
         self.add_event_count(RareEvent::SnapshotInstall, outcome.counts.snapshots);
         self.add_membership_counts(&outcome.counts);
         self.run_hash = outcome.run_hash;

@@ -18,7 +18,7 @@ pub struct ShrunkFailure {
     pub after: Failure,
     /// The number of events until the failure: in the original run, and in the shrunk run.
     pub events: (u64, u64),
-    /// How many runs were tried.
+    /// Number of candidate runs that the shrinker executed.
     pub tries: u32,
     rerun: Rerun,
 }

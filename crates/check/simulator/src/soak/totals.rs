@@ -13,7 +13,7 @@ use crate::FaultKind;
 pub struct ActivityTotals {
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
-    /// The part of `virtual_us` with a leader.
+    /// The part of `virtual_us` during which the first region had a leader.
     pub leader_us: u64,
     /// A histogram that maps a count of acknowledged operations to the number of runs.
     pub acknowledged: BTreeMap<u64, u64>,
@@ -70,7 +70,8 @@ pub struct Totals {
 }
 
 impl Totals {
-    /// Empty totals, with a zero for every fault and rare event that the profile can produce.
+    /// Creates empty totals, with a zero count for every fault and rare event that `profile` can
+    /// produce.
     #[must_use]
     pub fn new(profile: Profile) -> Self {
         let faults = FaultKind::VARIANTS.iter();

@@ -1,4 +1,4 @@
-//! Tests that a quorum stays available when one store, disk or link fails.
+//! Tests that the cluster stays available when one store, disk or link fails.
 
 mod scenarios;
 mod slow_snapshot;
@@ -37,7 +37,7 @@ mod restart_over_slow_link {
         }
     }
 
-    const MANY_VALUES: Missed = Missed {
+    const MANY_MISSED_VALUES: Missed = Missed {
         values: 60,
         bytes: 3_000,
     };
@@ -45,14 +45,14 @@ mod restart_over_slow_link {
     fn check_log_catch_up(seeds: &Range<u64>) {
         for preset in ["tinykv", "mit6824", "etcd"] {
             let overrides = [("preset", preset), ("max_raft_state_bytes", "0")];
-            assert_catches_up(seeds.clone(), &overrides, MANY_VALUES, 10_000);
+            assert_catches_up(seeds.clone(), &overrides, MANY_MISSED_VALUES, 10_000);
         }
     }
 
     fn check_snapshot_catch_up(seeds: &Range<u64>) {
         for bytes in ["1048576", "20000"] {
             let overrides = [("log_gc_entries", "10"), ("snapshot_chunk_bytes", bytes)];
-            assert_catches_up(seeds.clone(), &overrides, MANY_VALUES, 30_000);
+            assert_catches_up(seeds.clone(), &overrides, MANY_MISSED_VALUES, 30_000);
         }
     }
 
@@ -106,7 +106,7 @@ fn leader_with_full_disk_is_replaced_by_stable_leader() {
 
 #[test]
 fn leader_connected_to_only_one_follower_is_replaced() {
-    check_leader_with_one_follower(&SEEDS);
+    check_partially_connected_leader(&SEEDS);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn split_during_replica_move_leaves_no_extra_replica() {
 #[ignore = "slow: more seeds"]
 fn cluster_stays_available_on_many_seeds() {
     check_full_leader_disk(&EXTRA_SEEDS);
-    check_leader_with_one_follower(&EXTRA_SEEDS);
+    check_partially_connected_leader(&EXTRA_SEEDS);
     check_split_during_move(&(2..4));
 }
 
@@ -136,7 +136,7 @@ fn check_full_leader_disk(seeds: &Range<u64>) {
     }
 }
 
-fn check_leader_with_one_follower(seeds: &Range<u64>) {
+fn check_partially_connected_leader(seeds: &Range<u64>) {
     for preset in ["tinykv", "mit6824", "etcd"] {
         for seed in seeds.clone() {
             let overrides = [("preset", preset), ("read_mode", "lease")];
@@ -234,7 +234,8 @@ mod snapshot_over_slow_link {
         slow_snapshot::{Transfer, measure_catch_up},
     };
 
-    /// Fixed allowance for latency, disk writes and the next heartbeat.
+    /// Extra time that a catch-up may take, to allow for latency, disk writes and the next
+    /// heartbeat.
     const SLACK_MS: u64 = 1_000;
     /// The bandwidth of the slowest link, in bytes per millisecond.
     const MIN_BYTES_PER_MS: u64 = 5;
@@ -261,8 +262,8 @@ mod snapshot_over_slow_link {
         }
     }
 
-    /// Asserts that a follower catches up within twice the minimum transfer time, in `runs` runs
-    /// with log-uniformly distributed bandwidths and random write loads.
+    /// Asserts that a follower catches up within twice the minimum transfer time. Runs `runs`
+    /// simulations, each with a random (log-uniform) bandwidth and a random write load.
     fn check_transfer_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
         let mut state = 32;
         let mut late = Vec::new();

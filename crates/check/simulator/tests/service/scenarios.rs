@@ -52,13 +52,13 @@ pub(crate) fn change_setting(sim: &mut Sim, name: &str, value: u64) {
     act(sim, Action::Set { name, value });
 }
 
-/// The peer of the first region on a running store.
-pub(crate) fn peer(sim: &Sim, id: StoreId) -> Option<PeerView> {
+/// Returns the first region's peer on store `id`, if that store is running.
+pub(crate) fn first_region_peer(sim: &Sim, id: StoreId) -> Option<PeerView> {
     let store = sim.node(id)?.store()?;
     store.view().peers.into_iter().next()
 }
 
-fn stores(sim: &Sim) -> Vec<StoreId> {
+fn running_store_ids(sim: &Sim) -> Vec<StoreId> {
     let running = sim
         .conductor()
         .running_stores()
@@ -67,10 +67,11 @@ fn stores(sim: &Sim) -> Vec<StoreId> {
     running.filter(|id| *id != StoreId::SCHEDULER).collect()
 }
 
-/// The running store that leads the first region in the highest term.
+/// The running store that is the leader of the first region. If there are several, returns the one
+/// with the highest term.
 pub(crate) fn leader(sim: &Sim) -> Option<StoreId> {
-    let leads = stores(sim).into_iter().filter_map(|id| {
-        let view = peer(sim, id)?;
+    let leads = running_store_ids(sim).into_iter().filter_map(|id| {
+        let view = first_region_peer(sim, id)?;
         (view.role == Role::Leader).then_some((view.hard_state.term, id))
     });
     leads.max().map(|(_, id)| id)
@@ -116,7 +117,7 @@ pub(crate) fn write_until_acknowledged(
 }
 
 /// Counts the workload's acknowledged writes since the last call.
-fn count_writes(sim: &mut Sim) -> u64 {
+fn take_acknowledged_write_count(sim: &mut Sim) -> u64 {
     let history = sim.conductor_mut().take_history();
     let mut open = std::collections::BTreeSet::new();
     let mut writes = 0;
@@ -170,7 +171,7 @@ pub(crate) fn restart_over_slow_links(
     let overrides = [&[("stores", "3")], overrides].concat();
     let mut sim = cluster_with_workload(seed, &overrides, Some(WorkloadPlan::default()));
     let leader = wait_for_leader(&mut sim);
-    let store = stores(&sim).into_iter().find(|id| *id != leader);
+    let store = running_store_ids(&sim).into_iter().find(|id| *id != leader);
     let store = store.expect("no follower");
     act(&mut sim, Action::Crash { store });
     for nth in 0..missed.values {
@@ -181,23 +182,31 @@ pub(crate) fn restart_over_slow_links(
     change_setting(&mut sim, "bytes_per_ms", 100);
     act(&mut sim, Action::Start { store });
     let start = sim.conductor().now();
-    let goal = stores(&sim).into_iter().filter_map(|id| peer(&sim, id));
+    let goal = running_store_ids(&sim)
+        .into_iter()
+        .filter_map(|id| first_region_peer(&sim, id));
     let goal = goal.map(|view| view.hard_state.commit).max();
     let goal = goal.unwrap_or(LogIndex::ZERO);
     let term = |sim: &Sim| -> Term {
-        let views = stores(sim).into_iter().filter_map(|id| peer(sim, id));
+        let views = running_store_ids(sim)
+            .into_iter()
+            .filter_map(|id| first_region_peer(sim, id));
         let terms = views.map(|view| view.hard_state.term);
         terms.max().unwrap_or(Term::ZERO)
     };
     let first = term(&sim);
-    count_writes(&mut sim);
-    let is_caught_up = |sim: &mut Sim| peer(sim, store).is_some_and(|view| view.applied >= goal);
+    take_acknowledged_write_count(&mut sim);
+    let is_caught_up =
+        |sim: &mut Sim| first_region_peer(sim, store).is_some_and(|view| view.applied >= goal);
     let mut caught_up_ms = None;
     if sim.run_until_condition(MINUTE_MS, is_caught_up) {
         caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
     sim.run_until(start.plus(MINUTE_MS * 1_000));
-    let (writes_per_minute, terms) = (count_writes(&mut sim), term(&sim).get() - first.get());
+    let (writes_per_minute, terms) = (
+        take_acknowledged_write_count(&mut sim),
+        term(&sim).get() - first.get(),
+    );
     if caught_up_ms.is_none() && sim.run_until_condition(TIMEOUT_MS - MINUTE_MS, is_caught_up) {
         caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
@@ -208,8 +217,8 @@ pub(crate) fn restart_over_slow_links(
     }
 }
 
-/// Fills the leader's disk. Returns the milliseconds until a write is acknowledged, and whether a
-/// new leader then stays in place for a minute.
+/// Fills the leader's disk. Returns the milliseconds until a write is acknowledged, and whether the
+/// new leader then keeps its leadership for a minute.
 pub(crate) fn fill_leader_disk(seed: u64, overrides: &[(&str, &str)]) -> (Option<u64>, bool) {
     let overrides = [&[("stores", "3")], overrides].concat();
     let mut sim = new_cluster(seed, &overrides);
@@ -236,10 +245,13 @@ pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]
     let mut sim = new_cluster(seed, &overrides);
     let a = wait_for_leader(&mut sim);
     assert!(write_until_acknowledged(&mut sim, "before", 10, TIMEOUT_MS).is_some());
-    let others: Vec<StoreId> = stores(&sim).into_iter().filter(|id| *id != a).collect();
+    let others: Vec<StoreId> = running_store_ids(&sim)
+        .into_iter()
+        .filter(|id| *id != a)
+        .collect();
     let (b, c, d) = (others[0], others[1], others[2]);
     let open = [(a, b), (b, c), (b, d), (c, d)];
-    let all = stores(&sim);
+    let all = running_store_ids(&sim);
     let mut ways = Vec::new();
     for &from in &all {
         for &to in &all {
@@ -274,7 +286,10 @@ pub(crate) fn split_during_move(
         assert!(write_until_acknowledged(&mut sim, key, 100, TIMEOUT_MS).is_some());
     }
     let region = sim.conductor().region().id;
-    let from = peer(&sim, leader_store).expect("no peer").region.peers;
+    let from = first_region_peer(&sim, leader_store)
+        .expect("no peer")
+        .region
+        .peers;
     let from = from.iter().find(|peer| peer.store != leader_store);
     let request = OperatorRequest::MovePeer {
         region,

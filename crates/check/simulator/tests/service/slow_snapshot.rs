@@ -23,9 +23,10 @@ use crate::{
 /// Number and size of the values that the follower misses.
 const VALUE_COUNT: usize = 60;
 const VALUE_BYTES: usize = 3_000;
-/// Size of each value written during the transfer, and the wire size of its entry.
+/// Size of each value written during the transfer, in bytes.
 const WRITE_BYTES: usize = 400;
-const ENTRY_BYTES: u64 = 520;
+/// Size of the log entry for such a write on the network, in bytes.
+const ENTRY_WIRE_BYTES: u64 = 520;
 /// The timeout of a run, as a multiple of the time that the transfer needs.
 const TIMEOUT_FACTOR: u64 = 12;
 /// Maximum replication lag at which a follower counts as caught up.
@@ -221,7 +222,7 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
             break;
         }
         let share = transfer.bytes_per_ms * transfer.written_percent;
-        while written * ENTRY_BYTES * 100 < elapsed_ms * share {
+        while written * ENTRY_WIRE_BYTES * 100 < elapsed_ms * share {
             written += 1;
             let nth =
                 usize::try_from(random_below(&mut state, VALUE_COUNT as u64)).expect("value fits");

@@ -12,8 +12,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, isolate, send_admin_command, split_at, start_store,
-    store, write,
+    Sim, act, change_setting, crash, frame, isolate, send_admin_command, split_command,
+    start_store, store, write,
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -37,7 +37,7 @@ pub(crate) fn five_store_cluster(scheduler: bool) -> Sim {
     sim
 }
 
-pub(crate) fn change_voters(ids: &[u64]) -> AdminCommand {
+pub(crate) fn change_voters_command(ids: &[u64]) -> AdminCommand {
     let voters = ids.iter().copied().map(store).collect();
     AdminCommand::ChangeVoters { voters }
 }
@@ -61,7 +61,7 @@ fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
 }
 
 #[test]
-fn every_command_reports_completion() {
+fn every_admin_command_reports_completion() {
     let to = PeerId::new(2);
     let peer = PeerMeta {
         id: to,
@@ -74,9 +74,9 @@ fn every_command_reports_completion() {
             AdminCommand::SendSnapshot { to },
             AdminCommand::AddVoter { store: store(4) },
             AdminCommand::Step(OperatorStep::RemovePeer { peer }),
-            change_voters(&[4, 5]),
-            change_voters(&[1]),
-            split_at("m"),
+            change_voters_command(&[4, 5]),
+            change_voters_command(&[1]),
+            split_command("m"),
         ] {
             let mut sim = five_store_cluster(scheduler);
             send_admin_command(&mut sim, S1, command.clone());
@@ -99,15 +99,15 @@ fn store_rejects_admin_command_with_reason() {
         (s2, compact(0), AdminError::NotLeader(s2)),
         (S1, compact(1_000), AdminError::NothingToCompact),
         (S1, AdminCommand::Campaign, AdminError::NoChange),
-        (S1, change_voters(&[1, 2, 3]), AdminError::NoChange),
-        (S1, change_voters(&[1, 3]), AdminError::UnsafeChange),
-        (S1, change_voters(&[3, 4]), AdminError::UnsafeChange),
+        (S1, change_voters_command(&[1, 2, 3]), AdminError::NoChange),
+        (S1, change_voters_command(&[1, 3]), AdminError::UnsafeChange),
+        (S1, change_voters_command(&[3, 4]), AdminError::UnsafeChange),
         (
             S1,
             AdminCommand::AddVoter { store: s2 },
             AdminError::HasPeer(s2),
         ),
-        (S1, split_at(""), AdminError::BadSplitKey),
+        (S1, split_command(""), AdminError::BadSplitKey),
         (
             S1,
             AdminCommand::TransferLeader { to: PeerId::new(3) },
@@ -127,7 +127,7 @@ fn store_rejects_admin_command_with_reason() {
 }
 
 #[test]
-fn scheduler_reports_result_of_each_request() {
+fn scheduler_reports_result_of_each_operator_request() {
     let (region, s2, s4) = (R1, store(2), store(4));
     for (request, expected) in [
         (OperatorRequest::AddPeer { region, store: s4 }, Ok(())),
@@ -163,16 +163,17 @@ fn scheduler_reports_result_of_each_request() {
 }
 
 #[test]
-fn requests_that_need_crashed_scheduler_fail() {
+fn requests_that_need_scheduler_fail_while_it_is_down() {
     let mut sim = five_store_cluster(true);
     crash(&mut sim, SCHEDULER);
     send_operator_request(&mut sim, split_request("m"));
-    send_admin_command(&mut sim, S1, change_voters(&[1, 4]));
+    send_admin_command(&mut sim, S1, change_voters_command(&[1, 4]));
     let unavailable = AdminState::Failed(AdminError::SchedulerUnavailable);
     assert_eq!(wait_for_results(&mut sim), [unavailable; 2]);
 }
 
-/// The first split raises the region's version, which must not count as the result of the second.
+/// The first split increments the region's version. That must not be mistaken for the completion of
+/// the second split request.
 #[test]
 fn first_split_does_not_complete_second_split_request() {
     for delay_ms in (0..200).step_by(20) {
@@ -191,9 +192,9 @@ fn first_split_does_not_complete_second_split_request() {
 fn timed_out_membership_change_can_still_complete() {
     let mut sim = five_store_cluster(false);
     crash(&mut sim, store(4));
-    send_admin_command(&mut sim, S1, change_voters(&[1, 4]));
+    send_admin_command(&mut sim, S1, change_voters_command(&[1, 4]));
     assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
-    send_admin_command(&mut sim, S1, change_voters(&[1, 5]));
+    send_admin_command(&mut sim, S1, change_voters_command(&[1, 5]));
     sim.run_ms(ADMIN_TIMEOUT_MS);
     let expected = [AdminError::TimedOut, AdminError::ChangeInProgress];
     assert_eq!(wait_for_results(&mut sim), expected.map(AdminState::Failed));
@@ -202,7 +203,7 @@ fn timed_out_membership_change_can_still_complete() {
 }
 
 #[test]
-fn restart_interrupts_pending_request() {
+fn restart_interrupts_pending_admin_request() {
     let restarts: [fn(&mut Sim); 2] = [Sim::reload, |sim| crash(sim, SCHEDULER)];
     for restart in restarts {
         let mut sim = five_store_cluster(true);
@@ -235,13 +236,16 @@ fn explicit_peer_ids_and_invalid_voters_are_rejected() {
             AdminCommand::Step(OperatorStep::AddPeer { peer }),
             Misuse::NamesNewIds,
         ),
-        (change_voters(&[]), Misuse::BadVoters),
-        (change_voters(&[4, 4]), Misuse::BadVoters),
+        (change_voters_command(&[]), Misuse::BadVoters),
+        (change_voters_command(&[4, 4]), Misuse::BadVoters),
         (
-            change_voters(&[0]),
+            change_voters_command(&[0]),
             Misuse::NoSuchStore { store: SCHEDULER },
         ),
-        (change_voters(&[6]), Misuse::NoSuchStore { store: store(6) }),
+        (
+            change_voters_command(&[6]),
+            Misuse::NoSuchStore { store: store(6) },
+        ),
     ] {
         let request = AdminRequest {
             region: R1,

@@ -20,8 +20,8 @@ use types::{
 
 use crate::support::{
     Sim, act, check_replay, cluster_with_leader, converge, crash, isolate, operation_state, peer,
-    put, read, region_count, seconds, send_admin_command, split_at, start_store, store, store_ids,
-    submit, wait_for_leader, wait_for_result,
+    put, read, region_count, seconds, send_admin_command, split_command, start_store, store,
+    store_ids, submit, wait_for_leader, wait_for_result,
 };
 
 fn to_bytes(text: &str) -> Bytes {
@@ -399,7 +399,7 @@ fn client_switches_from_isolated_leader_after_split() {
         // This write goes to the isolated leader and times out, so the client looks for another
         // leader.
         submit(&mut sim, put(key, "lost"), None);
-        send_admin_command(&mut sim, second, split_at("m"));
+        send_admin_command(&mut sim, second, split_command("m"));
         assert!(sim.run_until_condition(5_000, |sim| region_count(sim, second) == 2));
         sim.run_ms(5_000);
         assert_eq!(current_leader(&sim), Some(second));
@@ -417,12 +417,12 @@ fn client_switches_from_isolated_leader_after_split() {
 }
 
 #[test]
-fn session_does_not_reuse_response_after_reload() {
+fn new_write_is_not_deduplicated_after_reload() {
     let mut sim = cluster_led_by_s1(Settings {
         sessions: Override::On,
         ..Settings::default()
     });
-    let saved = sim.conductor().saved();
+    let saved = sim.conductor().saved_state();
     let id = submit(&mut sim, put("k", "before"), None);
     assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     sim.reload_from(saved);
@@ -442,7 +442,7 @@ fn scan_crosses_region_boundaries() {
         assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     }
     for (nth, key) in [(2, "t"), (3, "f")] {
-        send_admin_command(&mut sim, store(1), split_at(key));
+        send_admin_command(&mut sim, store(1), split_command(key));
         let is_split = |sim: &mut Sim| region_count(sim, store(1)) == nth;
         assert!(sim.run_until_condition(5_000, is_split));
     }

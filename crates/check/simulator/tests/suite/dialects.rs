@@ -26,7 +26,7 @@ fn change_setting_action(name: &str, value: u64) -> Action {
 }
 
 #[test]
-fn runtime_timer_changes_apply_and_replay() {
+fn runtime_timer_changes_take_effect_and_are_replayable() {
     for seed in 0..5 {
         let mut sim = cluster_with_settings(Settings {
             seed,

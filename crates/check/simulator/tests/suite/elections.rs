@@ -223,7 +223,7 @@ fn leader_that_cannot_send_is_replaced() {
     wait_for_leader(&mut sim, &[leader]);
     sim.reload();
     assert_eq!(
-        sim.conductor().saved().blocked.len(),
+        sim.conductor().saved_state().blocked.len(),
         4,
         "blocked links should survive a reload"
     );

@@ -10,8 +10,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_at, store_ids,
-    submit, wait_for_leader, write,
+    Sim, cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_command,
+    store_ids, submit, wait_for_leader, write,
 };
 
 #[test]
@@ -104,7 +104,7 @@ fn every_message_appears_at_any_frame_rate() {
 }
 
 #[test]
-fn frame_limits_operations_and_counts_skipped_facts() {
+fn frame_is_truncated_to_operation_and_fact_limits() {
     let (mut sim, _) = cluster_with_leader(1);
     write(&mut sim, "key", "value");
     sim.conductor_mut().frame();
@@ -195,7 +195,7 @@ fn isolated_leader_shows_its_own_stale_view() {
     let isolated_at = sim.conductor().now();
     let new = wait_for_leader(&mut sim, &[old]);
     sim.run_ms(1_000);
-    send_admin_command(&mut sim, new, split_at("m"));
+    send_admin_command(&mut sim, new, split_command("m"));
     sim.run_ms(3_000);
 
     let frame = frame(&mut sim);

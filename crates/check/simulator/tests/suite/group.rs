@@ -23,7 +23,7 @@ use crate::support::{invariants::Invariants, seconds};
 type Group = Simulation<GroupNode>;
 
 #[test]
-fn raw_group_is_safe_under_faults_and_replays() {
+fn raw_group_is_safe_and_replayable_under_faults() {
     let mut applied = 0;
     for seed in 0..40 {
         let until = seconds(10);
@@ -113,7 +113,7 @@ fn change_membership(sim: &mut Group, change: SingleChange) {
     send_admin_command(sim, leader, AdminCommand::ChangePeers { change });
 }
 
-fn put(sim: &mut Group, key: &str, value: &str) {
+fn submit_put_and_run(sim: &mut Group, key: &str, value: &str) {
     let command = Command::put(key.to_owned(), value.to_owned());
     assert!(sim.act(Action::Submit { command, via: None }).is_ok());
     sim.run_ms(500);
@@ -127,7 +127,7 @@ fn stored_value(sim: &Group, store: StoreId, key: &str) -> Option<Bytes> {
     sim.node(store)?.data().get(&key).cloned()
 }
 
-fn voters(ids: &[u64]) -> ConfState {
+fn conf_state_with_voters(ids: &[u64]) -> ConfState {
     ConfState::from_voters(ids.iter().copied().map(PeerId::new).collect())
 }
 
@@ -135,7 +135,7 @@ fn voters(ids: &[u64]) -> ConfState {
 fn added_peer_gets_snapshot_and_persists_membership() {
     let (mut sim, setup) = three_voter_group(Preset::TinyKv);
     let newcomer = StoreId::new(4);
-    put(&mut sim, "a", "1");
+    submit_put_and_run(&mut sim, "a", "1");
     assert_eq!(
         sim.node(newcomer)
             .expect("node is down")
@@ -146,18 +146,24 @@ fn added_peer_gets_snapshot_and_persists_membership() {
     change_membership(&mut sim, SingleChange::AddVoter(PeerId::new(4)));
     sim.run_ms(1_000);
     let node = sim.node(newcomer).expect("node is down");
-    assert_eq!(node.raft().conf_state(), &voters(&[1, 2, 3, 4]));
+    assert_eq!(
+        node.raft().conf_state(),
+        &conf_state_with_voters(&[1, 2, 3, 4])
+    );
     let truncated = node.raft().log().truncated().index;
     assert!(
         truncated > LogIndex::new(5),
         "expected a snapshot, but the log starts at {truncated}"
     );
-    put(&mut sim, "b", "2");
+    submit_put_and_run(&mut sim, "b", "2");
     assert!(sim.act(Action::Crash { store: newcomer }).is_ok());
     assert!(sim.act(Action::Start { store: newcomer }).is_ok());
     sim.run_ms(1_000);
     let node = sim.node(newcomer).expect("node is down");
-    assert_eq!(node.raft().conf_state(), &voters(&[1, 2, 3, 4]));
+    assert_eq!(
+        node.raft().conf_state(),
+        &conf_state_with_voters(&[1, 2, 3, 4])
+    );
     assert_eq!(node.raft().log().truncated().index, truncated);
     assert_eq!(
         stored_value(&sim, newcomer, "a"),
@@ -176,7 +182,7 @@ fn added_peer_gets_snapshot_and_persists_membership() {
 fn compaction_survives_restart() {
     let (mut sim, _) = three_voter_group(Preset::Etcd);
     for nth in 0..6 {
-        put(&mut sim, "a", &nth.to_string());
+        submit_put_and_run(&mut sim, "a", &nth.to_string());
     }
     let store = leader(&sim).expect("no leader");
     let applied = sim
@@ -211,7 +217,7 @@ fn removed_leader_is_replaced_in_tinykv_and_etcd_dialects() {
             leader(sim).is_some_and(|leader| leader != removed)
         });
         assert!(replaced, "{preset:?}: no new leader after 10 s");
-        put(&mut sim, "a", "1");
+        submit_put_and_run(&mut sim, "a", "1");
         let store = leader(&sim).expect("no leader");
         assert_eq!(
             stored_value(&sim, store, "a"),
@@ -234,7 +240,7 @@ fn admin_can_transfer_leadership() {
 #[test]
 fn follower_read_appends_no_log_entry() {
     let (mut sim, _) = three_voter_group(Preset::Etcd);
-    put(&mut sim, "a", "1");
+    submit_put_and_run(&mut sim, "a", "1");
     let leader = leader(&sim).expect("no leader");
     let last = sim
         .node(leader)
@@ -275,7 +281,7 @@ fn random_group_run_is_deterministic() {
 }
 
 #[test]
-fn random_group_run_detects_peers_granting_every_vote() {
+fn always_granting_votes_is_detected_in_random_group_run() {
     static GRANTS_EVERY_VOTE: Rules = Rules {
         decide_vote: |_| VoteVerdict::Granted,
         ..CORRECT

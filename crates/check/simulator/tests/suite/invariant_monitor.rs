@@ -11,8 +11,8 @@ use types::{
 use crate::support::{Sim, cluster_with_leader, crash, get, put, seconds, wait_for_leader, write};
 
 /// Runs a simulation with faults, checking for violations every 700 ms and reloading the cluster
-/// every 1.4 s. Returns the numbers of observed events and of store restarts, summed over all
-/// checks.
+/// every 1.4 s. Returns the number of observed events and the number of store restarts, each summed
+/// over all checks.
 fn run_with_reloads(seed: u64) -> (u64, u64) {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);

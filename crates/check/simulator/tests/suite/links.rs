@@ -26,7 +26,7 @@ fn set_link(sim: &mut Sim, from: StoreId, to: StoreId, plan: Option<LinkPlan>) {
     act(sim, Action::Link { from, to, plan });
 }
 
-fn message_action(message: &MessageFrame, action: MessageAction) -> Action {
+fn build_message_action(message: &MessageFrame, action: MessageAction) -> Action {
     Action::Message {
         id: message.id,
         duplicate: message.duplicate,
@@ -41,7 +41,7 @@ fn messages_on_link(sim: &mut Sim, from: StoreId, to: StoreId) -> Vec<MessageFra
     messages
 }
 
-/// Looks up a message in the latest frame.
+/// Returns the current state of `message`, or `None` if it is no longer in the network.
 fn find_message(sim: &mut Sim, message: &MessageFrame) -> Option<MessageFrame> {
     let name = (message.id, message.duplicate);
     let messages = frame(sim).messages.into_iter();
@@ -56,7 +56,7 @@ fn is_lost(sim: &mut Sim, message: &MessageFrame, reason: LossReason) -> bool {
 }
 
 /// Two stores other than the leader.
-fn followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
+fn two_followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
     let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
     let it = others.next().expect("no follower");
     (it, others.next().expect("no second follower"))
@@ -66,7 +66,7 @@ fn followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
 /// that message.
 fn cluster_with_in_flight_message(seed: u64) -> (Sim, MessageFrame) {
     let (mut sim, leader) = cluster_with_leader(seed);
-    let (to, _) = followers(&sim, leader);
+    let (to, _) = two_followers(&sim, leader);
     let found = sim.run_until_condition(1_000, |sim| !messages_on_link(sim, leader, to).is_empty());
     assert!(found, "no message sent");
     let message = messages_on_link(&mut sim, leader, to).remove(0);
@@ -76,7 +76,7 @@ fn cluster_with_in_flight_message(seed: u64) -> (Sim, MessageFrame) {
 #[test]
 fn link_latency_applies_in_one_direction() {
     let (mut sim, leader) = cluster_with_leader(1);
-    let (slow, usual) = followers(&sim, leader);
+    let (slow, usual) = two_followers(&sim, leader);
     let own = link_plan(|plan| {
         plan.latency_ms_min = 300;
         plan.latency_ms_max = 300;
@@ -113,7 +113,7 @@ fn link_latency_applies_in_one_direction() {
 #[test]
 fn clogged_link_holds_then_delivers_in_order() {
     let (mut sim, leader) = cluster_with_leader(2);
-    let (far, _) = followers(&sim, leader);
+    let (far, _) = two_followers(&sim, leader);
     let in_flight = |sim: &mut Sim| !messages_on_link(sim, leader, far).is_empty();
     assert!(sim.run_until_condition(1_000, in_flight), "no message sent");
     let caught = messages_on_link(&mut sim, leader, far);
@@ -163,7 +163,7 @@ fn bandwidth_limit_delays_large_value() {
 fn lifting_bandwidth_limit_reschedules_messages() {
     for by_plan in [false, true] {
         let (mut sim, leader) = cluster_with_leader(3);
-        let (slow, _) = followers(&sim, leader);
+        let (slow, _) = two_followers(&sim, leader);
         if by_plan {
             let own = link_plan(|plan| plan.bytes_per_ms = 1);
             set_link(&mut sim, leader, slow, own);
@@ -203,7 +203,10 @@ fn global_bandwidth_and_long_tail_settings_apply() {
 #[test]
 fn held_message_stays_held_after_heal() {
     let (mut sim, message) = cluster_with_in_flight_message(5);
-    act(&mut sim, message_action(&message, MessageAction::Hold));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Hold),
+    );
     let since = sim.conductor().now();
     sim.run_ms(2_000);
     act(&mut sim, Action::Heal);
@@ -214,10 +217,13 @@ fn held_message_stays_held_after_heal() {
     assert_eq!(held.due, message.due);
     let id = message.id;
     for forbidden in [MessageAction::Hold, MessageAction::Delay { ms: 5 }] {
-        let refused = sim.act(message_action(&message, forbidden));
+        let refused = sim.act(build_message_action(&message, forbidden));
         assert_eq!(refused, Err(Misuse::MessageHeld { id }));
     }
-    act(&mut sim, message_action(&message, MessageAction::Release));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Release),
+    );
     let released = find_message(&mut sim, &message).expect("released message is missing");
     assert_eq!((released.held, released.due), (None, sim.conductor().now()));
     sim.run_ms(1);
@@ -235,11 +241,14 @@ fn message_can_be_dropped_delayed_and_duplicated() {
     let (mut sim, message) = cluster_with_in_flight_message(6);
     act(
         &mut sim,
-        message_action(&message, MessageAction::Delay { ms: 700 }),
+        build_message_action(&message, MessageAction::Delay { ms: 700 }),
     );
     let delayed = find_message(&mut sim, &message).expect("delayed message is missing");
     assert_eq!(delayed.due.since(message.due), 700_000);
-    act(&mut sim, message_action(&message, MessageAction::Double));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Double),
+    );
     let copy = MessageFrame {
         duplicate: true,
         ..message.clone()
@@ -248,7 +257,10 @@ fn message_can_be_dropped_delayed_and_duplicated() {
     let (now, takes) = (sim.conductor().now(), delayed.due.since(delayed.sent));
     assert_eq!(second.sent, now);
     assert!((takes..takes + 1_000).contains(&second.due.since(now)));
-    act(&mut sim, message_action(&message, MessageAction::Drop));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Drop),
+    );
     assert_eq!(find_message(&mut sim, &message), None);
     assert!(is_lost(&mut sim, &message, LossReason::User));
     assert!(
@@ -266,7 +278,10 @@ fn message_can_be_dropped_delayed_and_duplicated() {
 #[test]
 fn invalid_message_or_link_action_has_no_effect() {
     let (mut sim, message) = cluster_with_in_flight_message(7);
-    act(&mut sim, message_action(&message, MessageAction::Double));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Double),
+    );
     let before = sim.segment_end();
     let id = message.id;
     let gone = MessageFrame {
@@ -285,19 +300,19 @@ fn invalid_message_or_link_action_has_no_effect() {
     };
     for (action, misuse) in [
         (
-            message_action(&gone, MessageAction::Hold),
+            build_message_action(&gone, MessageAction::Hold),
             Misuse::NoSuchMessage { id: gone.id },
         ),
         (
-            message_action(&message, MessageAction::Release),
+            build_message_action(&message, MessageAction::Release),
             Misuse::MessageNotHeld { id },
         ),
         (
-            message_action(&message, MessageAction::Double),
+            build_message_action(&message, MessageAction::Double),
             Misuse::MessageDoubled { id },
         ),
         (
-            message_action(&message, MessageAction::Delay { ms }),
+            build_message_action(&message, MessageAction::Delay { ms }),
             Misuse::BadDelay { ms, limit },
         ),
         (
@@ -331,9 +346,9 @@ fn state_hash_covers_held_messages_and_links() {
         plan: link_plan(change),
     };
     let others = [
-        message_action(&message, MessageAction::Hold),
-        message_action(&message, MessageAction::Delay { ms: 1 }),
-        message_action(&message, MessageAction::Double),
+        build_message_action(&message, MessageAction::Hold),
+        build_message_action(&message, MessageAction::Delay { ms: 1 }),
+        build_message_action(&message, MessageAction::Double),
         own(|_| {}),
         own(|plan| plan.latency_shape = LatencyShape::LongTail),
         own(|plan| plan.clogged = true),
@@ -351,13 +366,17 @@ fn state_hash_covers_held_messages_and_links() {
 #[test]
 fn reload_keeps_link_settings_but_not_held_messages() {
     let (mut sim, message) = cluster_with_in_flight_message(9);
-    act(&mut sim, message_action(&message, MessageAction::Hold));
+    act(
+        &mut sim,
+        build_message_action(&message, MessageAction::Hold),
+    );
     let clogged = link_plan(|plan| plan.clogged = true);
     set_link(&mut sim, store(2), store(1), clogged);
-    let saved = SavedCluster::decode(&sim.conductor().saved().encode()).expect("invalid state");
+    let saved =
+        SavedCluster::decode(&sim.conductor().saved_state().encode()).expect("invalid state");
     sim.reload();
     assert_eq!(find_message(&mut sim, &message), None);
-    assert_eq!(sim.conductor().saved().links, saved.links);
+    assert_eq!(sim.conductor().saved_state().links, saved.links);
     assert_eq!(saved.links.len(), 1);
     let kept = |sim: &mut Sim| !messages_on_link(sim, store(2), store(1)).is_empty();
     assert!(
@@ -383,7 +402,7 @@ fn wiped_store_keeps_link_settings() {
     crash(&mut sim, store(2));
     let (store, identity) = (store(2), Identity::New);
     assert!(sim.act(Action::Wipe { store, identity }).is_ok());
-    let links = sim.conductor().saved().links;
+    let links = sim.conductor().saved_state().links;
     assert_eq!((links[0].from, links[0].to.get()), (StoreId::new(1), 6));
     sim.run_ms(500);
     check_replay(&mut sim);
@@ -402,7 +421,7 @@ impl TestRng {
     }
 }
 
-/// A random action on a link or a message.
+/// Generates a random action on a network link or an in-flight message.
 fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
     let stores = sim.conductor().settings().stores;
     if rng.below(4) == 0 {
@@ -434,7 +453,7 @@ fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
         },
         _ => MessageAction::Double,
     };
-    Some(message_action(message, chosen))
+    Some(build_message_action(message, chosen))
 }
 
 #[test]
@@ -460,9 +479,9 @@ fn random_network_faults_are_safe_and_replayable() {
             invariants.check_invariants(&mut sim);
         }
         for message in frame(&mut sim).messages {
-            drop(sim.act(message_action(&message, MessageAction::Release)));
+            drop(sim.act(build_message_action(&message, MessageAction::Release)));
         }
-        for saved in sim.conductor().saved().links {
+        for saved in sim.conductor().saved_state().links {
             set_link(&mut sim, saved.from, saved.to, None);
         }
         sim.run_until(seconds(14));
@@ -502,10 +521,10 @@ fn message_actions_are_not_counted_as_faults() {
             1 => MessageAction::Double,
             _ => MessageAction::Hold,
         };
-        chosen += u32::from(sim.act(message_action(&message, done)).is_ok());
+        chosen += u32::from(sim.act(build_message_action(&message, done)).is_ok());
         if done == MessageAction::Hold {
             sim.run_ms(60);
-            drop(sim.act(message_action(&message, MessageAction::Release)));
+            drop(sim.act(build_message_action(&message, MessageAction::Release)));
         }
     }
     assert!(chosen > 100, "only {chosen} message actions succeeded");

@@ -23,7 +23,7 @@ use types::{
 use crate::support::{
     Sim, act, change_setting, check_replay, cluster_with_leader, commit_index, converge, crash,
     default_cluster, frame, get, leader, operation_state, peer, put, read, region_count, seconds,
-    send_admin_command, split_at, start_store, store, store_ids, submit, wait_for_leader,
+    send_admin_command, split_command, start_store, store, store_ids, submit, wait_for_leader,
     wait_for_result, write,
 };
 
@@ -32,7 +32,7 @@ fn store_frame(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
     stores.into_iter().find(|store| store.id == id)
 }
 
-fn follower(sim: &Sim) -> StoreId {
+fn any_follower(sim: &Sim) -> StoreId {
     let leader_id = leader(sim, &[]);
     let mut others = store_ids(sim)
         .into_iter()
@@ -66,7 +66,7 @@ fn paused_leader_steps_down_after_resume() {
 #[test]
 fn paused_store_is_silent_and_rejects_second_pause() {
     let (mut sim, _) = cluster_with_leader(2);
-    let store = follower(&sim);
+    let store = any_follower(&sim);
     act(&mut sim, Action::Pause { store });
     assert_eq!(
         sim.act(Action::Pause { store }),
@@ -232,7 +232,7 @@ fn stalled_disk_delays_commit() {
 fn write_blocked_by_full_disk_is_lost_on_crash() {
     for seed in 0..20 {
         let (mut sim, _) = cluster_with_leader(seed);
-        let store = follower(&sim);
+        let store = any_follower(&sim);
         let before = peer(&sim, store).last;
         act(&mut sim, Action::FillDisk { store, full: true });
         write(&mut sim, "key", "value");
@@ -255,13 +255,13 @@ fn corrupt_row_prevents_start_until_wipe() {
         let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
-        sim.disk(follower(&sim)).expect("no disk").rows().size()
+        sim.disk(any_follower(&sim)).expect("no disk").rows().size()
     };
     for nth in 0..u64::try_from(rows).expect("row count fits in u64") {
         let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
-        let store = follower(&sim);
+        let store = any_follower(&sim);
         assert_eq!(
             sim.act(Action::CorruptRow { store, nth }),
             Err(Misuse::NotDown { store })
@@ -296,9 +296,9 @@ fn corrupt_row_prevents_start_until_wipe() {
 }
 
 #[test]
-fn wiped_store_keeps_faults_and_new_id_after_reload() {
+fn replacement_store_keeps_id_and_faults_after_reload() {
     let (mut sim, _) = cluster_with_leader(5);
-    let store = follower(&sim);
+    let store = any_follower(&sim);
     let others = store_ids(&sim)
         .into_iter()
         .filter(|id| *id != store)
@@ -334,7 +334,7 @@ fn wipe_followers(seed: u64, identity: Identity) -> Option<invariants::Violation
     for _ in 0..2 {
         wait_for_leader(&mut sim, &[]);
         write(&mut sim, "key", "value");
-        let store = follower(&sim);
+        let store = any_follower(&sim);
         crash(&mut sim, store);
         assert!(sim.act(Action::Wipe { store, identity }).is_ok());
         sim.run_ms(1_000);
@@ -416,7 +416,7 @@ fn has_ack_in_flight(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
 }
 
 #[test]
-fn crash_point_decides_if_entry_is_persisted_and_acked() {
+fn entry_persistence_and_ack_depend_on_crash_point() {
     for (point, is_written, is_acked) in [
         (CrashPoint::BeforeWrite, false, false),
         (CrashPoint::AfterWrite, true, false),
@@ -425,7 +425,7 @@ fn crash_point_decides_if_entry_is_persisted_and_acked() {
         for seed in 0..10 {
             let (mut sim, _) = cluster_with_leader(seed);
             sim.run_ms(500);
-            let id = follower(&sim);
+            let id = any_follower(&sim);
             let before = sim.disk(id).expect("no disk").cycle();
             let last = peer(&sim, id).last.index;
             change_setting(&mut sim, "disk_ms_max", 200);
@@ -457,9 +457,9 @@ fn split_is_atomic_across_crash() {
         for key in ["a", "b", "y", "z"] {
             write(&mut sim, key, "value");
         }
-        let id = follower(&sim);
+        let id = any_follower(&sim);
         sim.crash_at(id, CrashPoint::BetweenSplitSteps);
-        send_admin_command(&mut sim, leader_id, split_at("m"));
+        send_admin_command(&mut sim, leader_id, split_command("m"));
         step_until_down(&mut sim, id);
         assert_eq!(sim.counts().crashes_between_split_steps, 1);
         let image = sim.disk(id).expect("no disk").image();
@@ -487,7 +487,7 @@ fn split_is_atomic_across_crash() {
 #[test]
 fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     let (mut sim, _) = cluster_with_leader(6);
-    let store = follower(&sim);
+    let store = any_follower(&sim);
     let rate = ClockRate { numer: 2, denom: 1 };
     act(&mut sim, Action::Drift { store, rate });
     sim.run_ms(2_000);

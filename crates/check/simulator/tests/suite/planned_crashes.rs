@@ -30,7 +30,7 @@ fn start_isolated(sim: &mut Sim, store: StoreId) {
     sim.run_ms(100);
 }
 
-fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
+fn two_followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
     let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
     [(); 2].map(|()| others.next().expect("no follower"))
 }
@@ -40,7 +40,7 @@ fn crash_before_vote_is_persisted_keeps_old_term() {
     for seed in 0..12 {
         let (mut sim, leader) = cluster_with_leader(seed);
         converge(&mut sim);
-        let [candidate, voter] = followers(&sim, leader);
+        let [candidate, voter] = two_followers(&sim, leader);
         let store = if seed % 2 == 0 { voter } else { candidate };
         let term = peer(&sim, store).hard_state.term;
         schedule_crash(&mut sim, store, Some(CrashMoment::BeforeVote));
@@ -63,7 +63,7 @@ fn crash_after_append_keeps_uncommitted_entry() {
     for seed in 0..12 {
         let (mut sim, leader) = cluster_with_leader(seed);
         converge(&mut sim);
-        let [follower, _] = followers(&sim, leader);
+        let [follower, _] = two_followers(&sim, leader);
         let store = if seed % 2 == 0 { leader } else { follower };
         let before = commit_index(&sim, leader);
         schedule_crash(&mut sim, store, Some(CrashMoment::AfterAppend));

@@ -46,7 +46,7 @@ fn replay_includes_externally_submitted_operations() {
         sim.conductor_mut().submit_as_client(client, command);
         sim.run_ms(20);
     }
-    assert!(sim.conductor().lost_client_messages() > 0);
+    assert!(sim.conductor().lost_client_message_count() > 0);
     check_replay(&mut sim);
 }
 
@@ -67,7 +67,7 @@ fn reading_frames_and_recording_does_not_change_run() {
 }
 
 #[test]
-fn run_replays_at_any_point() {
+fn recording_taken_at_any_time_can_be_replayed() {
     let mut config = simulator::random_config(5, seconds(10));
     config.host = HostConfig::unreliable(5);
     let mut sim = Sim::new(config);
@@ -78,7 +78,7 @@ fn run_replays_at_any_point() {
 }
 
 #[test]
-fn every_segment_replays_after_reload() {
+fn every_segment_can_be_replayed_after_reload() {
     for seed in 0..20 {
         let mut config = SimulationConfig::without_faults(seed);
         config.host = HostConfig::unreliable(seed);
@@ -124,7 +124,7 @@ fn reload_keeps_partition_and_abandons_operations() {
 }
 
 #[test]
-fn truncated_recording_replays_complete_chunks() {
+fn truncated_recording_is_replayed_up_to_last_complete_chunk() {
     let mut sim = run_random_cluster(3, HostConfig::unreliable(3));
     let mut chunked = Sim::new({
         let mut config = simulator::random_config(3, seconds(10));

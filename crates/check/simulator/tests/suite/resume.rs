@@ -68,7 +68,7 @@ fn replay_to_end(recording: Recording) -> Continued<Server> {
 }
 
 #[test]
-fn resumed_run_makes_progress_and_replays() {
+fn resumed_run_makes_progress_and_is_replayable() {
     for seed in 0..24 {
         let mut config = simulator::random_config(seed, seconds(4));
         config.host = HostConfig::unreliable(seed);
@@ -104,7 +104,7 @@ fn resumed_run_makes_progress_and_replays() {
         let end = playback.hashes().expect("no position");
         assert_eq!((end.run, end.conductor), (run, conductor), "seed {seed}");
         assert!(end.stores.iter().map(|store| store.state).eq(stores));
-        // The recording can still be replayed up to the point where the new host took over.
+        // Check that seeking back to the point where the new host took over still works.
         let (event, now) = (moment.event, Some(moment.now));
         playback
             .seek(Goal::Event { event, now })

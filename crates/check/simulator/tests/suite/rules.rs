@@ -94,7 +94,7 @@ fn high_latency_is_safe_without_injected_bugs() {
 }
 
 #[test]
-fn run_with_injected_bugs_replays() {
+fn run_with_injected_bugs_can_be_replayed() {
     for seed in 0..30 {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);

@@ -19,7 +19,7 @@ use types::{
 
 use crate::support::{Sim, crash, seconds, store};
 
-pub(crate) fn playback(sim: &mut Sim) -> Playback<Server> {
+pub(crate) fn new_playback(sim: &mut Sim) -> Playback<Server> {
     let recording = Recording::decode(sim.recording()).expect("invalid recording");
     Playback::new(recording, RuleRegistries::default())
 }
@@ -52,7 +52,7 @@ fn seek_reproduces_original_hashes() {
                 sim.reload();
             }
         }
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         for (nth, end) in ends.iter().rev().enumerate() {
             if nth == 5 {
                 playback.thin_keyframes();
@@ -64,11 +64,11 @@ fn seek_reproduces_original_hashes() {
 }
 
 #[test]
-fn seek_within_round_lands_on_round_end() {
+fn seek_to_mid_round_event_stops_at_round_end() {
     let until = seconds(3);
     let mut sim = Sim::new(simulator::random_config(2, until));
     sim.run_until(until);
-    let mut playback = playback(&mut sim);
+    let mut playback = new_playback(&mut sim);
     let last = sim.conductor().event();
     let mut positions = Vec::new();
     for seq in 0..=last.seq {
@@ -89,7 +89,7 @@ fn seek_within_round_lands_on_round_end() {
 fn seek_to_unknown_event_fails() {
     let mut sim = Sim::new(SimulationConfig::without_faults(5));
     sim.run_ms(500);
-    let mut playback = playback(&mut sim);
+    let mut playback = new_playback(&mut sim);
     let last = sim.conductor().event();
     for event in [last.next(), EventId { segment: 2, seq: 1 }] {
         let result = playback.seek(Goal::Event { event, now: None });
@@ -107,7 +107,7 @@ fn stepping_back_mirrors_stepping_forward() {
         sim.run_until(seconds(3));
         sim.reload();
         sim.run_until(until);
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         let from = VirtualTime::new(2_900_000);
         playback.seek(Goal::Time(from)).expect("seek failed");
         let mut forward = Vec::new();
@@ -139,7 +139,7 @@ fn seek_by_time_includes_events_up_to_that_time() {
     crash(&mut sim, store(1));
     sim.run_ms(3_000);
     let late = sim.segment_end();
-    let mut playback = playback(&mut sim);
+    let mut playback = new_playback(&mut sim);
     let mut at = |ms: u64| {
         playback
             .seek(Goal::Time(VirtualTime::new(ms * 1_000)))
@@ -173,7 +173,7 @@ fn new_leader_is_traced_to_previous_leader_crash() {
         crash(&mut sim, first);
         sim.run_ms(2_000);
         let second = leader(&sim);
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         playback
             .seek(Goal::Time(VirtualTime::new(4_000_000)))
             .expect("seek failed");
@@ -203,7 +203,7 @@ fn new_leader_is_traced_to_previous_leader_crash() {
             votes, 2,
             "seed {seed}: expected two votes from other stores"
         );
-        // The crash is the only cause for a crashed store's state.
+        // The explanation for the crashed store's own state must contain only the crash.
         let why = playback
             .explain(WhyTopic::Role(first), RegionId::new(1))
             .expect("seek failed");
@@ -212,14 +212,14 @@ fn new_leader_is_traced_to_previous_leader_crash() {
 }
 
 #[test]
-fn extended_recording_matches_fresh_playback() {
+fn playback_with_appended_chunks_matches_fresh_playback() {
     for seed in 0..4 {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
         let mut sim = Sim::new(config);
         sim.run_ms(3_000);
-        let mut followed = playback(&mut sim);
+        let mut followed = new_playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(u64::MAX >> 12));
         followed.seek(end).expect("seek failed");
         for next in 1..4 {
@@ -262,7 +262,7 @@ fn divergence_is_detected_after_discarding_checked_hashes() {
             .seek(Goal::Time(seconds(second)))
             .expect("seek failed");
         playback.discard_compared_hashes();
-        let excerpt = playback.excerpt().expect("no position");
+        let excerpt = playback.recording_up_to_position().expect("no position");
         assert_eq!(excerpt.segments[0].outputs, []);
         replay(&excerpt).expect("replay diverged");
     }
@@ -281,7 +281,9 @@ fn submit_put(sim: &mut Sim) -> OperationId {
 }
 
 /// Returns the kind of each step in a causal chain, and the index of the proposed entry.
-fn step_kinds(why: &[TimelineItem]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
+fn step_labels_and_entry_index(
+    why: &[TimelineItem],
+) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
     let mut index = None;
     let kinds = why.iter().map(|link| match link {
         TimelineItem::Act { .. } => (None, "requested"),
@@ -314,7 +316,7 @@ fn write_is_traced_from_request_to_commit() {
         let follower = store(if leader == store(1) { 2 } else { 1 });
         let id = submit_put(&mut sim);
         sim.run_ms(1_000);
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(3_000_000));
         playback.seek(end).expect("seek failed");
         let explain = |topic| {
@@ -323,7 +325,7 @@ fn write_is_traced_from_request_to_commit() {
                 .expect("seek failed")
         };
         let why = explain(WhyTopic::Operation(id));
-        let (kinds, index) = step_kinds(&why);
+        let (kinds, index) = step_labels_and_entry_index(&why);
         let by_leader = |kind| (Some(leader), kind);
         let wanted = [
             (None, "requested"),
@@ -340,7 +342,7 @@ fn write_is_traced_from_request_to_commit() {
             by_leader("counted"),
             by_follower("learned"),
         ];
-        assert_eq!(step_kinds(&why).0, wanted, "seed {seed}");
+        assert_eq!(step_labels_and_entry_index(&why).0, wanted, "seed {seed}");
     }
 }
 
@@ -355,13 +357,13 @@ fn explanation_omits_commit_without_quorum() {
     }
     let id = submit_put(&mut sim);
     sim.run_ms(200);
-    let mut playback = playback(&mut sim);
+    let mut playback = new_playback(&mut sim);
     let end = Goal::Time(VirtualTime::new(2_200_000));
     playback.seek(end).expect("seek failed");
     let why = playback.explain(WhyTopic::Operation(id), RegionId::new(1));
     let why = why.expect("seek failed");
     assert_eq!(
-        step_kinds(&why).0,
+        step_labels_and_entry_index(&why).0,
         [(None, "requested"), (Some(leader), "proposed")]
     );
 }
@@ -369,14 +371,14 @@ fn explanation_omits_commit_without_quorum() {
 /// Requests explanations of roles, votes, entries and operations in runs with faults. At least 90%
 /// must be non-empty, and none may cite a future event.
 #[test]
-fn explanations_cite_past_events_and_cover_most_topics() {
+fn explanations_are_rarely_empty_and_cite_only_past_events() {
     let (mut queried, mut answered) = (0, 0);
     for seed in 0..8 {
         let mut config = simulator::random_config(seed, seconds(5));
         config.host = HostConfig::unreliable(seed);
         let mut sim = Sim::new(config);
         sim.run_ms(5_000);
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(5_000_000));
         playback.seek(end).expect("seek failed");
         let frame = playback.frame(None).expect("no position");
@@ -400,8 +402,8 @@ fn explanations_cite_past_events_and_cover_most_topics() {
             let why = playback
                 .explain(topic, frame.region.id)
                 .expect("seek failed");
-            // If a reported fact has an explanation, it must end with that fact. A fact from after
-            // the playback position has none.
+            // A non-empty explanation of a reported fact must end with that fact. The explanation
+            // is empty if the fact occurs after the playback position.
             if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
                 let TimelineItem::Fact(last) = last else {
                     panic!("seed {seed}: {topic:?} has {why:?}");
@@ -440,12 +442,15 @@ fn share_link_is_short_and_restores_position() {
         let first = leader(&sim);
         crash(&mut sim, first);
         sim.run_ms(10_000);
-        let mut playback = playback(&mut sim);
+        let mut playback = new_playback(&mut sim);
         playback
             .seek(Goal::Time(VirtualTime::new(7_000_000)))
             .expect("seek failed");
         let wanted = playback.hashes();
-        let link = playback.excerpt().expect("no position").encode_link();
+        let link = playback
+            .recording_up_to_position()
+            .expect("no position")
+            .encode_link();
         assert!(link.len() < 1_000, "{} bytes", link.len());
         let recording = Recording::decode_any(&link).expect("invalid link");
         let mut opened = Playback::<Server>::new(recording, RuleRegistries::default());
@@ -468,7 +473,8 @@ fn share_link_is_short_and_restores_position() {
     }
 }
 
-/// Whether a frame shows the event being searched for. `before` is the previous round's frame.
+/// Returns whether the cluster state `frame` shows the event being searched for. `before` is the
+/// state after the previous round.
 type FramePredicate = fn(before: &Frame, frame: &Frame) -> bool;
 
 /// Search conditions, each with a predicate that recognizes the event in a frame.
@@ -551,7 +557,7 @@ fn search_finds_every_match_in_both_directions() {
         event: EventId { segment: 1, seq: 0 },
         now: None,
     };
-    let mut playback = playback(&mut run_with_crashes(3, true));
+    let mut playback = new_playback(&mut run_with_crashes(3, true));
     playback.seek(start).expect("seek failed");
     let mut before = playback.frame(None).expect("no position");
     let mut shown = SEARCH_CASES.map(|_| Vec::new());
@@ -593,8 +599,8 @@ fn search_finds_every_match_in_both_directions() {
 }
 
 #[test]
-fn stop_event_triggers_at_first_search_match() {
-    let mut playback = playback(&mut run_with_crashes(5, false));
+fn live_stop_event_fires_where_playback_search_stops() {
+    let mut playback = new_playback(&mut run_with_crashes(5, false));
     for (event, store, _) in SEARCH_CASES {
         let region = None;
         let until = Until {
@@ -611,7 +617,7 @@ fn stop_event_triggers_at_first_search_match() {
         playback.seek(search).expect("search failed");
         let found = playback.hashes().expect("no position");
         playback.seek(Goal::Back).expect("step failed");
-        let excerpt = playback.excerpt().expect("no position");
+        let excerpt = playback.recording_up_to_position().expect("no position");
         let run = Continuation::<Server>::new(excerpt, RuleRegistries::default());
         let run = run.and_then(|run| run.advance(found.now));
         let mut run = run.expect("replay diverged").finish();

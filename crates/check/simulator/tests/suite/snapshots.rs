@@ -14,7 +14,7 @@ use crate::support::{
     wait_for_leader, write,
 };
 
-const KEYS: u64 = 40;
+const KEY_COUNT: u64 = 40;
 
 /// Creates a three-store cluster in which S3 was partitioned while the other stores accepted writes
 /// and compacted their logs.
@@ -34,7 +34,7 @@ fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> 
     isolate(&mut sim, &[store(3)]);
     wait_for_leader(&mut sim, &[store(3)]);
     let value = "v".repeat(1_000);
-    for n in 0..KEYS {
+    for n in 0..KEY_COUNT {
         write(&mut sim, &format!("k{n:03}"), &value);
     }
     sim
@@ -46,7 +46,7 @@ fn has_all_keys(sim: &Sim, id: StoreId) -> bool {
         .running_stores()
         .iter()
         .any(|(running, _)| *running == id);
-    is_up && peer(sim, id).data_len >= KEYS && peer(sim, id).snapshot == SnapshotState::Idle
+    is_up && peer(sim, id).data_len >= KEY_COUNT && peer(sim, id).snapshot == SnapshotState::Idle
 }
 
 fn assert_catches_up(sim: &mut Sim) {

@@ -12,12 +12,13 @@ const SEED_COUNT: u64 = 8;
 const LONG_SEED_COUNT: u64 = 40;
 /// Number of seeds for multi-region clusters.
 const MULTIRAFT_SEED_COUNT: u64 = 12;
-/// Enough seeds for every fault and rare event to occur.
+/// Number of seeds for the long multi-region soak test. It is large enough for every fault and rare
+/// event to occur.
 const LONG_MULTIRAFT_SEED_COUNT: u64 = 200;
 const THREADS: u64 = 2;
 
 /// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly.
-fn first_seed() -> u64 {
+fn commit_derived_seed() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
     let hash = hash.unwrap_or_default();
@@ -29,7 +30,7 @@ fn first_seed() -> u64 {
 /// Runs `seeds` consecutive seeds, starting at one derived from the Git commit hash, and asserts
 /// that none fails.
 fn run_soak(profile: Profile, seeds: u64) -> Totals {
-    let from = first_seed();
+    let from = commit_derived_seed();
     let mut all = Totals::new(profile);
     thread::scope(|scope| {
         let part = |nth| {

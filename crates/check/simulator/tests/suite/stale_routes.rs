@@ -3,10 +3,10 @@
 use types::{action::Action, frame::OperationState, id::StoreId, raft::Role};
 
 use crate::{
-    admin::{change_voters, five_store_cluster},
+    admin::{change_voters_command, five_store_cluster},
     support::{
         Sim, act, change_setting, crash, frame, isolate, operation_state, put, send_admin_command,
-        split_at, store, submit,
+        split_command, store, submit,
     },
 };
 
@@ -20,14 +20,14 @@ fn count_write_attempts(sim: &mut Sim, key: &str) -> u32 {
     (1..=5).find(is_acknowledged).expect("no write succeeded")
 }
 
-/// Asks the leader to change the voters to `to`, and waits for the change. Leaders on the `stale`
-/// stores are ignored.
+/// Asks the leader to change the voters to `to`, and waits for the change. The `stale` stores are
+/// skipped when looking for the leader.
 fn move_region(sim: &mut Sim, stale: &[StoreId], to: &[u64]) {
     sim.run_ms(3_000);
     let stores = frame(sim).stores.into_iter();
     let mut leaders = stores.filter(|it| it.role == Role::Leader && !stale.contains(&it.id));
     let leader = leaders.next().expect("no leader").id;
-    send_admin_command(sim, leader, change_voters(to));
+    send_admin_command(sim, leader, change_voters_command(to));
     sim.run_ms(3_000);
 }
 
@@ -61,7 +61,7 @@ fn client_finds_leader_despite_majority_of_stale_peers() {
 #[test]
 fn client_finds_split_region_while_parent_is_down() {
     let mut sim = five_store_cluster(false);
-    send_admin_command(&mut sim, store(1), split_at("m"));
+    send_admin_command(&mut sim, store(1), split_command("m"));
     move_region(&mut sim, &[], &[4]);
     crash(&mut sim, store(4));
     assert_eq!(count_write_attempts(&mut sim, "x"), 1);

@@ -8,7 +8,7 @@ use crate::support::{
     operation_state, peer, start_store, submit, wait_for_leader, write,
 };
 
-fn process_state(sim: &mut Sim, id: StoreId) -> ProcessStatus {
+fn process_status(sim: &mut Sim, id: StoreId) -> ProcessStatus {
     let frame = frame(sim);
     let store = frame.stores.into_iter().find(|store| store.id == id);
     store.expect("store not in frame").life
@@ -20,13 +20,13 @@ fn stalled_leader_is_replaced_and_catches_up() {
         let (mut sim, stuck) = cluster_with_leader(seed);
         sim.set_stuck(stuck, true);
         let leader = wait_for_leader(&mut sim, &[stuck]);
-        assert_eq!(process_state(&mut sim, stuck), ProcessStatus::Late);
+        assert_eq!(process_status(&mut sim, stuck), ProcessStatus::Late);
         assert_ne!(leader, stuck);
         write(&mut sim, "key", "value");
         sim.run_ms(1_000);
         sim.set_stuck(stuck, false);
         sim.run_ms(2_000);
-        assert_eq!(process_state(&mut sim, stuck), ProcessStatus::Up);
+        assert_eq!(process_status(&mut sim, stuck), ProcessStatus::Up);
         assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
         check_replay(&mut sim);
     }
@@ -60,7 +60,7 @@ fn stalled_store_can_crash_and_restart() {
         let (mut sim, stuck) = cluster_with_leader(seed);
         sim.set_stuck(stuck, true);
         sim.run_ms(700);
-        assert_eq!(process_state(&mut sim, stuck), ProcessStatus::Late);
+        assert_eq!(process_status(&mut sim, stuck), ProcessStatus::Late);
         crash(&mut sim, stuck);
         sim.run_ms(200);
         start_store(&mut sim, stuck);

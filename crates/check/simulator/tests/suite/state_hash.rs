@@ -13,7 +13,7 @@ use crate::support::{
 /// The name of a part of the state, and a function that modifies that part.
 type Change = (&'static str, fn(&mut Sim));
 
-const CHANGES: [Change; 9] = [
+const STATE_CHANGES: [Change; 9] = [
     ("settings", |sim| change_setting(sim, "latency_ms_max", 77)),
     ("network", |sim| {
         let ways = vec![(store(1), store(2))];
@@ -44,7 +44,7 @@ const CHANGES: [Change; 9] = [
 ];
 
 #[test]
-fn every_change_affects_state_hash() {
+fn state_hash_covers_every_part_of_simulation() {
     let mut config = SimulationConfig::without_faults(3);
     config.script = vec![(seconds(60), Action::Heal.into())];
     config.cluster.workload = Some(WorkloadPlan::default());
@@ -52,7 +52,7 @@ fn every_change_affects_state_hash() {
     wait_for_leader(&mut sim, &[]);
     crash(&mut sim, store(5));
     assert!(sim.run_until_condition(1_000, |sim| !frame(sim).messages.is_empty()));
-    for (part, change) in CHANGES {
+    for (part, change) in STATE_CHANGES {
         let mut other = sim.clone();
         assert_eq!(other.state_hash(), sim.state_hash());
         change(&mut other);

@@ -114,7 +114,7 @@ fn outputs_are_processed_in_store_order() {
 }
 
 #[test]
-fn early_disk_completion_is_deferred() {
+fn early_write_completion_does_not_change_state_hash() {
     let mut conductor = booting_conductor();
     for id in 1..=3 {
         conductor.submit_output(StoreId::new(id), output_with_write());

@@ -95,7 +95,7 @@ pub(crate) fn send_admin_command(sim: &mut Sim, store: StoreId, command: AdminCo
 }
 
 /// Builds a command that splits a region at `key`.
-pub(crate) fn split_at(key: &str) -> AdminCommand {
+pub(crate) fn split_command(key: &str) -> AdminCommand {
     let key = Some(key.to_owned().into());
     AdminCommand::Step(OperatorStep::Split { key })
 }

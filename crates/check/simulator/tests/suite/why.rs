@@ -16,7 +16,7 @@ use types::{
 };
 
 use crate::{
-    seek::playback,
+    seek::new_playback,
     support::{
         Sim, act, cluster_with_leader, crash, frame, isolate, put, send_admin_command, store_ids,
         submit, wait_for_leader,
@@ -27,7 +27,7 @@ const REGION: RegionId = RegionId::new(1);
 
 /// Returns the causal chain for `topic` at the end of the run.
 fn causal_chain(sim: &mut Sim, topic: WhyTopic) -> Vec<TimelineItem> {
-    let mut playback = playback(sim);
+    let mut playback = new_playback(sim);
     let end = Goal::Time(VirtualTime::new(1 << 40));
     playback.seek(end).expect("seek failed");
     playback.explain(topic, REGION).expect("seek failed")
@@ -230,8 +230,8 @@ fn rejected_vote_is_traced_to_campaign() {
     panic!("no vote was rejected");
 }
 
-/// Creates a five-store cluster with three replicas. Returns the cluster, a store with a follower,
-/// and a store without a replica.
+/// Creates a five-store cluster with three replicas. Returns the cluster, a store whose replica is
+/// a follower, and a store without a replica.
 fn three_replica_cluster() -> (Sim, StoreId, StoreId) {
     let mut config = SimulationConfig::without_faults(2);
     let settings = &mut config.cluster.settings;

@@ -136,7 +136,7 @@ impl Client {
             return;
         }
         let backoff_ms = operation.backoff_ms();
-        self.send_after(id, backoff_ms, ctx);
+        self.schedule_send_in_ms(id, backoff_ms, ctx);
     }
 }
 

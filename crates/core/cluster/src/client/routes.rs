@@ -43,10 +43,10 @@ impl Route {
         self.leader.unwrap_or(self.next_store)
     }
 
-    /// Keeps sending requests to the same store as `before`, the replaced route of an overlapping
-    /// region, if that store has a peer of this region. The cached leader is kept only if the
-    /// region ID is the same.
-    fn inherit_target(&mut self, before: &Self) {
+    /// Copies the target store from `before`, an overlapping route that this one replaces, if that
+    /// store has a peer of this region. The cached leader is kept only if the region ID is the
+    /// same.
+    fn inherit_target_store(&mut self, before: &Self) {
         let has_peer = |store: &StoreId| self.region.peer_on(*store).is_some();
         let leader = before.leader.filter(has_peer);
         let target = Some(before.target_store()).filter(has_peer);
@@ -94,7 +94,7 @@ impl Routes {
         let mut cached = Route::new(region);
         for start in old {
             if let Some(before) = self.by_start.remove(&start) {
-                cached.inherit_target(&before);
+                cached.inherit_target_store(&before);
             }
         }
         self.by_start.insert(cached.region.start.clone(), cached);
@@ -215,7 +215,7 @@ mod tests {
         }
     }
 
-    fn region_id_for(routes: &Routes, key: &'static str) -> Option<u64> {
+    fn region_id_for_key(routes: &Routes, key: &'static str) -> Option<u64> {
         let cached = routes.find(&Bytes::from_static(key.as_bytes()))?;
         Some(cached.region.id.get())
     }
@@ -226,7 +226,7 @@ mod tests {
         whole.epoch.conf_ver = 5;
         let mut routes = Routes::with_region(whole);
         assert!(routes.update(region(2, "m", "", 7)));
-        assert_eq!(region_id_for(&routes, "x"), Some(2));
+        assert_eq!(region_id_for_key(&routes, "x"), Some(2));
         let mut past = region(2, "m", "", 7);
         past.epoch.conf_ver = 0;
         assert!(!routes.update(past));
@@ -238,15 +238,18 @@ mod tests {
         routes.set_leader(RegionId::new(1), StoreId::new(2));
         routes.update(region(1, "", "m", 2));
         assert_eq!(
-            (region_id_for(&routes, "a"), region_id_for(&routes, "x")),
+            (
+                region_id_for_key(&routes, "a"),
+                region_id_for_key(&routes, "x")
+            ),
             (Some(1), None)
         );
         routes.update(region(2, "m", "", 2));
-        assert_eq!(region_id_for(&routes, "x"), Some(2));
+        assert_eq!(region_id_for_key(&routes, "x"), Some(2));
         assert_eq!(routes.leader(RegionId::new(1)), Some(StoreId::new(2)));
         // A stale report of the parent region is ignored.
         routes.update(region(1, "", "", 1));
-        assert_eq!(region_id_for(&routes, "x"), Some(2));
+        assert_eq!(region_id_for_key(&routes, "x"), Some(2));
     }
 
     #[test]

@@ -27,7 +27,7 @@ use crate::{
     queue::{Event, after_ms},
 };
 
-/// The responses of the stores to one round of probes.
+/// The state of one leader search: the probes sent to all stores, and their responses.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct LeaderSearch {
     /// The unanswered probes.
@@ -55,7 +55,11 @@ impl LeaderSearch {
     /// Returns the store that is most likely the leader, and its region. Prefers an up-to-date
     /// region, then the store that more stores report as the leader. For example, if S1 is
     /// partitioned and S2 is the new leader, S1 reports itself, but S2 and S3 report S2.
-    fn best_claim(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
+    fn most_likely_leader(
+        &self,
+        routes: &Routes,
+        route: Option<&Route>,
+    ) -> Option<(StoreId, &Region)> {
         let timed_out = route.and_then(|route| route.timed_out);
         let claims = self.claims.iter().map(|(store, region)| (*store, region));
         claims.max_by_key(|&(store, region)| {
@@ -77,7 +81,10 @@ impl LeaderSearch {
                 && self.supporter_count(store) > region.peers.len() / 2
                 && route.is_none_or(|route| route.timed_out != Some(store))
         };
-        self.pending.is_empty() || self.best_claim(routes, route).is_some_and(has_majority)
+        self.pending.is_empty()
+            || self
+                .most_likely_leader(routes, route)
+                .is_some_and(has_majority)
     }
 }
 
@@ -95,7 +102,7 @@ pub(super) fn has_replied_recently(
 
 /// Whether `error` suggests that the key is now in another region. `NotLeader` without a leader
 /// hint also counts, because a region without a leader cannot report that it was split.
-pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
+pub(super) const fn suggests_key_moved(error: &ReplyError) -> bool {
     matches!(
         error,
         ReplyError::RegionNotFound { .. }
@@ -111,7 +118,7 @@ impl Client {
     }
 
     /// Asks every store for the leader of an operation's key.
-    pub(super) fn search_leader(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
+    pub(super) fn start_leader_search(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
@@ -136,7 +143,7 @@ impl Client {
             ctx.queue.push(due, Event::Request { store, request });
         }
         let round_trip_ms = 2 * ctx.settings.latency_ms_max;
-        self.send_after(id, round_trip_ms + MAX_BACKOFF_MS, ctx);
+        self.schedule_send_in_ms(id, round_trip_ms + MAX_BACKOFF_MS, ctx);
     }
 
     /// Handles a store's response to a [probe](Request::is_probe).
@@ -196,13 +203,13 @@ impl Client {
         } else {
             operation.rejections += 1;
             let backoff_ms = operation.backoff_ms();
-            self.send_after(id, backoff_ms, ctx);
+            self.schedule_send_in_ms(id, backoff_ms, ctx);
         }
     }
 
     /// Ends an operation's leader search, if any, and caches the leader. If none was found, the
     /// region may have moved to other stores, so the client queries the scheduler.
-    pub(super) fn end_search(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
+    pub(super) fn end_leader_search(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
@@ -212,7 +219,7 @@ impl Client {
         }
         let key = operation.command().key().clone();
         let route = self.routes.find(&key);
-        if let Some((leader, region)) = search.best_claim(&self.routes, route) {
+        if let Some((leader, region)) = search.most_likely_leader(&self.routes, route) {
             self.routes.set_leader(region.id, leader);
             // Treat the leader as having just replied. The search may have waited longer than an
             // election timeout for other stores, which would otherwise trigger another search.

@@ -16,7 +16,7 @@ fn peer(id: u64) -> PeerMeta {
     }
 }
 
-fn slot(id: u64) -> (StoreId, Slot) {
+fn running_slot(id: u64) -> (StoreId, Slot) {
     let id = StoreId::new(id);
     (id, Slot::new(id, Incarnation::ZERO, ProcessState::Up))
 }
@@ -67,7 +67,7 @@ impl Fixture {
             now: self.now,
             segment: 1,
             settings: &self.settings,
-            stores: &(1..=3).map(slot).collect(),
+            stores: &(1..=3).map(running_slot).collect(),
             queue: &mut self.queue,
             rng: &mut self.rng,
             history: &mut self.history,
@@ -77,7 +77,7 @@ impl Fixture {
         call(&mut self.client, &mut ctx)
     }
 
-    fn put(&mut self, via: Option<u64>) -> OperationId {
+    fn submit_put(&mut self, via: Option<u64>) -> OperationId {
         self.submit(Command::put("k", "v"), via)
     }
 
@@ -121,7 +121,7 @@ impl Fixture {
         self.with_client(|client, ctx| client.on_reply(from, Reply { id, result }, ctx));
     }
 
-    fn state(&self, id: OperationId) -> OperationState {
+    fn operation_state(&self, id: OperationId) -> OperationState {
         self.client.operations[&id].frame.state.clone()
     }
 }
@@ -136,7 +136,7 @@ fn not_leader(leader: Option<u64>) -> ReplyError {
 #[test]
 fn follows_leader_hint_with_new_request_id() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let (first, request) = fixture.next_request().expect("no request");
     assert_eq!(first, StoreId::new(1));
     fixture.reply(first, request, Err(not_leader(Some(3))));
@@ -144,14 +144,17 @@ fn follows_leader_hint_with_new_request_id() {
     assert_eq!(second, StoreId::new(3));
     assert_ne!(retry, request);
     fixture.reply(second, retry, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Done { .. }
+    ));
     assert_eq!(fixture.next_request(), None, "unexpected request");
 }
 
 #[test]
 fn rejection_without_hint_backs_off_and_tries_next_store() {
     let mut fixture = Fixture::new();
-    fixture.put(None);
+    fixture.submit_put(None);
     let (first, request) = fixture.next_request().expect("no request");
     let started_at = fixture.now;
     fixture.reply(first, request, Err(not_leader(None)));
@@ -166,7 +169,7 @@ fn queries_scheduler_when_no_leader_is_known() {
     // client must ask the scheduler.
     let mut fixture = Fixture::new();
     fixture.settings.scheduler = true;
-    fixture.put(None);
+    fixture.submit_put(None);
     let (first, request) = fixture.next_request().expect("no request");
     fixture.reply(first, request, Err(not_leader(None)));
     fixture.next_request().expect("no retry");
@@ -176,29 +179,38 @@ fn queries_scheduler_when_no_leader_is_known() {
 #[test]
 fn late_reply_resolves_unknown_outcome() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(fixture.next_request(), None, "command must not be resent");
-    assert!(matches!(fixture.state(id), OperationState::Unknown { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Unknown { .. }
+    ));
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Done { .. }
+    ));
 }
 
 #[test]
 fn late_rejection_fails_operation_with_unknown_outcome() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(fixture.next_request(), None);
     let term = Term::new(7);
     fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Failed { .. }
+    ));
 }
 
 #[test]
 fn stale_command_error_is_retried() {
     let mut fixture = Fixture::new();
-    fixture.put(None);
+    fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     let term = Term::new(7);
     fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
@@ -208,23 +220,29 @@ fn stale_command_error_is_retried() {
 #[test]
 fn stale_command_error_is_not_retried_if_user_chose_store() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(Some(1));
+    let id = fixture.submit_put(Some(1));
     let (store, request) = fixture.next_request().expect("no request");
     let term = Term::new(7);
     fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Failed { .. }
+    ));
     assert_eq!(fixture.next_request(), None);
 }
 
 #[test]
 fn invalid_command_is_not_retried() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     let (bytes, limit) = (2, 1);
     let error = ReplyError::ValueTooLong { bytes, limit };
     fixture.reply(store, request, Err(error));
-    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Failed { .. }
+    ));
     assert_eq!(fixture.next_request(), None);
 }
 
@@ -242,11 +260,11 @@ fn key_not_in_region_is_retried_except_for_batches() {
         at,
         error: error.clone(),
     };
-    assert_eq!(fixture.state(id), failed);
-    let id = fixture.put(None);
+    assert_eq!(fixture.operation_state(id), failed);
+    let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     fixture.reply(store, request, Err(error));
-    assert_eq!(fixture.state(id), OperationState::Open);
+    assert_eq!(fixture.operation_state(id), OperationState::Open);
 }
 
 #[test]
@@ -257,29 +275,38 @@ fn final_error_with_pending_attempt_leaves_outcome_unknown() {
     let id = fixture.submit_batch();
     let (first, unanswered) = fixture.next_request().expect("no request");
     let (store, request) = fixture.next_request().expect("no retry");
-    let next = fixture.put(None);
+    let next = fixture.submit_put(None);
     let region = RegionId::new(1);
     let error = ReplyError::KeyNotInRegion { region };
     fixture.reply(store, request, Err(error));
-    assert!(matches!(fixture.state(id), OperationState::Unknown { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Unknown { .. }
+    ));
     let (store, request) = fixture.next_request().expect("no next operation");
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(next), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(next),
+        OperationState::Done { .. }
+    ));
     fixture.reply(first, unanswered, Ok(CommandResult::Batch));
-    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Done { .. }
+    ));
 }
 
 #[test]
 fn operation_ends_as_never_sent_if_connections_are_refused() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let mut tries = 0;
     while let Some((store, request)) = fixture.next_request() {
         fixture.with_client(|client, ctx| client.on_connection_refused(store, request, ctx));
         tries += 1;
     }
     assert!(matches!(
-        fixture.state(id),
+        fixture.operation_state(id),
         OperationState::NeverSent { .. }
     ));
     assert!(tries > 3, "{tries}");
@@ -288,22 +315,25 @@ fn operation_ends_as_never_sent_if_connections_are_refused() {
 #[test]
 fn not_leader_error_fails_operation_if_user_chose_store() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(Some(2));
+    let id = fixture.submit_put(Some(2));
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     fixture.reply(store, request, Err(not_leader(Some(1))));
-    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Failed { .. }
+    ));
 }
 
 #[test]
 fn duplicate_reply_is_ignored() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     fixture.reply(store, request, Ok(CommandResult::Put));
-    let state = fixture.state(id);
+    let state = fixture.operation_state(id);
     fixture.reply(store, request, Err(not_leader(None)));
-    assert_eq!(fixture.state(id), state);
+    assert_eq!(fixture.operation_state(id), state);
 }
 
 /// The leader's response to a probe.
@@ -328,7 +358,7 @@ impl Fixture {
 fn new_client_probes_before_first_command() {
     let mut fixture = Fixture::new();
     fixture.client.last_reply_at.clear();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     let [_, second, third] = fixture.take_probes();
     // Store 1 does not respond, but two of three responses are enough.
     let started_at = fixture.now;
@@ -338,9 +368,12 @@ fn new_client_probes_before_first_command() {
     assert_eq!(store, StoreId::new(2));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(id),
+        OperationState::Done { .. }
+    ));
     // The leader has just replied, so the client does not probe again.
-    fixture.put(None);
+    fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     assert!(fixture.client.unanswered.contains_key(&request));
@@ -353,7 +386,7 @@ fn late_probe_response_does_not_resend_command() {
     let mut fixture = Fixture::new();
     fixture.settings.scheduler = true;
     fixture.client.routes = Routes::default();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     // The scheduler is slow, so the client starts to probe.
     let [first, second, _] = fixture.take_probes();
     fixture.reply(StoreId::new(1), first, leader_probe_response());
@@ -371,7 +404,7 @@ fn late_probe_response_does_not_resend_command() {
 fn search_prefers_leader_named_by_majority() {
     let mut fixture = Fixture::new();
     fixture.client.last_reply_at.clear();
-    fixture.put(None);
+    fixture.submit_put(None);
     let [first, second, third] = fixture.take_probes();
     fixture.reply(StoreId::new(1), first, leader_probe_response());
     fixture.reply(StoreId::new(2), second, leader_probe_response());
@@ -389,7 +422,7 @@ fn search_prefers_leader_that_did_not_time_out() {
             .client
             .routes
             .on_timeout(RegionId::new(1), StoreId::new(timed_out));
-        fixture.put(None);
+        fixture.submit_put(None);
         let [first, second, third] = fixture.take_probes();
         fixture.reply(StoreId::new(1), first, leader_probe_response());
         fixture.reply(StoreId::new(2), second, leader_probe_response());
@@ -402,8 +435,8 @@ fn search_prefers_leader_that_did_not_time_out() {
 #[test]
 fn circular_leader_hints_trigger_search() {
     let mut fixture = Fixture::new();
-    fixture.put(None);
-    for _ in 0..REJECTIONS_PER_SEARCH {
+    fixture.submit_put(None);
+    for _ in 0..REJECTIONS_BEFORE_LEADER_SEARCH {
         let (store, request) = fixture.next_request().expect("no request");
         fixture.reply(store, request, Err(not_leader(Some(3 - store.get()))));
     }
@@ -417,7 +450,7 @@ fn circular_leader_hints_trigger_search() {
 fn command_is_not_sent_to_unresponsive_leader() {
     let mut fixture = Fixture::new();
     fixture.client.last_reply_at.remove(&StoreId::new(1));
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     while let Some((store, request)) = fixture.next_request() {
         if store == StoreId::new(1) {
             assert!(
@@ -428,7 +461,7 @@ fn command_is_not_sent_to_unresponsive_leader() {
             fixture.reply(store, request, Err(not_leader(Some(1))));
         }
     }
-    let state = fixture.state(id);
+    let state = fixture.operation_state(id);
     let has_no_effect = matches!(
         state,
         OperationState::NeverSent { .. } | OperationState::Failed { .. }
@@ -437,18 +470,18 @@ fn command_is_not_sent_to_unresponsive_leader() {
 }
 
 #[test]
-fn old_operations_are_dropped_unless_open() {
+fn old_operations_are_evicted_unless_in_progress() {
     let mut fixture = Fixture::new();
     fixture.settings.client_timeout_ms = 600_000;
-    let open = fixture.put(None);
+    let open = fixture.submit_put(None);
     let (_, unanswered) = fixture.next_request().expect("no request");
     for _ in 0..200 {
-        fixture.put(None);
+        fixture.submit_put(None);
         let (store, request) = fixture.next_request().expect("no request");
         assert_ne!(request, unanswered);
         fixture.reply(store, request, Ok(CommandResult::Put));
     }
-    assert_eq!(fixture.state(open), OperationState::Open);
+    assert_eq!(fixture.operation_state(open), OperationState::Open);
     assert_eq!(fixture.client.operations.len(), MAX_FRAME_OPERATIONS + 1);
 }
 
@@ -457,15 +490,18 @@ fn session_operation_stays_open_while_attempt_is_pending() {
     for via in [None, Some(1)] {
         let mut fixture = Fixture::new();
         fixture.settings.sessions = types::settings::Override::On;
-        let id = fixture.put(via);
+        let id = fixture.submit_put(via);
         let (first, unanswered) = fixture.next_request().expect("no request");
         for _ in 0..100 {
             let (store, request) = fixture.next_request().expect("no retry");
             fixture.reply(store, request, Err(not_leader(None)));
-            assert_eq!(fixture.state(id), OperationState::Open);
+            assert_eq!(fixture.operation_state(id), OperationState::Open);
         }
         fixture.reply(first, unanswered, Ok(CommandResult::Put));
-        assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+        assert!(matches!(
+            fixture.operation_state(id),
+            OperationState::Done { .. }
+        ));
     }
 }
 
@@ -473,31 +509,37 @@ fn session_operation_stays_open_while_attempt_is_pending() {
 fn session_abandons_overdue_operation_when_next_is_submitted() {
     let mut fixture = Fixture::new();
     fixture.settings.sessions = types::settings::Override::On;
-    let stuck = fixture.put(Some(2));
-    let next = fixture.put(None);
+    let stuck = fixture.submit_put(Some(2));
+    let next = fixture.submit_put(None);
     let (store, unanswered) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     let (store, request) = fixture.next_request().expect("no next operation");
     assert!(matches!(
-        fixture.state(stuck),
+        fixture.operation_state(stuck),
         OperationState::Unknown { .. }
     ));
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(next), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(next),
+        OperationState::Done { .. }
+    ));
     fixture.reply(StoreId::new(2), unanswered, Ok(CommandResult::Put));
-    assert!(matches!(fixture.state(stuck), OperationState::Done { .. }));
+    assert!(matches!(
+        fixture.operation_state(stuck),
+        OperationState::Done { .. }
+    ));
 
     // An operation that is already overdue ends as soon as the next one is submitted.
-    let stuck = fixture.put(Some(2));
+    let stuck = fixture.submit_put(Some(2));
     for _ in 0..3 {
         fixture.next_request().expect("no retry");
     }
-    assert_eq!(fixture.state(stuck), OperationState::Open);
+    assert_eq!(fixture.operation_state(stuck), OperationState::Open);
     let started_at = fixture.now;
-    fixture.put(None);
+    fixture.submit_put(None);
     fixture.next_request().expect("no request");
     assert!(matches!(
-        fixture.state(stuck),
+        fixture.operation_state(stuck),
         OperationState::Unknown { .. }
     ));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
@@ -528,7 +570,7 @@ fn split_triggers_immediate_retry_at_same_store() {
         (vec![region(1, "", "a", 1), region(2, "a", "", 1)], 2),
     ] {
         let mut fixture = Fixture::new();
-        fixture.put(None);
+        fixture.submit_put(None);
         let (first, request) = fixture.next_request().expect("no request");
         // The rejection has no leader hint, so the client tries the next store, which is store 2.
         fixture.reply(first, request, Err(not_leader(None)));
@@ -557,9 +599,9 @@ fn split_triggers_immediate_retry_at_same_store() {
 }
 
 #[test]
-fn client_skips_store_with_pre_split_region() {
+fn client_skips_store_that_missed_split() {
     let mut fixture = Fixture::new();
-    let id = fixture.put(Some(2));
+    let id = fixture.submit_put(Some(2));
     let (store, request) = fixture.next_request().expect("no request");
     let parts = vec![region(1, "", "a", 1), region(2, "a", "", 1)];
     fixture.reply(store, request, epoch_not_match(parts));
@@ -569,7 +611,7 @@ fn client_skips_store_with_pre_split_region() {
     // Each store in turn acts as if it missed the split. The client moves on after one reply.
     for outdated in [1, 2, 3].map(StoreId::new) {
         fixture.client.routes.set_leader(RegionId::new(2), outdated);
-        fixture.put(None);
+        fixture.submit_put(None);
         let (store, request) = fixture.next_request().expect("no request");
         assert_eq!(store, outdated);
         let whole = vec![region(2, "", "", 0)];
@@ -602,8 +644,8 @@ fn invocation_is_recorded_at_first_attempt() {
         fixture.settings.client_timeout_ms,
     ) = (types::settings::Override::On, 600_000);
     fixture.client.enable_history();
-    fixture.put(None);
-    fixture.put(None);
+    fixture.submit_put(None);
+    fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(invocation_times(&fixture), [0]);
     fixture.now = VirtualTime::new(2_000_000);
@@ -621,11 +663,11 @@ fn never_sent_operation_is_not_recorded() {
     let mut fixture = Fixture::new();
     fixture.client.enable_history();
     fixture.client.routes = Routes::default();
-    let id = fixture.put(None);
+    let id = fixture.submit_put(None);
     // No store responds to the probes.
     while fixture.next_request().is_some() {}
     assert!(matches!(
-        fixture.state(id),
+        fixture.operation_state(id),
         OperationState::NeverSent { .. }
     ));
     assert_eq!(fixture.history.events, []);
@@ -657,12 +699,15 @@ fn scan_retries_region_and_ignores_stale_reply() {
     fixture.reply(store, first, part("a"));
     let (store, timed_out) = fixture.next_request().expect("no second request");
     let (other, retry) = fixture.next_request().expect("no retry");
-    assert!(retry != timed_out && fixture.state(id) == OperationState::Open);
+    assert!(retry != timed_out && fixture.operation_state(id) == OperationState::Open);
     fixture.reply(store, timed_out, part("x"));
-    assert_eq!(fixture.state(id), OperationState::Open);
+    assert_eq!(fixture.operation_state(id), OperationState::Open);
     fixture.reply(other, retry, part("z"));
     let pairs = vec![pair("a"), pair("z")];
     let (at, result) = (fixture.now, CommandResult::Scan { pairs });
-    assert_eq!(fixture.state(id), OperationState::Done { at, result });
+    assert_eq!(
+        fixture.operation_state(id),
+        OperationState::Done { at, result }
+    );
     assert_eq!(fixture.next_request(), None);
 }

@@ -32,7 +32,7 @@ impl Conductor {
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
             self.record_received_output(store);
         }
-        self.record(ExternalInput::Act(action.clone()));
+        self.record_input(ExternalInput::Act(action.clone()));
         match action {
             Action::Crash { store } => {
                 self.cancel_pending_output(store);
@@ -56,7 +56,7 @@ impl Conductor {
             Action::Block { ways } => self.network.set_blocked_links(ways),
             Action::Rule { store, name } => {
                 let due = ceil_ms(self.now);
-                self.slot(store).rules = name;
+                self.slot_mut(store).rules = name;
                 self.queue.push(due, Event::Rules { store });
             }
             Action::Link { from, to, plan } => self.set_link(from, to, plan),
@@ -137,7 +137,9 @@ impl Conductor {
                     self.require_slot(to)?;
                 }
             }
-            Action::Link { from, to, plan } => self.check_link(*from, *to, plan.as_ref())?,
+            Action::Link { from, to, plan } => {
+                self.check_link_override(*from, *to, plan.as_ref())?
+            }
             Action::Message {
                 id,
                 duplicate,
@@ -150,7 +152,7 @@ impl Conductor {
                 check_command(command)?;
                 via.map_or(Ok(()), |store| self.require_slot(store).map(|_| ()))?;
             }
-            Action::Set { name, value } => return self.settings_with(name, *value),
+            Action::Set { name, value } => return self.settings_after_change(name, *value),
             _ => action
                 .store()
                 .map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
@@ -193,8 +195,8 @@ impl Conductor {
         Ok(())
     }
 
-    /// Sends the current options to each store, and to the scheduler, if its options differ from
-    /// those under the previous settings `before`.
+    /// Sends updated options to the stores and the scheduler after a settings change. Skips each
+    /// one whose options are the same as under the previous settings, `before`.
     fn broadcast_options(&mut self, before: &Settings) {
         let current = self.settings;
         let for_stores = current.store_options() != before.store_options();
@@ -220,7 +222,7 @@ impl Conductor {
         stores.filter(|id| *id != StoreId::SCHEDULER).collect()
     }
 
-    fn settings_with(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
+    fn settings_after_change(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
         let (mut settings, name) = (self.settings, name.to_owned());
         let spec = TABLE.iter().find(|spec| spec.name == name);
         match spec.map(|spec| spec.scope) {

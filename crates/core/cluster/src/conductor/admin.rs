@@ -20,15 +20,15 @@ impl Conductor {
         store: StoreId,
         command: &AdminCommand,
     ) -> Result<(), Misuse> {
-        self.check_store(store)?;
-        self.check_membership_change(command.is_membership_change())?;
+        self.check_store_exists(store)?;
+        self.check_membership_change_allowed(command.is_membership_change())?;
         match command {
-            _ if command.has_new_ids() => Err(Misuse::NamesNewIds),
-            AdminCommand::AddVoter { store } => self.check_store(*store),
+            _ if command.has_preallocated_ids() => Err(Misuse::NamesNewIds),
+            AdminCommand::AddVoter { store } => self.check_store_exists(*store),
             AdminCommand::ChangeVoters { voters } => {
                 voters
                     .iter()
-                    .try_for_each(|store| self.check_store(*store))?;
+                    .try_for_each(|store| self.check_store_exists(*store))?;
                 let distinct: SortedSet<_> = voters.iter().collect();
                 let is_valid = !voters.is_empty() && distinct.len() == voters.len();
                 is_valid.then_some(()).ok_or(Misuse::BadVoters)
@@ -42,22 +42,22 @@ impl Conductor {
 
     pub(super) fn check_operator_request(&self, request: &OperatorRequest) -> Result<(), Misuse> {
         self.check_scheduler_exists()?;
-        self.check_membership_change(request.is_membership_change())?;
+        self.check_membership_change_allowed(request.is_membership_change())?;
         match request {
             OperatorRequest::Split { key: Some(key), .. } => check_length(key, MAX_KEY_BYTES),
             _ => Ok(()),
         }
     }
 
-    fn check_store(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_store_exists(&self, store: StoreId) -> Result<(), Misuse> {
         if store == StoreId::SCHEDULER {
             return Err(Misuse::NoSuchStore { store });
         }
         self.require_slot(store).map(drop)
     }
 
-    fn check_membership_change(&self, changes: bool) -> Result<(), Misuse> {
-        if changes && self.settings.dialect().fixed_membership {
+    fn check_membership_change_allowed(&self, is_change: bool) -> Result<(), Misuse> {
+        if is_change && self.settings.dialect().fixed_membership {
             return Err(Misuse::FixedMembership);
         }
         Ok(())
@@ -70,7 +70,7 @@ impl Conductor {
         };
         let id = self.admin.submit(action, self.now);
         let request = Box::new(request);
-        self.push_with_client_latency(Event::Admin { id, store, request });
+        self.schedule_with_client_latency(Event::Admin { id, store, request });
     }
 
     pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
@@ -79,7 +79,7 @@ impl Conductor {
         };
         let id = Some(self.admin.submit(action, self.now));
         let request = Box::new(request);
-        self.push_with_client_latency(Event::Operator { id, request });
+        self.schedule_with_client_latency(Event::Operator { id, request });
     }
 
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {

@@ -5,7 +5,7 @@ use types::io::{Delivered, Output};
 use crate::round::{Delivery, Round, StoreRequest};
 
 /// The maximum number of pooled buffers of each kind. Most rounds involve fewer stores than this.
-const MAX_POOLED: usize = 8;
+const MAX_POOLED_BUFFERS: usize = 8;
 
 /// Empty buffers available for reuse.
 #[derive(Debug, Clone, Default)]
@@ -30,7 +30,7 @@ impl BufferPool {
     }
 
     pub(super) fn recycle_output(&mut self, mut output: Box<Output>) {
-        if self.outputs.len() < MAX_POOLED {
+        if self.outputs.len() < MAX_POOLED_BUFFERS {
             output.clear();
             self.outputs.push(output);
         }
@@ -40,7 +40,7 @@ impl BufferPool {
         self.deliveries = round.deliveries;
         for delivery in self.deliveries.drain(..) {
             if let StoreRequest::Handle(envelope) = delivery.request
-                && self.inputs.len() < MAX_POOLED
+                && self.inputs.len() < MAX_POOLED_BUFFERS
             {
                 let mut inputs = envelope.inputs;
                 inputs.clear();

@@ -71,8 +71,8 @@ impl Conductor {
         self.projection.take_facts().0
     }
 
-    /// Whether the facts or message arrivals buffered since the last frame have reached half of a
-    /// frame's capacity.
+    /// Whether the buffer of facts or of arrived messages is half full. The caller should then call
+    /// [`Conductor::frame`] soon, before the buffer overflows.
     #[must_use]
     pub fn is_frame_half_full(&self) -> bool {
         self.projection.is_buffer_half_full()

@@ -24,9 +24,9 @@ impl Conductor {
         if pending.is_none_or(|pending| pending.output.is_some()) {
             return;
         }
-        self.record(ExternalInput::StoreLate(store));
+        self.record_input(ExternalInput::StoreLate(store));
         self.remove_pending_output(store);
-        self.slot(store).late = Some(Late::default());
+        self.slot_mut(store).late = Some(Late::default());
         self.close_round_if_complete();
     }
 
@@ -37,10 +37,10 @@ impl Conductor {
         if late.is_none_or(|late| late.output_event.is_some()) {
             return false;
         }
-        self.record(ExternalInput::LateOutput(store));
+        self.record_input(ExternalInput::LateOutput(store));
         let due = ceil_ms(self.now);
         let key = self.queue.push(due, Event::LateOutput { store, output });
-        if let Some(late) = &mut self.slot(store).late {
+        if let Some(late) = &mut self.slot_mut(store).late {
             late.output_event = Some(key);
         }
         true
@@ -54,10 +54,10 @@ impl Conductor {
         };
         let open = slot.write.filter(|write| write.cycle == cycle);
         if open.is_some_and(|write| write.due.is_none() && !write.fails) {
-            self.record(ExternalInput::DiskDone(store, cycle));
+            self.record_input(ExternalInput::DiskDone(store, cycle));
             let due = ceil_ms(self.now);
             let key = self.queue.push(due, Event::Durable { store, cycle });
-            if let Some(write) = &mut self.slot(store).write {
+            if let Some(write) = &mut self.slot_mut(store).write {
                 write.due = Some(key);
             }
         }
@@ -77,9 +77,9 @@ impl Conductor {
         if self.completed_writes.contains(&(store, cycle)) {
             return;
         }
-        self.record(ExternalInput::DiskLate(store, cycle));
+        self.record_input(ExternalInput::DiskLate(store, cycle));
         self.queue.remove(due);
-        if let Some(write) = &mut self.slot(store).write {
+        if let Some(write) = &mut self.slot_mut(store).write {
             write.due = None;
         }
     }
@@ -103,7 +103,7 @@ impl Conductor {
             slot.is_image_recorded || image.is_some(),
             "{store} loads for the first time in this segment, so its image is needed"
         );
-        self.record(ExternalInput::Loaded {
+        self.record_input(ExternalInput::Loaded {
             store,
             cycle: last_cycle,
             image,
@@ -115,7 +115,7 @@ impl Conductor {
             Load::Due { boot, .. } => boot,
             _ => self.queue.push(ceil_ms(self.now), Event::Boot { store }),
         };
-        let slot = self.slot(store);
+        let slot = self.slot_mut(store);
         slot.is_image_recorded = true;
         slot.state = ProcessState::Starting(Load::Due { boot, loaded: true });
     }
@@ -139,9 +139,9 @@ impl Conductor {
             loaded: false,
         })) = state
         {
-            self.record(ExternalInput::LoadLate(store));
+            self.record_input(ExternalInput::LoadLate(store));
             self.queue.remove(boot);
-            self.slot(store).state = ProcessState::Starting(Load::Late);
+            self.slot_mut(store).state = ProcessState::Starting(Load::Late);
         }
     }
 
@@ -149,7 +149,7 @@ impl Conductor {
     pub fn on_load_failed(&mut self, store: StoreId, stop: Stop) {
         let state = self.slots.get(&store).map(|slot| &slot.state);
         if matches!(state, Some(ProcessState::Starting(_))) {
-            self.record(ExternalInput::LoadFailed(store, stop.clone()));
+            self.record_input(ExternalInput::LoadFailed(store, stop.clone()));
             self.cancel_pending_output(store);
             self.on_stop(store, stop);
             self.close_round_if_complete();
@@ -160,15 +160,15 @@ impl Conductor {
     pub fn on_process_exit(&mut self, store: StoreId, stop: Stop) {
         if self.slots.get(&store).is_some_and(super::Slot::is_alive) {
             self.record_received_output(store);
-            self.record(ExternalInput::Exited(store, stop.clone()));
+            self.record_input(ExternalInput::Exited(store, stop.clone()));
             self.cancel_pending_output(store);
             self.on_stop(store, stop);
             self.close_round_if_complete();
         }
     }
 
-    /// If the store has already responded in the open round, notes that in the recording and passes
-    /// the output to the invariant monitor. Call this before ending the store's process.
+    /// Records that the store has already responded in the open round, if it has, and passes its
+    /// output to the invariant monitor. Call this before ending the store's process.
     pub(super) fn record_received_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let pending = round.and_then(|round| round.pending.get(&store));
@@ -181,7 +181,7 @@ impl Conductor {
             let (at, event) = (self.now, pending.event);
             invariant_monitor.on_output(Moment { at, event }, store, output);
         }
-        self.record(ExternalInput::OutputReceived(store));
+        self.record_input(ExternalInput::OutputReceived(store));
     }
 
     /// Stops waiting for a store's output. An output that has already arrived is kept.

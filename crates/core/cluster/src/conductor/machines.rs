@@ -20,7 +20,7 @@ impl Conductor {
     /// Injects a fault into a store's process, clock or disk.
     pub(super) fn inject_machine_fault(&mut self, fault: &Action) {
         match *fault {
-            Action::Pause { store } => self.slot(store).pause = Some(Pause::default()),
+            Action::Pause { store } => self.slot_mut(store).pause = Some(Pause::default()),
             Action::Resume { store } => self.resume_store(store),
             Action::Drift { store, rate } => self.set_clock_rate(store, rate),
             Action::FillDisk { store, full } => self.set_disk_full(store, full),
@@ -33,7 +33,7 @@ impl Conductor {
                 slot.stall_disk(until, &mut self.queue);
             }
             Action::CrashAt { store, moment } => {
-                self.slot(store).planned_crash = moment.map(PlannedCrash::new);
+                self.slot_mut(store).planned_crash = moment.map(PlannedCrash::new);
             }
             _ => unreachable!("not a machine fault: {fault:?}"),
         }
@@ -44,7 +44,7 @@ impl Conductor {
         let due = ceil_ms(self.now);
         let resume_event = self.queue.push(due, Event::Resumed { store });
         let before = self
-            .slot(store)
+            .slot_mut(store)
             .pause
             .as_mut()
             .and_then(|pause| pause.resume_event.replace(resume_event));
@@ -56,7 +56,7 @@ impl Conductor {
     /// Ends a pause and returns the inputs that were queued during it. If the store's last output
     /// is still overdue, the inputs stay queued and none are returned.
     pub(super) fn end_pause(&mut self, store: StoreId) -> Vec<Delivered> {
-        let slot = self.slot(store);
+        let slot = self.slot_mut(store);
         let mut waiting = slot
             .pause
             .take()
@@ -71,7 +71,7 @@ impl Conductor {
     /// Changes the rate of a store's clock and reschedules its timer accordingly.
     pub(super) fn set_clock_rate(&mut self, store: StoreId, rate: ClockRate) {
         let now = self.now;
-        let slot = self.slot(store);
+        let slot = self.slot_mut(store);
         slot.clock.set_rate(rate, now);
         if let Some(timer) = slot.timer.take() {
             self.queue.remove(timer.key);
@@ -81,7 +81,7 @@ impl Conductor {
 
     /// Marks a disk as full or not full. Freeing space retries any failed write.
     pub(super) fn set_disk_full(&mut self, store: StoreId, full: bool) {
-        self.slot(store).is_full = full;
+        self.slot_mut(store).is_full = full;
         self.effects.push(HostEffect::Fill { store, full });
         let failed = self.slots[&store].write.filter(|write| write.fails);
         if let (Some(write), false) = (failed, full) {
@@ -136,7 +136,7 @@ impl Conductor {
         let can_move_peers = !self.settings.dialect().fixed_membership;
         if self.settings.scheduler && can_move_peers {
             let request = Box::new(OperatorRequest::TakeOffline { store });
-            self.push_with_client_latency(Event::Operator { id: None, request });
+            self.schedule_with_client_latency(Event::Operator { id: None, request });
         }
     }
 

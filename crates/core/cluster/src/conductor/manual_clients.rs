@@ -13,7 +13,7 @@ use types::{
 use super::Conductor;
 use crate::{client::Client, recording::ExternalInput};
 
-/// A call made by a test that drives clients. It is recorded so that it can be replayed.
+/// A call with which a test controls a client. The call is recorded so that it can be replayed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientInput {
     /// A call to [`Conductor::submit_as_client_via`].
@@ -43,14 +43,14 @@ impl Conductor {
     /// Drops client requests and replies with a probability of `permille` / 1000, like the
     /// unreliable network in MIT 6.824. A hash of the request ID determines which are dropped.
     pub fn set_client_loss(&mut self, permille: u64) {
-        self.record(ExternalInput::Client(ClientInput::SetLoss(permille)));
-        let lost = self.lost_client_messages();
+        self.record_input(ExternalInput::Client(ClientInput::SetLoss(permille)));
+        let lost = self.lost_client_message_count();
         self.client_loss = Some(ClientLoss { permille, lost });
     }
 
     /// How many requests and replies were lost.
     #[must_use]
-    pub fn lost_client_messages(&self) -> u64 {
+    pub fn lost_client_message_count(&self) -> u64 {
         self.client_loss.map_or(0, |loss| loss.lost)
     }
 
@@ -107,7 +107,7 @@ impl Conductor {
         command: Command,
         via: Option<StoreId>,
     ) -> OperationId {
-        self.record(ExternalInput::Client(ClientInput::Drive {
+        self.record_input(ExternalInput::Client(ClientInput::Drive {
             client,
             command: command.clone(),
             via,
@@ -125,7 +125,7 @@ impl Conductor {
     /// Allows the operation to be sent to any store, even if it was submitted for a specific one.
     pub fn allow_any_store(&mut self, client: ClientId, operation: OperationId) {
         let input = ClientInput::AllowAnyStore { client, operation };
-        self.record(ExternalInput::Client(input));
+        self.record_input(ExternalInput::Client(input));
         self.with_client(client, |client, _| client.allow_any_store(operation));
     }
 

@@ -66,7 +66,7 @@ impl Conductor {
         self.send_scheduler_messages(store, &mut output);
         for reply in output.routes.drain(..) {
             let reply = Box::new(reply);
-            self.push_with_client_latency(Event::Route { reply });
+            self.schedule_with_client_latency(Event::Route { reply });
         }
         for reply in output.admin_replies.drain(..) {
             self.on_admin_reply(reply);
@@ -101,7 +101,7 @@ impl Conductor {
             self.on_stop(store, stop);
             return;
         }
-        self.slot(store).state = ProcessState::Up;
+        self.slot_mut(store).state = ProcessState::Up;
         if let Some(write) = &output.write {
             self.start_write(store, write);
         }
@@ -130,7 +130,7 @@ impl Conductor {
 
     fn send_reply(&mut self, from: StoreId, reply: Reply) {
         let reply = Box::new(reply);
-        self.push_with_client_latency(Event::Reply { from, reply });
+        self.schedule_with_client_latency(Event::Reply { from, reply });
     }
 
     /// Sends messages between stores and the scheduler, with the same latency as client messages.
@@ -144,7 +144,7 @@ impl Conductor {
         for message in output.to_scheduler.drain(..) {
             if self.settings.scheduler {
                 let message = Box::new(message);
-                self.push_with_client_latency(Event::ToScheduler { from, message });
+                self.schedule_with_client_latency(Event::ToScheduler { from, message });
             } else if let Some(message) = self.ids.respond(message) {
                 let (to, message) = (from, Box::new(message));
                 let due = ceil_ms(self.now);
@@ -153,11 +153,11 @@ impl Conductor {
         }
         for (to, message) in output.from_scheduler.drain(..) {
             let message = Box::new(message);
-            self.push_with_client_latency(Event::FromScheduler { to, message });
+            self.schedule_with_client_latency(Event::FromScheduler { to, message });
         }
     }
 
-    pub(super) fn push_with_client_latency(&mut self, event: Event) {
+    pub(super) fn schedule_with_client_latency(&mut self, event: Event) {
         let latency = sample_client_latency(&self.settings, &mut self.rng);
         self.queue.push(after_ms(self.now, latency), event);
     }

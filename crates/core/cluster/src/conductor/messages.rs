@@ -11,7 +11,7 @@ use super::Conductor;
 use crate::queue::{Event, Flight, MessageKey, after_ms, ceil_ms};
 
 impl Conductor {
-    /// Records a lost message for statistics and display.
+    /// Records that a message was dropped, for the statistics and the UI.
     pub(super) fn drop_message(&mut self, frame: MessageFrame, reason: LossReason) {
         if reason == LossReason::Cut {
             let by_cut = self.network.is_partitioned(frame.from, frame.to);
@@ -21,7 +21,7 @@ impl Conductor {
         self.projection.on_lost(frame, self.now, reason);
     }
 
-    pub(super) fn check_link(
+    pub(super) fn check_link_override(
         &self,
         from: StoreId,
         to: StoreId,
@@ -53,7 +53,10 @@ impl Conductor {
         for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
-        for link in self.network.faster_links(self.now, &self.settings) {
+        for link in self
+            .network
+            .links_with_increased_bandwidth(self.now, &self.settings)
+        {
             let mut flights = self.queue.take_link_messages(link.0, link.1);
             let (now, settings) = (self.now, &self.settings);
             self.network.reschedule(link, &mut flights, now, settings);

@@ -38,7 +38,7 @@ impl PlannedCrash {
         }
     }
 
-    fn observe(&mut self, output: &Output) {
+    fn observe_output(&mut self, output: &Output) {
         for fact in &output.facts {
             match &fact.body {
                 FactBody::Raft(RaftFact::Appended { entries, .. }) => {
@@ -92,11 +92,12 @@ impl Conductor {
         slot.is_some_and(|slot| slot.crashes_at_vote)
     }
 
-    /// Updates the store's planned crash from this output. Returns whether the store crashes now.
+    /// Checks `output` against the trigger of the store's planned crash, and updates the trigger's
+    /// state. Returns whether the store must crash now.
     pub(super) fn update_planned_crash(&mut self, store: StoreId, output: &Output) -> bool {
-        let slot = self.slot(store);
+        let slot = self.slot_mut(store);
         if let Some(planned) = &mut slot.planned_crash {
-            planned.observe(output);
+            planned.observe_output(output);
         }
         slot.crashes_at_vote && has_voted(output)
     }
@@ -108,7 +109,7 @@ impl Conductor {
     }
 
     pub(super) fn crash_as_planned(&mut self, store: StoreId) {
-        if let Some(PlannedCrash { moment, .. }) = self.slot(store).planned_crash.take() {
+        if let Some(PlannedCrash { moment, .. }) = self.slot_mut(store).planned_crash.take() {
             self.projection
                 .on_planned_crash(store, moment, self.now, self.event);
         }

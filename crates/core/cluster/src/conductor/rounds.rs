@@ -59,9 +59,9 @@ impl Conductor {
         let Some((key, _)) = self.queue.first() else {
             return Next::Idle { next_at: None };
         };
-        let blockers = self.blockers_up_to(key);
+        let blockers = self.blocking_io_up_to(key);
         if blockers.is_empty() {
-            self.record(ExternalInput::Step);
+            self.record_input(ExternalInput::Step);
         }
         self.process_events(key)
     }
@@ -104,7 +104,7 @@ impl Conductor {
     /// needs a disk load or write that the host has not finished, processes none and returns
     /// [`Next::Held`].
     fn process_events(&mut self, last: Key) -> Next {
-        let blockers = self.blockers_up_to(last);
+        let blockers = self.blocking_io_up_to(last);
         self.now = self.now.max(last.due);
         if !blockers.is_empty() {
             return Next::Held(blockers);
@@ -129,12 +129,14 @@ impl Conductor {
     }
 
     /// The disk loads and writes that the host must finish before the events up to `last` can run.
-    fn blockers_up_to(&self, last: Key) -> Vec<PendingIo> {
+    fn blocking_io_up_to(&self, last: Key) -> Vec<PendingIo> {
         let events = self.queue.events_up_to(last);
-        events.filter_map(|event| self.blocker_for(event)).collect()
+        events
+            .filter_map(|event| self.blocking_io_for(event))
+            .collect()
     }
 
-    fn blocker_for(&self, event: &Event) -> Option<PendingIo> {
+    fn blocking_io_for(&self, event: &Event) -> Option<PendingIo> {
         match *event {
             Event::Boot { store } => match self.slots[&store].state {
                 ProcessState::Starting(Load::Due { loaded: false, .. }) => {
@@ -154,7 +156,7 @@ impl Conductor {
         match event {
             Event::Boot { store } => self.boot_store(store, pending_requests),
             Event::Wake { store } => {
-                self.slot(store).timer = None;
+                self.slot_mut(store).timer = None;
                 self.deliver_input(store, Input::Wake, pending_requests);
             }
             Event::Message(flight) => self.deliver_message(*flight, pending_requests),
@@ -207,7 +209,8 @@ impl Conductor {
                 self.deliver_input(store, Input::Admin(*request), pending_requests);
             }
             Event::Admin { id, store, .. } => {
-                self.admin.fail(id, AdminError::StoreDown(store), self.now);
+                self.admin
+                    .fail_request(id, AdminError::StoreDown(store), self.now);
             }
         }
     }
@@ -223,7 +226,7 @@ impl Conductor {
         self.notify_monitor(|invariant_monitor, moment| {
             invariant_monitor.on_durable(moment, store, cycle);
         });
-        self.slot(store).write = None;
+        self.slot_mut(store).write = None;
         self.projection.on_durable(store, self.now);
         if self.is_crash_due_after_write(store) {
             pending_requests.remove(&store);
@@ -312,7 +315,7 @@ impl Conductor {
                     self.deliver_input(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
                     self.admin
-                        .fail(id, AdminError::SchedulerUnavailable, self.now);
+                        .fail_request(id, AdminError::SchedulerUnavailable, self.now);
                 }
             }
             _ => unreachable!("not a scheduler event"),
@@ -346,7 +349,7 @@ impl Conductor {
     }
 
     fn boot_store(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
-        self.slot(store).state = ProcessState::Starting(Load::Booting);
+        self.slot_mut(store).state = ProcessState::Starting(Load::Booting);
         pending_requests.insert(store, PendingRequest::Boot(self.event));
     }
 
@@ -384,7 +387,7 @@ impl Conductor {
             event: self.event,
             input,
         };
-        let slot = self.slot(store);
+        let slot = self.slot_mut(store);
         if let Some(pause) = &mut slot.pause {
             pause.waiting.push(delivered);
             self.counter.fault_counts.paused += 1;
@@ -409,7 +412,7 @@ impl Conductor {
         output: Box<Output>,
         pending_requests: &mut PendingRequests,
     ) {
-        let (id, slot) = (self.event, self.slot(store));
+        let (id, slot) = (self.event, self.slot_mut(store));
         let incarnation = slot.incarnation;
         let mut waiting = slot
             .late
@@ -426,12 +429,12 @@ impl Conductor {
         }
     }
 
-    /// Opens a round and returns the deliveries that carry `pending_requests` to the stores.
+    /// Starts a round. Returns `pending_requests` as deliveries for the host to send to the stores.
     fn open_round(&mut self, pending_requests: PendingRequests) -> Vec<Delivery> {
         let mut round = OpenRound::default();
         let mut deliveries = self.buffers.take_deliveries();
         for (store, pending_request) in pending_requests {
-            let slot = self.slot(store);
+            let slot = self.slot_mut(store);
             // Decide whether a vote triggers a crash before the store runs, so that the host can
             // still discard the store's write.
             let moment = slot.planned_crash.map(|planned| planned.moment);
@@ -500,7 +503,7 @@ impl Conductor {
         }
     }
 
-    pub(super) fn slot(&mut self, store: StoreId) -> &mut Slot {
+    pub(super) fn slot_mut(&mut self, store: StoreId) -> &mut Slot {
         self.slots.get_mut(&store).expect("unknown store")
     }
 }

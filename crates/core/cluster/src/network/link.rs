@@ -33,16 +33,17 @@ const MAX_BACKLOG_MS: u64 = 10_000;
 /// The maximum number of messages that a clogged link holds. Further messages are dropped.
 pub(super) const MAX_HELD_MESSAGES: usize = 1_024;
 /// The size of a message without entries or a snapshot, in bytes.
-const MESSAGE_BYTES: u64 = 24;
+const BASE_MESSAGE_BYTES: u64 = 24;
 /// The per-packet overhead, in bytes.
-const PACKET_BYTES: u64 = 40;
+const PACKET_OVERHEAD_BYTES: u64 = 40;
 /// The per-entry overhead, in bytes.
-const ENTRY_BYTES: u64 = 32;
+const ENTRY_OVERHEAD_BYTES: u64 = 32;
 
-/// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
-const HEARTBEAT_SHARE: u64 = 8;
+/// While entries or chunks are being sent, heartbeats may use at most the link's bandwidth divided
+/// by this number.
+const HEARTBEAT_BANDWIDTH_DIVISOR: u64 = 8;
 /// The number of heartbeats that each region may send per minimum election timeout, even if they
-/// exceed [`HEARTBEAT_SHARE`].
+/// exceed the limit set by [`HEARTBEAT_BANDWIDTH_DIVISOR`].
 const MIN_HEARTBEATS_PER_TIMEOUT: u64 = 2;
 
 /// The long-tail latency distribution: the latency at every fifth percentile, in thousandths of the
@@ -52,7 +53,7 @@ const LONG_TAIL_PERCENTILES: [u64; 21] = [
     0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
 ];
 /// The exclusive upper bound of the random values from which long-tail latencies are computed.
-const SAMPLE_RANGE: u64 = 1_000_000;
+const LONG_TAIL_SAMPLE_RANGE: u64 = 1_000_000;
 
 /// The lanes of a link. Messages keep their order only within a lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -138,7 +139,7 @@ impl HeartbeatRound {
         let mut pause = self.duration_us.max(tick * settings.heartbeat_ticks);
         if is_busy {
             let longest = tick * settings.election_ticks / MIN_HEARTBEATS_PER_TIMEOUT;
-            pause = pause.max(longest.min(HEARTBEAT_SHARE * self.duration_us));
+            pause = pause.max(longest.min(HEARTBEAT_BANDWIDTH_DIVISOR * self.duration_us));
         }
         self.next = self.since.plus(pause);
     }
@@ -158,7 +159,7 @@ pub(super) struct Link {
 }
 
 impl Link {
-    const fn lane(&mut self, kind: LaneKind) -> &mut Lane {
+    const fn lane_mut(&mut self, kind: LaneKind) -> &mut Lane {
         match kind {
             LaneKind::Short => &mut self.short,
             LaneKind::Ordinary => &mut self.ordinary,
@@ -224,7 +225,7 @@ impl Link {
             lane.free_at = lane.free_at.plus(duration_us);
         }
         let end = start.plus(duration_us);
-        self.lane(lane).free_at = end;
+        self.lane_mut(lane).free_at = end;
         if is_heartbeat {
             self.heartbeats
                 .add_heartbeat(duration_us, is_busy, settings);
@@ -239,7 +240,11 @@ impl Link {
             LaneKind::Short | LaneKind::Ordinary => self.short.free_at.max(self.ordinary.free_at),
             LaneKind::Chunks => self.chunks.free_at,
         };
-        let shared = if free_at > now { PACKET_BYTES } else { 0 };
+        let shared = if free_at > now {
+            PACKET_OVERHEAD_BYTES
+        } else {
+            0
+        };
         message_size(&message.body) - shared
     }
 
@@ -255,7 +260,7 @@ impl Link {
             LaneKind::Ordinary => due.max(self.short.last_due),
             LaneKind::Short | LaneKind::Chunks => due,
         };
-        let lane = self.lane(lane);
+        let lane = self.lane_mut(lane);
         lane.last_due = lane.last_due.max(due);
         let due = lane.last_due;
         // Short messages stay in order among themselves, whichever lane they took.
@@ -265,8 +270,8 @@ impl Link {
         due
     }
 
-    /// Holds a message while the link is clogged. If the message is already held, it keeps its
-    /// `since` time.
+    /// Holds a message while the link is clogged. A message that is already held keeps the time at
+    /// which it was first held.
     pub(super) fn hold_on_link(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
         let by = HoldReason::Link;
@@ -335,7 +340,7 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
     let content = match body {
         PeerMessage::Raft(message) => match &message.body {
             MessageBody::Append { entries, .. } => {
-                let bytes = |data: usize| ENTRY_BYTES + data as u64;
+                let bytes = |data: usize| ENTRY_OVERHEAD_BYTES + data as u64;
                 entries.iter().map(|entry| bytes(entry.data.len())).sum()
             }
             MessageBody::Snapshot { snapshot } => snapshot.data.len() as u64,
@@ -349,31 +354,34 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
         | PeerMessage::Tombstone { .. }
         | PeerMessage::Hibernate(_) => 0,
     };
-    PACKET_BYTES + MESSAGE_BYTES + content
+    PACKET_OVERHEAD_BYTES + BASE_MESSAGE_BYTES + content
 }
 
-/// Returns a random latency in milliseconds. Either `shape` consumes exactly one random value, so
-/// changing the shape does not affect later random values.
+/// Returns a random latency in milliseconds. Exactly one random value is consumed regardless of
+/// `shape`, so changing the shape does not affect later random values.
 pub(super) fn sample_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rng) -> u64 {
     match shape {
         LatencyShape::Uniform => rng.between(min, max),
         LatencyShape::LongTail => {
-            let share = u128::from(long_tail_quantile(rng.below(SAMPLE_RANGE)));
+            let share = u128::from(long_tail_quantile(rng.below(LONG_TAIL_SAMPLE_RANGE)));
             let range = u128::from(max - min + 1);
-            let offset = range * share / u128::from(SAMPLE_RANGE);
+            let offset = range * share / u128::from(LONG_TAIL_SAMPLE_RANGE);
             min + u64::try_from(offset).expect("offset is within the range")
         }
     }
 }
 
 /// Maps a uniformly distributed value to a long-tailed distribution. The input and the result are
-/// both below [`SAMPLE_RANGE`].
+/// both below [`LONG_TAIL_SAMPLE_RANGE`].
 fn long_tail_quantile(draw: u64) -> u64 {
     let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
-    let (part, rest) = (draw / (SAMPLE_RANGE / parts), draw % (SAMPLE_RANGE / parts));
+    let (part, rest) = (
+        draw / (LONG_TAIL_SAMPLE_RANGE / parts),
+        draw % (LONG_TAIL_SAMPLE_RANGE / parts),
+    );
     let at = |part: u64| LONG_TAIL_PERCENTILES[usize::try_from(part).expect("index fits in usize")];
     let (below, above) = (at(part), at(part + 1));
-    below * (SAMPLE_RANGE / 1_000) + (above - below) * rest * parts / 1_000
+    below * (LONG_TAIL_SAMPLE_RANGE / 1_000) + (above - below) * rest * parts / 1_000
 }
 
 /// Returns a random delay in milliseconds for one copy of a message, and whether that copy is
@@ -411,7 +419,7 @@ mod tests {
     #[test]
     fn long_tail_stays_in_range() {
         assert_eq!(long_tail_quantile(0), 0);
-        assert!(long_tail_quantile(SAMPLE_RANGE - 1) < SAMPLE_RANGE);
+        assert!(long_tail_quantile(LONG_TAIL_SAMPLE_RANGE - 1) < LONG_TAIL_SAMPLE_RANGE);
         let mut rng = Rng::new(&5_u64);
         for _ in 0..100 {
             assert_eq!(sample_latency(7, 7, LatencyShape::LongTail, &mut rng), 7);

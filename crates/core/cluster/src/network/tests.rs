@@ -8,7 +8,7 @@ use types::{
 use super::*;
 use types::link::LatencyShape;
 
-fn message(from: u64, to: u64) -> StoreMessage {
+fn heartbeat_message(from: u64, to: u64) -> StoreMessage {
     let peer = |id| PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(id),
@@ -43,7 +43,13 @@ fn send_messages(settings: &Settings, count: u32) -> Vec<Sent> {
     let (mut network, mut rng) = (Network::default(), Rng::new(&3_u64));
     let mut send = |nth| {
         let now = VirtualTime::new(1_234);
-        network.send(message(1, 2), output_id(nth), now, settings, &mut rng)
+        network.send(
+            heartbeat_message(1, 2),
+            output_id(nth),
+            now,
+            settings,
+            &mut rng,
+        )
     };
     (0..count).map(&mut send).collect()
 }
@@ -97,7 +103,7 @@ fn partition_drops_only_cross_group_messages() {
     let now = VirtualTime::ZERO;
     let mut send = |network: &mut Network, from, to| {
         network.send(
-            message(from, to),
+            heartbeat_message(from, to),
             output_id(0),
             now,
             &Settings::default(),
@@ -124,8 +130,8 @@ fn blocking_link_affects_only_one_direction() {
 }
 
 /// Builds an append message with one entry that has `bytes` bytes of data.
-fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
-    let mut append = message(from, to);
+fn append_message(from: u64, to: u64, bytes: usize) -> StoreMessage {
+    let mut append = heartbeat_message(from, to);
     let PeerMessage::Raft(inner) = &mut append.body else {
         panic!("expected a Raft message");
     };
@@ -146,7 +152,7 @@ fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
 /// Builds an append message without entries. Although it is short, it does not overtake other
 /// appends.
 fn empty_append() -> StoreMessage {
-    let mut empty = append(1, 2, 0);
+    let mut empty = append_message(1, 2, 0);
     let PeerMessage::Raft(inner) = &mut empty.body else {
         panic!("expected a Raft message");
     };
@@ -157,7 +163,7 @@ fn empty_append() -> StoreMessage {
 }
 
 /// Builds a snapshot chunk message with a total size of `bytes`.
-fn chunk(bytes: usize) -> StoreMessage {
+fn chunk_message(bytes: usize) -> StoreMessage {
     let transfer = types::store::TransferMessage::Chunk {
         nth: 0,
         bytes: vec![0; bytes - 64].into(),
@@ -168,7 +174,7 @@ fn chunk(bytes: usize) -> StoreMessage {
             last: types::raft::LogPosition::default(),
             message: transfer,
         },
-        ..message(1, 2)
+        ..heartbeat_message(1, 2)
     }
 }
 
@@ -225,17 +231,26 @@ impl Fixture {
 }
 
 #[test]
-fn link_plan_overrides_only_its_link() {
+fn link_override_does_not_affect_other_links() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.latency_ms_min = 10));
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 0), 10);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 0),
+        10
+    );
     let mut lossy = Fixture::new(fixed_latency_plan(|plan| plan.loss_permille = 1_000));
-    let lost = lossy.send(message(1, 2), 0);
+    let lost = lossy.send(heartbeat_message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Random)));
-    assert!(matches!(lossy.send(message(2, 1), 0), Sent::InFlight(..)));
+    assert!(matches!(
+        lossy.send(heartbeat_message(2, 1), 0),
+        Sent::InFlight(..)
+    ));
     lossy
         .network
         .set_plan((StoreId::new(1), StoreId::new(2)), None);
-    assert!(matches!(lossy.send(message(1, 2), 0), Sent::InFlight(..)));
+    assert!(matches!(
+        lossy.send(heartbeat_message(1, 2), 0),
+        Sent::InFlight(..)
+    ));
 }
 
 #[test]
@@ -255,8 +270,20 @@ fn link_override_is_counted_only_if_it_changes_outcome() {
         }
         for nth in 0..100 {
             let now = VirtualTime::ZERO;
-            network.send(message(1, 2), output_id(nth), now, &settings, &mut rng);
-            network.send(message(2, 1), output_id(nth), now, &settings, &mut rng);
+            network.send(
+                heartbeat_message(1, 2),
+                output_id(nth),
+                now,
+                &settings,
+                &mut rng,
+            );
+            network.send(
+                heartbeat_message(2, 1),
+                output_id(nth),
+                now,
+                &settings,
+                &mut rng,
+            );
         }
         network.counts.own_plan
     };
@@ -276,7 +303,8 @@ fn bandwidth_limit_spaces_messages_by_size() {
     // Each append has 64 bytes of message and packet overhead, 32 bytes of entry overhead and 104
     // bytes of data. Sending these 200 bytes takes 20 ms.
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
-    let due = [0, 0, 5, 100].map(|at| fixture.send_and_get_arrival_ms(append(1, 2, 104), at));
+    let due =
+        [0, 0, 5, 100].map(|at| fixture.send_and_get_arrival_ms(append_message(1, 2, 104), at));
     // Queued messages share a packet, and so save its 40 bytes of overhead.
     assert_eq!(due, [30, 46, 62, 130]);
     assert_eq!(fixture.network.counts.queued, 4);
@@ -287,23 +315,26 @@ fn bandwidth_limit_spaces_messages_by_size() {
     );
     let mut free = Fixture::new(fixed_latency_plan(|_| {}));
     assert_eq!(
-        [0, 0].map(|at| free.send_and_get_arrival_ms(append(1, 2, 104), at)),
+        [0, 0].map(|at| free.send_and_get_arrival_ms(append_message(1, 2, 104), at)),
         [10, 10]
     );
 }
 
 #[test]
-fn full_backlog_drops_messages() {
+fn link_drops_messages_when_backlog_is_full() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 1));
     for _ in 0..2 {
         assert!(matches!(
-            fixture.send(append(1, 2, 5_000), 0),
+            fixture.send(append_message(1, 2, 5_000), 0),
             Sent::InFlight(..)
         ));
     }
     let lost = fixture.send(empty_append(), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert!(matches!(fixture.send(message(1, 2), 0), Sent::InFlight(..)));
+    assert!(matches!(
+        fixture.send(heartbeat_message(1, 2), 0),
+        Sent::InFlight(..)
+    ));
     assert!(matches!(
         fixture.send(empty_append(), 6_000),
         Sent::InFlight(..)
@@ -315,29 +346,47 @@ fn heartbeat_overtakes_long_message() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes 1 ms, or less if it shares a packet.
     assert_eq!(
-        fixture.send_and_get_arrival_ms(append(1, 2, 64_000 - 96), 0),
+        fixture.send_and_get_arrival_ms(append_message(1, 2, 64_000 - 96), 0),
         1_010
     );
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 100), 111);
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 100), 111);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100),
+        111
+    );
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100),
+        111
+    );
     // The two heartbeats delay the next append.
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 100), 1_012);
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 1_100), 1_111);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 1_100),
+        1_111
+    );
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 110);
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 50), 61);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
+        110
+    );
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 50),
+        61
+    );
 }
 
 #[test]
 fn heartbeats_are_throttled_on_busy_link() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 5));
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(20_000), 0), 4_010);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(20_000), 0),
+        4_010
+    );
     let mut arrived = vec![Vec::new(); 12];
     for at in (0..3_000).step_by(100) {
         for (region, arrived) in (1..).zip(&mut arrived) {
             let heartbeat = StoreMessage {
                 region: RegionId::new(region),
-                ..message(1, 2)
+                ..heartbeat_message(1, 2)
             };
             if let Sent::InFlight(flight, _) = fixture.send(heartbeat, at) {
                 arrived.push(flight.frame.due.get() / 1_000);
@@ -349,7 +398,7 @@ fn heartbeats_are_throttled_on_busy_link() {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
     }
-    let next = fixture.send_and_get_arrival_ms(chunk(64), 3_000);
+    let next = fixture.send_and_get_arrival_ms(chunk_message(64), 3_000);
     assert!((4_600..4_700).contains(&next), "{next}");
 }
 
@@ -362,7 +411,7 @@ fn bandwidth_increase_reschedules_queued_messages() {
         let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
         let mut flights: Vec<Flight> = Vec::new();
         for at in [50, 50, 50] {
-            match fixture.send(append(1, 2, 104), at) {
+            match fixture.send(append_message(1, 2, 104), at) {
                 Sent::InFlight(flight, _) => flights.push(*flight),
                 _ => panic!("message should be in flight"),
             }
@@ -370,7 +419,9 @@ fn bandwidth_increase_reschedules_queued_messages() {
         let new = fixed_latency_plan(|plan| plan.bytes_per_ms = limit);
         fixture.network.set_plan(link_id, Some(new));
         let now = VirtualTime::new(50_000);
-        let faster = fixture.network.faster_links(now, &settings);
+        let faster = fixture
+            .network
+            .links_with_increased_bandwidth(now, &settings);
         if limit == 10 {
             assert_eq!(faster, []);
             continue;
@@ -381,8 +432,13 @@ fn bandwidth_increase_reschedules_queued_messages() {
             .reschedule(link_id, &mut flights, now, &settings);
         let due = flights.iter().map(|flight| flight.frame.due.get() / 1_000);
         assert_eq!(due.collect::<Vec<_>>(), expected);
-        assert_eq!(fixture.network.faster_links(now, &settings), []);
-        let next = fixture.send_and_get_arrival_ms(append(1, 2, 104), 50);
+        assert_eq!(
+            fixture
+                .network
+                .links_with_increased_bandwidth(now, &settings),
+            []
+        );
+        let next = fixture.send_and_get_arrival_ms(append_message(1, 2, 104), 50);
         assert_eq!(next, if limit == 0 { 60 } else { 98 });
     }
 }
@@ -391,7 +447,10 @@ fn bandwidth_increase_reschedules_queued_messages() {
 fn clogged_link_releases_messages_in_order() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     for at in [0, 1, 100] {
-        assert!(matches!(fixture.send(message(1, 2), at), Sent::Waiting));
+        assert!(matches!(
+            fixture.send(heartbeat_message(1, 2), at),
+            Sent::Waiting
+        ));
     }
     assert_eq!(fixture.network.held_messages().count(), 3);
     assert_eq!(fixture.release_unclogged(100), [], "link is still clogged");
@@ -401,7 +460,10 @@ fn clogged_link_releases_messages_in_order() {
         [(1, 105), (2, 105), (3, 110)]
     );
     assert_eq!(fixture.network.held_messages().count(), 0);
-    assert_eq!(fixture.send_and_get_arrival_ms(message(1, 2), 106), 116);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 106),
+        116
+    );
 }
 
 #[test]
@@ -411,23 +473,32 @@ fn unclogged_link_respects_bandwidth_limit() {
         plan.bytes_per_ms = 10;
     }));
     for _ in 0..3 {
-        assert!(matches!(fixture.send(append(1, 2, 104), 0), Sent::Waiting));
+        assert!(matches!(
+            fixture.send(append_message(1, 2, 104), 0),
+            Sent::Waiting
+        ));
     }
     fixture.network.heal();
     assert_eq!(
         fixture.release_unclogged(200),
         [(1, 200), (2, 220), (3, 240)]
     );
-    assert_eq!(fixture.send_and_get_arrival_ms(append(1, 2, 104), 200), 266);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(append_message(1, 2, 104), 200),
+        266
+    );
 }
 
 #[test]
 fn clogged_link_drops_messages_over_limit() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     for _ in 0..MAX_HELD_MESSAGES {
-        assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
+        assert!(matches!(
+            fixture.send(heartbeat_message(1, 2), 0),
+            Sent::Waiting
+        ));
     }
-    let lost = fixture.send(message(1, 2), 0);
+    let lost = fixture.send(heartbeat_message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
     assert_eq!(fixture.network.counts.clogged, MAX_HELD_MESSAGES as u64);
 }
@@ -435,7 +506,10 @@ fn clogged_link_drops_messages_over_limit() {
 #[test]
 fn store_rename_keeps_link_settings_and_releases_held_messages() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
-    assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
+    assert!(matches!(
+        fixture.send(heartbeat_message(1, 2), 0),
+        Sent::Waiting
+    ));
     fixture
         .network
         .rename_store(StoreId::new(2), StoreId::new(9));
@@ -444,7 +518,10 @@ fn store_rename_keeps_link_settings_and_releases_held_messages() {
         [(1, 50)],
         "messages to the old store ID should be released"
     );
-    assert!(matches!(fixture.send(message(1, 9), 50), Sent::Waiting));
+    assert!(matches!(
+        fixture.send(heartbeat_message(1, 9), 50),
+        Sent::Waiting
+    ));
 }
 
 #[test]
@@ -455,7 +532,7 @@ fn latency_shape_does_not_change_which_messages_are_lost() {
             plan.latency_shape = shape;
             plan.loss_permille = 300;
         }));
-        let mut is_lost = |_| matches!(fixture.send(message(1, 2), 0), Sent::Lost(..));
+        let mut is_lost = |_| matches!(fixture.send(heartbeat_message(1, 2), 0), Sent::Lost(..));
         (0..200).map(&mut is_lost).collect::<Vec<bool>>()
     };
     assert_eq!(lost(LatencyShape::Uniform), lost(LatencyShape::LongTail));
@@ -465,14 +542,26 @@ fn latency_shape_does_not_change_which_messages_are_lost() {
 fn append_overtakes_and_delays_snapshot_chunks() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms to send, and each empty append takes 1 ms.
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 110);
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 210);
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 0), 309);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
+        110
+    );
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
+        210
+    );
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
+        309
+    );
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 50), 61);
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 60), 71);
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 150), 161);
     // The appends delay the next chunk by 3 ms.
-    assert_eq!(fixture.send_and_get_arrival_ms(chunk(6_400), 150), 412);
+    assert_eq!(
+        fixture.send_and_get_arrival_ms(chunk_message(6_400), 150),
+        412
+    );
 }
 
 #[test]
@@ -481,8 +570,8 @@ fn snapshot_chunks_and_other_messages_are_ordered_separately() {
     let mut fixture = Fixture::new(plan);
     let (mut ordinary, mut chunks) = (Vec::new(), Vec::new());
     for _ in 0..20 {
-        chunks.push(fixture.send_and_get_arrival_ms(chunk(640), 0));
-        ordinary.push(fixture.send_and_get_arrival_ms(message(1, 2), 0));
+        chunks.push(fixture.send_and_get_arrival_ms(chunk_message(640), 0));
+        ordinary.push(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 0));
     }
     assert!(ordinary.is_sorted() && chunks.is_sorted());
     assert!(

@@ -63,12 +63,12 @@ impl Recording {
 
     /// Decodes a recording in either the chunk format or the share link format.
     pub fn decode_any(bytes: &[u8]) -> Result<Self, RecordingError> {
-        Self::decode(&Self::unpack(bytes, MAX_CHUNK_BYTES)?)
+        Self::decode(&Self::decompress_link(bytes, MAX_CHUNK_BYTES)?)
     }
 
-    /// Decompresses a recording in the share link format into chunks of at most `limit` bytes in
-    /// total. Input in any other format is returned unchanged.
-    pub fn unpack(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, RecordingError> {
+    /// Converts a recording from the compressed share link format to the chunk format. The result
+    /// may be at most `limit` bytes. Input in any other format is returned unchanged.
+    pub fn decompress_link(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, RecordingError> {
         let Some(packed) = bytes.strip_prefix(&MAGIC) else {
             return Ok(Cow::Borrowed(bytes));
         };

@@ -9,7 +9,7 @@ fn start_record() -> Record {
     }
 }
 
-fn checkpoint(seq: u64, now: u64) -> Record {
+fn checkpoint_record(seq: u64, now: u64) -> Record {
     Record::Checkpoint(Checkpoint {
         seq,
         now: VirtualTime::new(now),
@@ -25,7 +25,7 @@ fn step_record(seq: u64, closed: bool, now: u64) -> Record {
     })
 }
 
-fn decode(records: &[Record]) -> Result<Recording, RecordingError> {
+fn decode_as_chunk(records: &[Record]) -> Result<Recording, RecordingError> {
     Recording::decode(&encode_chunk(1, 0, records))
 }
 
@@ -33,35 +33,43 @@ fn decode(records: &[Record]) -> Result<Recording, RecordingError> {
 fn decode_rejects_inconsistent_records() {
     let invalid: [Vec<Record>; 9] = [
         vec![],
-        vec![checkpoint(0, 0)],
+        vec![checkpoint_record(0, 0)],
         vec![start_record()],
-        vec![start_record(), start_record(), checkpoint(0, 0)],
-        vec![start_record(), checkpoint(3, 0), checkpoint(2, 0)],
+        vec![start_record(), start_record(), checkpoint_record(0, 0)],
+        vec![
+            start_record(),
+            checkpoint_record(3, 0),
+            checkpoint_record(2, 0),
+        ],
         vec![
             start_record(),
             step_record(2, true, 9),
             step_record(1, true, 9),
-            checkpoint(3, 9),
+            checkpoint_record(3, 9),
         ],
         vec![
             start_record(),
             step_record(1, true, 9),
             step_record(1, false, 9),
-            checkpoint(3, 9),
+            checkpoint_record(3, 9),
         ],
-        vec![start_record(), step_record(4, true, 9), checkpoint(3, 9)],
-        vec![start_record(), checkpoint(3, 1 << 52)],
+        vec![
+            start_record(),
+            step_record(4, true, 9),
+            checkpoint_record(3, 9),
+        ],
+        vec![start_record(), checkpoint_record(3, 1 << 52)],
     ];
     for records in invalid {
-        assert!(decode(&records).is_err(), "{records:?}");
+        assert!(decode_as_chunk(&records).is_err(), "{records:?}");
     }
     let good = [
         start_record(),
         step_record(1, false, 9),
         step_record(1, true, 9),
-        checkpoint(3, 9),
+        checkpoint_record(3, 9),
     ];
-    assert!(decode(&good).is_ok());
+    assert!(decode_as_chunk(&good).is_ok());
 }
 
 #[test]
@@ -72,7 +80,7 @@ fn decode_rejects_invalid_cluster() {
         engine_version: ENGINE_VERSION,
         saved: Box::new(saved),
     };
-    let result = decode(&[start, checkpoint(0, 0)]);
+    let result = decode_as_chunk(&[start, checkpoint_record(0, 0)]);
     assert!(matches!(
         result,
         Err(RecordingError::Saved { segment: 1, .. })
@@ -87,7 +95,7 @@ fn engine_version_offset_is_stable() {
         engine_version: 300,
         saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
     };
-    let file = encode_chunk(1, 0, &[start, checkpoint(0, 0)]);
+    let file = encode_chunk(1, 0, &[start, checkpoint_record(0, 0)]);
     assert_eq!(&file[..4], b"RPrc");
     // The bytes are the record count (2), the variant tag (0) and the engine version (300), each
     // encoded as LEB128.
@@ -102,9 +110,9 @@ fn engine_version_offset_is_stable() {
 
 #[test]
 fn decode_rejects_out_of_order_chunks() {
-    let first = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
-    let second = encode_chunk(1, 1, &[checkpoint(1, 1)]);
-    let third = encode_chunk(1, 2, &[checkpoint(2, 2)]);
+    let first = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
+    let second = encode_chunk(1, 1, &[checkpoint_record(1, 1)]);
+    let third = encode_chunk(1, 2, &[checkpoint_record(2, 2)]);
     let all = [first.clone(), second.clone(), third.clone()].concat();
     assert!(Recording::decode(&all).is_ok());
     for wrong in [
@@ -123,7 +131,7 @@ fn decode_rejects_out_of_order_chunks() {
 
 #[test]
 fn decode_rejects_huge_length_before_allocating() {
-    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
+    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
     chunk[14..18].copy_from_slice(&u32::MAX.to_le_bytes());
     assert!(matches!(
         Recording::decode(&chunk),
@@ -143,7 +151,7 @@ fn decode_rejects_huge_length_before_allocating() {
 
 #[test]
 fn unknown_format_error_includes_version() {
-    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint(0, 0)]);
+    let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
     chunk[4] = 9;
     let other = RecordingError::UnsupportedFormat {
         found: 9,

@@ -7,7 +7,7 @@
 use types::{action::Action, frame::Frame, time::VirtualTime};
 
 use super::{
-    Divergence, check_engine,
+    Divergence, check_engine_version,
     playback::{Cursor, Keyframe},
 };
 use crate::{
@@ -46,7 +46,7 @@ impl<N: Node> Continuation<N> {
     /// Panics if the recording has no segments. A decoded recording always has at least one.
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
         let mut segment = recording.segments.pop().expect("empty recording");
-        check_engine(&segment)?;
+        check_engine_version(&segment)?;
         // Verify only the final run hash. Comparing output hashes would drain the recorder, whose
         // records the continued run needs.
         segment.truncate_output_hashes(0);
@@ -106,7 +106,8 @@ impl<N: Node> Continuation<N> {
         self.current.conductor.frame()
     }
 
-    /// Hands the run over to the next host. Call this when the replay has reached the end.
+    /// Returns the state that a live host needs to continue the run. Call this when the replay has
+    /// reached the end of the recording.
     #[must_use]
     pub fn finish(self) -> Continued<N> {
         let Keyframe {

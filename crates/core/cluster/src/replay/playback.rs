@@ -20,7 +20,7 @@ use types::{
 };
 
 use super::{
-    Divergence, Replayer, SegmentEnd, check_engine, initial_conductor, why::Causes,
+    Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor, why::Causes,
     why_entry::EntryHistory,
 };
 use crate::{
@@ -38,9 +38,9 @@ const MAX_KEYFRAMES: usize = 24;
 const KEYFRAME_INTERVAL_US: u64 = 500_000;
 /// The virtual time between keyframes while the seek target is far away, in microseconds.
 const FAR_KEYFRAME_INTERVAL_US: u64 = 5_000_000;
-/// Controls how quickly keyframes become sparser away from the current position. At this distance,
-/// in microseconds, the gap between keyframes may be twice as large as at the current position.
-const NEAR_DISTANCE_US: u64 = 10_000_000;
+/// The distance from the current position, in microseconds, at which the allowed gap between
+/// keyframes has doubled. A smaller value makes distant keyframes sparser.
+const KEYFRAME_GAP_DOUBLING_US: u64 = 10_000_000;
 /// A keyframe's memory overhead excluding its disks, expressed as a number of disk rows.
 const KEYFRAME_OVERHEAD_ROWS: u64 = 500;
 
@@ -248,7 +248,7 @@ impl<N: Node> Playback<N> {
             };
             return self.replay_to(before, Target::Time(MAX_INSTANT));
         }
-        // The end of the previous round can only be found by replaying.
+        // Round boundaries are not recorded, so replay to find the end of the previous round.
         let (mut cursor, keyframe) =
             self.nearest_keyframe(current.segment, Target::Event(current.seq, None));
         let segment = &self.recording.segments[current.segment];
@@ -293,7 +293,7 @@ impl<N: Node> Playback<N> {
     }
 
     fn replay_to(&mut self, nth: usize, until: Target) -> Result<(), SeekError> {
-        check_engine(&self.recording.segments[nth])?;
+        check_engine_version(&self.recording.segments[nth])?;
         let (mut cursor, keyframe) = self.nearest_keyframe(nth, until);
         let segment = &self.recording.segments[nth];
         let mut replayer = keyframe.into_replayer(segment, &self.setup);
@@ -423,7 +423,7 @@ impl<N: Node> Playback<N> {
 
     /// Returns a recording of the current segment, truncated at the current position.
     #[must_use]
-    pub fn excerpt(&self) -> Option<Recording> {
+    pub fn recording_up_to_position(&self) -> Option<Recording> {
         let (cursor, current) = self.current.as_ref()?;
         let mut segment = self.recording.segments[cursor.segment].clone();
         segment.inputs.truncate(cursor.inputs);
@@ -450,11 +450,11 @@ impl<N: Node> Playback<N> {
 
     /// The saved cluster state and disk images at the current position.
     #[must_use]
-    pub fn saved(&self) -> Option<(SavedCluster, Vec<(StoreId, DiskImage)>)> {
+    pub fn saved_state_and_disks(&self) -> Option<(SavedCluster, Vec<(StoreId, DiskImage)>)> {
         let current = self.current_keyframe()?;
         let disks = current.machines.iter();
         let disks = disks.map(|(store, machine)| (*store, machine.disk().image()));
-        Some((current.conductor.saved(), disks.collect()))
+        Some((current.conductor.saved_state(), disks.collect()))
     }
 
     /// A store's node at the current position, or `None` if it was down.
@@ -485,7 +485,7 @@ fn insert_keyframe<N: Node>(
     let current = keyframe.conductor.now().get();
     keyframes.insert(cursor, keyframe);
     while keyframes.len() > MAX_KEYFRAMES {
-        let costs: Vec<Cost> = keyframes.values().map(Keyframe::cost).collect();
+        let costs: Vec<Cost> = keyframes.values().map(Keyframe::time_and_size).collect();
         let victim = pick_keyframe_to_evict(&costs, current)
             .and_then(|nth| keyframes.keys().nth(nth).copied());
         let Some(victim) = victim else {
@@ -516,7 +516,7 @@ fn pick_keyframe_to_evict(keyframes: &[Cost], current: u64) -> Option<usize> {
             window[1]
                 .us
                 .abs_diff(current)
-                .saturating_add(NEAR_DISTANCE_US),
+                .saturating_add(KEYFRAME_GAP_DOUBLING_US),
         );
         (gap << 32) / (distance * u128::from(window[1].rows + KEYFRAME_OVERHEAD_ROWS))
     });
@@ -584,11 +584,11 @@ impl<N: Node> Keyframe<N> {
             conductor: replayer.conductor.clone(),
             machines: replayer.machines.clone(),
             late: replayer.late.clone(),
-            outputs: replayer.outputs_consumed(segment),
+            outputs: replayer.consumed_output_count(segment),
         }
     }
 
-    fn cost(&self) -> Cost {
+    fn time_and_size(&self) -> Cost {
         let disks = self.machines.values().map(Machine::disk);
         Cost {
             us: self.conductor.now().get(),
@@ -616,14 +616,14 @@ impl<N: Node> Keyframe<N> {
 }
 
 impl<N: Node> Replayer<'_, N> {
-    fn outputs_consumed(&self, segment: &Segment) -> usize {
+    fn consumed_output_count(&self, segment: &Segment) -> usize {
         segment.output_hash_count() - self.to_skip - self.recorded.len()
     }
 
     /// Converts the current state into a keyframe. No round may be open.
     pub(super) fn into_keyframe(self, segment: &Segment) -> Keyframe<N> {
         Keyframe {
-            outputs: self.outputs_consumed(segment),
+            outputs: self.consumed_output_count(segment),
             conductor: self.conductor,
             machines: self.machines,
             late: self.late,
@@ -645,7 +645,7 @@ impl<N: Node> Replayer<'_, N> {
             // A recorded `Step` may process an event that is due after the step's own timestamp, so
             // use the event's time.
             let due = match input.input {
-                ExternalInput::Step => self.conductor.next_at().unwrap_or_default(),
+                ExternalInput::Step => self.conductor.next_event_time().unwrap_or_default(),
                 _ => input.at.now,
             };
             if due > until && !is_open {

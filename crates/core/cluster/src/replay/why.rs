@@ -136,8 +136,8 @@ impl Causes {
         self.build_chain(links)
     }
 
-    /// Returns the newest [`MAX_CHAIN_LENGTH`] items that `links` refers to, in chronological
-    /// order.
+    /// Looks up the facts and actions at the indexes in `links`, and returns the newest
+    /// [`MAX_CHAIN_LENGTH`] of them in chronological order.
     fn build_chain(&self, mut links: Vec<usize>) -> Vec<TimelineItem> {
         links.sort_unstable();
         links.dedup();
@@ -220,7 +220,7 @@ impl Causes {
 
     /// Finds the last action or crash before index `to` that may have made `leader` unreachable.
     fn find_disruption(&self, leader: RoleChange, to: usize) -> Option<usize> {
-        let cuts = |action: &Action| may_isolate(action, leader.store);
+        let cuts = |action: &Action| may_isolate_store(action, leader.store);
         let crash = self.find_planned_crash(leader.nth, to, leader.store);
         self.find_action(leader.nth, to, cuts).max(crash)
     }
@@ -293,8 +293,8 @@ impl Causes {
         links.extend(rejections.map(|(nth, _)| nth).rev().take(2));
     }
 
-    /// Adds the campaign that led to the role change `now`, and the action or crash that made the
-    /// previous leader unreachable. Returns the index of the campaign.
+    /// Adds two causes of the role change `now`: the campaign that led to it, and the action or
+    /// crash that made the previous leader unreachable. Returns the index of the campaign.
     fn add_campaign(&self, now: RoleChange, links: &mut Vec<usize>) -> usize {
         let campaigns = |change: &RoleChange| {
             change.store == now.store
@@ -492,8 +492,8 @@ impl Causes {
     }
 }
 
-/// Whether `happening` is a fact that `store` reported and that supports a *Why?* question. The
-/// fact must have been caused by `event` or delayed until `event`.
+/// Whether `happening` is a fact from `store` that the user can ask *Why?* about. The fact must
+/// have been caused by `event` or delayed until `event`.
 fn is_explainable_fact(happening: &TimelineItem, store: StoreId, event: EventId) -> bool {
     let TimelineItem::Fact(fact) = happening else {
         return false;
@@ -544,7 +544,7 @@ fn is_link_closed(plan: Option<&LinkPlan>) -> bool {
 }
 
 /// Whether the action may have prevented the store's messages from being delivered.
-fn may_isolate(action: &Action, store: StoreId) -> bool {
+fn may_isolate_store(action: &Action, store: StoreId) -> bool {
     match action {
         Action::Link { from, plan, .. } => *from == store && is_link_closed(plan.as_ref()),
         Action::Partition { groups } => groups.len() > 1,

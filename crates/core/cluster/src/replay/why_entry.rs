@@ -24,7 +24,7 @@ pub(super) struct EntryHistory {
     /// The leader that appended the entry.
     proposer: Option<StoreId>,
     links: Vec<TimelineItem>,
-    /// The stores whose commit of the entry is already recorded in `links`.
+    /// The stores that have committed the entry and whose commit fact is already in `links`.
     committed: SortedSet<StoreId>,
     /// The most recent election win, which explains the new leader's no-op entry.
     election_win: Option<Box<FactFrame>>,

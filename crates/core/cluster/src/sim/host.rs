@@ -36,8 +36,8 @@ pub struct HostConfig {
     pub late_disks_permille: u64,
     /// The probability that a disk load is late, in thousandths.
     pub late_loads_permille: u64,
-    /// The probability of a crash per delivery, in thousandths. The store restarts shortly
-    /// afterward.
+    /// The probability that a store crashes when it is sent a request, in thousandths. The store
+    /// restarts shortly afterward.
     pub crashes_permille: u64,
     /// Whether all events are kept for [`super::Simulation::take_observed`].
     pub observe: bool,
@@ -76,7 +76,7 @@ impl HostConfig {
 /// Counts of the faults and traffic in a whole simulated run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct HostCounts {
-    /// Crashes after which an in-flight write was still persisted.
+    /// Crashes in which an in-flight write survived.
     pub open_writes_kept: u64,
     /// Crashes that lost an in-flight write.
     pub open_writes_lost: u64,
@@ -92,9 +92,11 @@ pub struct HostCounts {
     pub crashes_answered: u64,
     /// Crashes that lost a write of log entries.
     pub entries_lost: u64,
-    /// Action-triggered crashes that hit a leader or lost a write of entries, a vote or a snapshot.
+    /// Crashes requested by an action in which the store was a leader or lost a write of Raft state
+    /// (entries, a vote or a snapshot).
     pub effective_crashes: u64,
-    /// Random crashes that hit a leader, or lost a write of entries, a vote or a snapshot.
+    /// Random crashes in which the store was a leader or lost a write of Raft state (entries, a
+    /// vote or a snapshot).
     pub effective_crashes_in_round: u64,
     /// Messages that stores received.
     pub messages: u64,
@@ -137,7 +139,7 @@ enum LateKind {
 }
 
 /// The maximum delay of a late event, measured in [`SimulatedHost::steps`].
-const MAX_LATE_STEPS: u64 = 40;
+const MAX_DELAY_STEPS: u64 = 40;
 
 /// Whether the round notifies the store that a write is durable.
 fn reports_durable_write(round: &Round, store: StoreId) -> bool {
@@ -421,15 +423,15 @@ impl<N: Node> SimulatedHost<N> {
                 continue;
             }
             if random_crash == Some((store, false)) {
-                self.crash_store(conductor, store, CrashCause::Random);
+                self.crash_and_schedule_restart(conductor, store, CrashCause::Random);
                 continue;
             }
             let crashes = self.trigger_crash_point_on_output(&round, store, &output);
             conductor.submit_output(store, output);
             if crashes {
-                self.crash_store(conductor, store, CrashCause::CrashPoint);
+                self.crash_and_schedule_restart(conductor, store, CrashCause::CrashPoint);
             } else if random_crash == Some((store, true)) && conductor.is_round_open() {
-                self.crash_store(conductor, store, CrashCause::Random);
+                self.crash_and_schedule_restart(conductor, store, CrashCause::Random);
             }
         }
         for (store, output) in late {
@@ -513,7 +515,12 @@ impl<N: Node> SimulatedHost<N> {
         chosen
     }
 
-    fn crash_store(&mut self, conductor: &mut Conductor, store: StoreId, cause: CrashCause) {
+    fn crash_and_schedule_restart(
+        &mut self,
+        conductor: &mut Conductor,
+        store: StoreId,
+        cause: CrashCause,
+    ) {
         let pending = PendingIo::Output { store };
         let unanswered = conductor.pending_outputs().contains(&pending);
         if conductor.act(Action::Crash { store }).is_ok() {
@@ -635,7 +642,7 @@ impl<N: Node> SimulatedHost<N> {
             panic!("{store} never wrote cycle {cycle}: {missing:?}");
         }
         if crashes {
-            self.crash_store(conductor, store, CrashCause::CrashPoint);
+            self.crash_and_schedule_restart(conductor, store, CrashCause::CrashPoint);
         } else {
             conductor.on_write_done(store, cycle);
         }
@@ -652,7 +659,7 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     fn delay_event(&mut self, store: StoreId, kind: LateKind) {
-        let due_step = self.steps + self.rng.between(1, MAX_LATE_STEPS);
+        let due_step = self.steps + self.rng.between(1, MAX_DELAY_STEPS);
         self.late.push(LateEvent {
             due_step,
             store,

@@ -92,7 +92,7 @@ impl History {
                 Some(OperationState::Open | OperationState::Unknown { .. }) | None => None,
             };
             let response = done.map(|(_, result)| result);
-            let actions = known.actions(response)?;
+            let actions = known.to_key_actions(response)?;
             if actions.is_empty() {
                 converted.scans += 1;
                 continue;
@@ -154,7 +154,10 @@ impl History {
 }
 
 impl KnownOperation<'_> {
-    fn actions(&self, response: Option<&CommandResult>) -> Result<Vec<KeyAction>, InvalidHistory> {
+    fn to_key_actions(
+        &self,
+        response: Option<&CommandResult>,
+    ) -> Result<Vec<KeyAction>, InvalidHistory> {
         key_actions(self.command, response).map_err(|Mismatch| InvalidHistory::Mismatch {
             client: self.client,
             operation: self.operation,
@@ -191,7 +194,8 @@ pub(super) fn key_actions(
         (Command::Scan { .. }, None | Some(CommandResult::Scan { .. })) => Ok(Vec::new()),
         (Command::Batch { changes }, None | Some(CommandResult::Batch)) => {
             // If a batch changes a key more than once, the last change wins.
-            let actions: BTreeMap<Vec<u8>, Action> = changes.iter().map(change_action).collect();
+            let actions: BTreeMap<Vec<u8>, Action> =
+                changes.iter().map(batch_change_to_key_action).collect();
             Ok(actions.into_iter().collect())
         }
         _ => {
@@ -202,7 +206,7 @@ pub(super) fn key_actions(
     }
 }
 
-fn change_action(change: &Change) -> KeyAction {
+fn batch_change_to_key_action(change: &Change) -> KeyAction {
     let action = change.value.as_ref().map_or(Action::Delete, |value| {
         let value = value.to_vec();
         Action::Put { value }

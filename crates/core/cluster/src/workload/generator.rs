@@ -26,7 +26,7 @@ const MAX_BATCH_CHANGES: u64 = 4;
 const MAX_CACHED_KEYS: usize = 64;
 /// The maximum size of a cached value, in bytes.
 const MAX_CACHED_VALUE_BYTES: usize = 1_024;
-/// The weight of the first key under Zipf's law. The n-th key has this weight divided by n.
+/// The weight of the first key in the Zipf distribution. The n-th key has this weight divided by n.
 const ZIPF_FIRST_KEY_WEIGHT: u64 = 1_000_000;
 
 /// The key distribution, shared by all clients of a workload.

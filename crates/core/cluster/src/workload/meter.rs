@@ -13,7 +13,8 @@ pub(crate) struct LoadMeter {
     running: Option<Workload>,
     done: u64,
     samples: VecDeque<LoadSample>,
-    /// The sample in progress. Until it ends, `latency_us` holds the total latency, not the mean.
+    /// The sample for the current interval. Until the interval ends, its `latency_us` holds the
+    /// total latency, not the mean.
     open: LoadSample,
 }
 
@@ -25,7 +26,7 @@ impl LoadMeter {
     }
 
     /// Records an acknowledged operation.
-    pub(crate) fn record(&mut self, now: VirtualTime, latency_us: u64) {
+    pub(crate) fn record_acknowledgment(&mut self, now: VirtualTime, latency_us: u64) {
         self.close_elapsed_samples(now);
         self.done += 1;
         self.open.done += 1;
@@ -70,10 +71,10 @@ mod tests {
         let at = |samples: u64| VirtualTime::new(samples * SAMPLE_INTERVAL_US + 1);
         let mut meter = LoadMeter::default();
         meter.set_workload(at(10), Some(Workload::default()));
-        meter.record(at(10), 4_000);
-        meter.record(at(10), 8_000);
+        meter.record_acknowledgment(at(10), 4_000);
+        meter.record_acknowledgment(at(10), 8_000);
         meter.set_workload(at(12), None);
-        meter.record(at(20), 9_000);
+        meter.record_acknowledgment(at(20), 9_000);
         let frame = meter.frame(at(99));
         let samples = frame.samples.iter();
         let samples = samples.map(|sample| (sample.number, sample.done, sample.latency_us));

@@ -235,7 +235,7 @@ impl CheckedClients {
     }
 
     /// Records 2,000 puts by client 2 to a key that client 1 does not read.
-    fn write_other_key(&mut self) {
+    fn record_puts_to_other_key(&mut self) {
         for _ in 0..2_000 {
             let (key, value) = (Bytes::from_static(b"other"), Bytes::new());
             let put = self.record_invocation(2, Command::put(key, value));
@@ -245,7 +245,7 @@ impl CheckedClients {
 }
 
 #[test]
-fn very_late_reply_is_still_checked() {
+fn reply_long_after_timeout_is_still_checked() {
     let key = || Bytes::from_static(b"k");
     let mut clients = CheckedClients {
         checker: HistoryChecker::new(true),
@@ -258,7 +258,7 @@ fn very_late_reply_is_still_checked() {
             let since = VirtualTime::ZERO;
             clients.record_return(get, OperationState::Unknown { since });
         }
-        clients.write_other_key();
+        clients.record_puts_to_other_key();
         // Simulate another worker resuming from the serialized checker.
         clients.checker =
             codec::decode(&codec::encode(&clients.checker)).expect("checker should round-trip");
@@ -269,7 +269,7 @@ fn very_late_reply_is_still_checked() {
         );
     }
     let get = clients.record_invocation(1, Command::get(key()));
-    clients.write_other_key();
+    clients.record_puts_to_other_key();
     let value = Some(Bytes::from_static(b"never written"));
     clients.record_success(get, CommandResult::Get { value });
     let HistoryVerdict::Broken(unplaced) = clients.checker.check().verdict else {

@@ -61,7 +61,7 @@ fn multiple_changes_enter_joint_with_auto_leave() {
 }
 
 #[test]
-fn explicit_joint_config_does_not_auto_leave() {
+fn explicit_transition_disables_auto_leave() {
     let joint = membership(&[1])
         .with_change(&conf_change(Transition::JointExplicit, &[add_voter(2)]))
         .expect("change failed");
@@ -233,7 +233,7 @@ proptest! {
     }
 
     #[test]
-    fn majorities_overlap_across_a_change(
+    fn quorums_overlap_across_membership_change(
         start in prop::collection::btree_set(1_u64..7, 1..6),
         changes in prop::collection::vec(any_single_change(), 1..5),
     ) {

@@ -1,8 +1,10 @@
 //! Follower-side replication rules (paper, sections 5.3 and 7).
+//!
+//! Pitfall IDs such as X4 refer to `docs/reference/pitfalls.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 
-/// The input of [`check_prev`].
+/// The input of [`check_log_consistency`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PrevCheck {
     /// The position of the entry before the new ones, according to the leader (prevLogIndex and
@@ -14,7 +16,7 @@ pub struct PrevCheck {
     pub truncated: LogIndex,
 }
 
-/// The result of the log consistency check, [`check_prev`].
+/// The result of the log consistency check, [`check_log_consistency`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PrevVerdict {
     /// The logs match up to `prev`.
@@ -30,7 +32,7 @@ pub enum PrevVerdict {
 /// Checks whether this peer's log contains the entry `prev`, which precedes the entries of an
 /// append (paper, figure 2, AppendEntries, rule 2).
 #[must_use]
-pub fn check_prev(check: &PrevCheck) -> PrevVerdict {
+pub fn check_log_consistency(check: &PrevCheck) -> PrevVerdict {
     match check.own_term {
         Some(own) if own == check.prev.term => PrevVerdict::Matches,
         Some(own) => PrevVerdict::Conflict { own },
@@ -39,7 +41,7 @@ pub fn check_prev(check: &PrevCheck) -> PrevVerdict {
     }
 }
 
-/// The input of [`decide_splice`].
+/// The input of [`decide_log_splice`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SpliceCheck {
     /// The index of the first received entry.
@@ -67,7 +69,7 @@ pub enum Splice {
 /// entries 1 to 9, and a delayed append with entries 4 to 6 arrives. Deleting 7 to 9 would lose
 /// acknowledged entries (pitfall X4).
 #[must_use]
-pub fn decide_splice(check: &SpliceCheck) -> Splice {
+pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
     match check.conflict {
         Some(from) => Splice::Replace { from },
         None if check.end > check.own_last => Splice::Append {
@@ -89,7 +91,7 @@ pub fn acked_index(message_end: LogIndex, _last: LogIndex) -> LogIndex {
 /// last index in the message (paper, figure 2, AppendEntries, rule 5). Later entries in the
 /// follower's log may differ from the leader's (pitfall X3).
 #[must_use]
-pub fn follower_commit(
+pub fn follower_commit_index(
     leader_commit: LogIndex,
     message_end: LogIndex,
     _last: LogIndex,
@@ -97,7 +99,7 @@ pub fn follower_commit(
     leader_commit.min(message_end)
 }
 
-/// The input of [`decide_snapshot`].
+/// The input of [`decide_snapshot_restore`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SnapshotCheck {
     /// The last entry in the snapshot.
@@ -107,7 +109,7 @@ pub struct SnapshotCheck {
     pub own_term: Option<Term>,
 }
 
-/// What a follower does with a snapshot. See [`decide_snapshot`].
+/// What a follower does with a snapshot. See [`decide_snapshot_restore`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SnapshotVerdict {
     /// Everything in the snapshot is already committed locally.
@@ -122,7 +124,7 @@ pub enum SnapshotVerdict {
 /// one deletes the whole log (pitfall S0-4). Even entries beyond the snapshot's last index are
 /// deleted, because the log conflicts with the snapshot at that index.
 #[must_use]
-pub fn decide_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {
+pub fn decide_snapshot_restore(check: &SnapshotCheck) -> SnapshotVerdict {
     if check.last.index <= check.commit {
         SnapshotVerdict::Stale
     } else if check.own_term == Some(check.last.term) {

@@ -1,5 +1,7 @@
 //! Leader-side replication rules (paper, section 5.3) and leadership transfer (thesis, section
 //! 3.10).
+//!
+//! Pitfall IDs such as X27 refer to `docs/reference/pitfalls.md`.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
@@ -19,7 +21,8 @@ pub struct Rejection {
     /// The `prev` index of the rejected append.
     pub refused: LogIndex,
     /// The highest index at which the leader's and the follower's logs may still match. It is lower
-    /// than `refused`, and the entry there has no higher index or term than the follower's hint.
+    /// than `refused`. Neither the index nor the term of that entry exceeds that of the follower's
+    /// hint.
     pub possible_match: LogIndex,
 }
 
@@ -45,7 +48,7 @@ pub fn leader_match_index(durable: LogIndex, _last: LogIndex) -> LogIndex {
 pub struct CommitCheck {
     /// The highest index that a quorum has persisted.
     pub reached: LogIndex,
-    /// The term at `reached`, or `None` if it is outside the log.
+    /// The term of the entry at index `reached`, or `None` if it is outside the log.
     pub reached_term: Option<Term>,
     pub term: Term,
     pub commit: LogIndex,
@@ -82,7 +85,7 @@ pub fn decide_commit(check: &CommitCheck) -> CommitVerdict {
 /// not exceed what the follower has acknowledged. In TinyKV, a commit index of zero also signals to
 /// the receiving store that it may need to create the peer.
 #[must_use]
-pub fn heartbeat_commit(matched: LogIndex, commit: LogIndex) -> LogIndex {
+pub fn heartbeat_commit_index(matched: LogIndex, commit: LogIndex) -> LogIndex {
     matched.min(commit)
 }
 

@@ -1,4 +1,6 @@
 //! Membership changes (paper, section 6; thesis, chapter 4).
+//!
+//! Pitfall IDs such as S3-9 refer to `docs/reference/pitfalls.md`.
 
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
@@ -17,7 +19,7 @@ pub fn counts_toward_quorum(kind: MemberKind) -> bool {
     kind == MemberKind::Voter
 }
 
-/// The input of [`may_propose_change`].
+/// The input of [`may_propose_conf_change`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCheck {
     /// Upper bound on the index of an unapplied membership change in the leader's log.
@@ -28,27 +30,27 @@ pub struct ChangeCheck {
 /// Whether the leader may propose a membership change. Only one may be in progress, so the last one
 /// must be applied first (thesis, section 4.1; pitfall S3-9).
 #[must_use]
-pub fn may_propose_change(check: &ChangeCheck) -> bool {
+pub fn may_propose_conf_change(check: &ChangeCheck) -> bool {
     check.applied >= check.pending
 }
 
 /// Upper bound on the index of an unapplied membership change in a new leader's log. To avoid
 /// scanning the log, this is conservatively the last index.
 #[must_use]
-pub fn initial_pending_change(last: LogIndex) -> LogIndex {
+pub fn initial_pending_change_index(last: LogIndex) -> LogIndex {
     last
 }
 
 /// The membership at startup. The persisted membership takes precedence over the initial voters,
 /// because it includes all later changes (pitfalls S2-5, S4-1).
 #[must_use]
-pub fn members_at_start(disk: Option<ConfState>, voters: Vec<PeerId>) -> ConfState {
+pub fn membership_at_startup(disk: Option<ConfState>, voters: Vec<PeerId>) -> ConfState {
     disk.unwrap_or_else(|| ConfState::from_voters(voters))
 }
 
 /// The membership after restoring a snapshot. It must come from the snapshot, because the changes
 /// that produced it are no longer in the log (pitfall S0-9).
 #[must_use]
-pub fn members_after_snapshot(_own: &ConfState, snapshot: &ConfState) -> ConfState {
+pub fn membership_after_snapshot(_own: &ConfState, snapshot: &ConfState) -> ConfState {
     snapshot.clone()
 }

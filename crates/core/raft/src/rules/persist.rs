@@ -1,9 +1,11 @@
 //! Rules for when state must be persisted (paper, figure 2: "updated on stable storage before
 //! responding to RPCs").
+//!
+//! Pitfall IDs such as X9 refer to `docs/reference/pitfalls.md`.
 
 use types::raft::{HardState, LogIndex, MessageKind};
 
-/// The input of [`decide_release`]: a message to be sent.
+/// The input of [`decide_message_release`], which describes an outgoing message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PersistCheck {
     pub kind: MessageKind,
@@ -15,7 +17,7 @@ pub struct PersistCheck {
     pub durable: HardState,
 }
 
-/// When a message may be sent. See [`decide_release`].
+/// When a message may be sent. See [`decide_message_release`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
     /// Send immediately, without waiting for the Ready to be persisted.
@@ -29,7 +31,7 @@ pub enum Release {
 /// the wait, the peer could contradict these messages after a crash. All other messages are sent
 /// immediately.
 #[must_use]
-pub fn decide_release(check: &PersistCheck) -> Release {
+pub fn decide_message_release(check: &PersistCheck) -> Release {
     let state_is_durable =
         check.durable.term == check.current.term && check.durable.vote == check.current.vote;
     match check.kind {
@@ -61,8 +63,9 @@ pub fn decide_release(check: &PersistCheck) -> Release {
     }
 }
 
-/// The last index that a completed write made durable. `written` is the last index in the write,
-/// and `intact` is the last index in the write that a newer leader has not overwritten.
+/// Returns the last log index that is durable once a disk write completes. `written` is the last
+/// index in the write, and `intact` is the last index in the write that a newer leader has not
+/// overwritten.
 ///
 /// Example: entries 5 to 9 are being written when a new leader replaces 7 to 9. When the first
 /// write is done, only 5 and 6 are durable.
@@ -72,15 +75,15 @@ pub fn durable_index(written: LogIndex, intact: LogIndex) -> LogIndex {
 }
 
 /// Returns the highest index that may be applied. An entry must be both committed and persisted
-/// locally before it is applied (invariant R10).
+/// locally before it is applied (invariant R10 in `docs/internals/checking.md`).
 #[must_use]
 pub fn max_apply_index(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)
 }
 
-/// Returns the new `applying` index, which marks the last entry passed to the host for applying. It
-/// is `last_returned`, the last committed entry in the Ready. The commit index may be higher
-/// because a Ready is limited in size, so using it instead would skip entries (pitfall X9).
+/// Returns the index of the last entry passed to the host for applying (etcd: `applying`). This is
+/// `last_returned`, the index of the last committed entry in the Ready. A Ready is limited in size,
+/// so the commit index may be higher, and using the commit index would skip entries (pitfall X9).
 #[must_use]
 pub fn applying_index(last_returned: LogIndex, _commit: LogIndex) -> LogIndex {
     last_returned

@@ -9,8 +9,9 @@ pub fn may_serve_reads(commit_term: Option<Term>, term: Term) -> bool {
     commit_term == Some(term)
 }
 
-/// The heartbeat round that a read must wait for. `round` is the last round sent. Responses to that
-/// round may predate the read, so the next round is required (thesis, section 6.4, step 3).
+/// Returns the heartbeat round that a read must wait for. `round` is the last round that was sent.
+/// Responses to that round may predate the read, so the next round is required (thesis, section
+/// 6.4, step 3).
 #[must_use]
 pub fn required_read_round(round: u64) -> u64 {
     round + 1

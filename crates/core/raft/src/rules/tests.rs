@@ -40,14 +40,14 @@ fn vote_is_cleared_only_by_a_new_term() {
 }
 
 #[test]
-fn stale_term_cannot_count_votes_or_send_entries() {
+fn stale_votes_are_ignored_and_deposed_leader_cannot_send() {
     let (older, own) = (Term::new(3), Term::new(4));
     assert!(is_vote_current(own, own) && !is_vote_current(older, own));
     assert!(may_send_entries(own, own) && !may_send_entries(older, own));
 }
 
 #[test]
-fn own_vote_counts_once_term_and_vote_are_persisted() {
+fn own_vote_counts_only_after_hard_state_is_persisted() {
     let current = hard_state(4, 1, 9);
     assert!(is_own_vote_durable(current, hard_state(4, 1, 0)));
     assert!(!is_own_vote_durable(current, hard_state(3, 1, 0)));
@@ -94,7 +94,7 @@ fn next_index_after_rejection_stays_in_bounds() {
 #[test]
 fn log_is_truncated_only_from_first_conflict() {
     let check = |first, end, conflict: Option<u64>| {
-        decide_splice(&SpliceCheck {
+        decide_log_splice(&SpliceCheck {
             first: log_index(first),
             end: log_index(end),
             conflict: conflict.map(log_index),
@@ -133,7 +133,7 @@ fn messages_that_depend_on_disk_state_are_delayed() {
         } else {
             hard_state(3, 1, 0)
         };
-        let verdict = decide_release(&PersistCheck {
+        let verdict = decide_message_release(&PersistCheck {
             kind,
             accepts,
             current,

@@ -5,7 +5,7 @@ use raft::Restored;
 use types::raft::{MessageBody, Role};
 
 use crate::group::{
-    Group, append_matched, drain_all, drain_messages, elect_leader, index, message, new_node,
+    Group, append_matched, drain_messages, drain_outputs, elect_leader, index, message, new_node,
     request_vote_response, restored_log, start, term,
 };
 
@@ -84,7 +84,7 @@ fn old_term_entries_commit_with_current_term_entry() {
         let last = node.log().last_index();
         node.step(message(2, 1, 3, append_matched(last.get())))
             .expect("step failed");
-        let (_, applied, _) = drain_all(&mut node);
+        let (_, applied, _) = drain_outputs(&mut node);
         let terms: Vec<u64> = applied.iter().map(|entry| entry.term.get()).collect();
         assert_eq!(terms, [log, &[3, 3]].concat());
     }
@@ -123,7 +123,7 @@ fn figure_8_old_term_entry_can_be_overwritten() {
     }
     group.member(1).node.campaign();
     group.process_readys(1);
-    // All votes are delivered, but only the entry from term 2 is replicated.
+    // The test delivers all vote messages, but lets only the entry from term 2 replicate.
     group.isolate(5);
     while let Some(mut message) = group.in_transit.pop_front() {
         if let MessageBody::Append { entries, .. } = &mut message.body {
@@ -148,11 +148,11 @@ fn figure_8_old_term_entry_can_be_overwritten() {
 }
 
 #[test]
-fn next_leader_commits_partitioned_leader_entries() {
+fn new_leader_commits_entries_of_partitioned_leader() {
     let mut group = Group::new(5);
     group.campaign(1);
     for id in [3, 4, 5] {
-        group.cut(1, id);
+        group.cut_link(1, id);
     }
     group.propose(1, "one");
     group.propose(1, "two");
@@ -169,7 +169,7 @@ fn minority_cannot_commit() {
     group.campaign(1);
     for kept in [1, 2] {
         for id in [3, 4, 5] {
-            group.cut(kept, id);
+            group.cut_link(kept, id);
         }
     }
     group.propose(1, "lost");

@@ -32,7 +32,7 @@ fn new_peer_starts_as_follower_in_term_zero() {
 }
 
 #[test]
-fn higher_term_append_makes_any_role_follower() {
+fn any_role_becomes_follower_on_higher_term_append() {
     let mut candidate = new_node(1, 3, Restored::default());
     candidate.campaign();
     let mut leader = new_node(1, 3, Restored::default());
@@ -47,7 +47,7 @@ fn higher_term_append_makes_any_role_follower() {
 }
 
 #[test]
-fn higher_term_vote_request_makes_any_role_follower() {
+fn any_role_becomes_follower_on_higher_term_vote_request() {
     let mut candidate = follower_in_term(1);
     candidate.campaign();
     let mut leader = follower_in_term(1);
@@ -120,7 +120,7 @@ fn election_timeout_starts_campaign_in_new_term() {
 }
 
 #[test]
-fn campaign_starts_exactly_at_ticks_to_deadline() {
+fn campaign_starts_exactly_at_reported_deadline() {
     for id in 1..=50 {
         let mut node = new_node(id, 50, Restored::default());
         let deadline = node.ticks_to_deadline();
@@ -305,7 +305,7 @@ fn each_peer_can_become_leader() {
 }
 
 #[test]
-fn leader_ignores_campaign() {
+fn campaign_has_no_effect_on_leader() {
     let mut group = Group::new(1);
     group.campaign(1);
     group.campaign(1);
@@ -426,7 +426,7 @@ fn split_vote_resolves_in_next_term() {
 #[test]
 fn dueling_candidates_end_as_followers() {
     let mut group = Group::new(3);
-    group.cut(1, 3);
+    group.cut_link(1, 3);
     group.member(1).node.campaign();
     group.member(3).node.campaign();
     group.settle();

@@ -8,7 +8,7 @@ use types::raft::{
 };
 
 use crate::group::{
-    Group, RawNode, append, append_matched, config, drain_all, elect_leader, entry, hard_state,
+    Group, RawNode, append, append_matched, config, drain_outputs, elect_leader, entry, hard_state,
     heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
     restored_log, start_instrumented, term,
 };
@@ -22,7 +22,7 @@ fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
 }
 
 fn drain_facts(node: &mut RawNode) -> Vec<RaftFact> {
-    drain_all(node).2
+    drain_outputs(node).2
 }
 
 fn prefix_hash_at(node: &RawNode, at: u64) -> u64 {
@@ -60,7 +60,7 @@ fn startup_reports_persisted_state() {
 }
 
 #[test]
-fn election_reports_each_vote() {
+fn candidate_reports_each_received_vote() {
     let mut node = new_node(1, 3, Restored::default());
     drain_facts(&mut node);
     let ticks = node.timer().timeout();
@@ -156,7 +156,7 @@ fn commit_reports_match_index_of_each_voter() {
 }
 
 #[test]
-fn follower_reports_truncate_append_and_commit() {
+fn follower_reports_truncation_append_and_commit_facts() {
     let mut node = new_node(1, 3, restored_log(&[1, 2, 2]));
     drain_facts(&mut node);
     let body = append(position(1, 1), vec![entry(2, 3)], 2);
@@ -298,7 +298,7 @@ fn uninstrumented_peer_reports_no_facts() {
     node.campaign();
     node.propose(Bytes::new())
         .expect_err("a candidate accepted a proposal");
-    let (_, applied, facts) = drain_all(&mut node);
+    let (_, applied, facts) = drain_outputs(&mut node);
     assert_eq!((applied.len(), facts.len()), (1, 0));
     assert_eq!(node.log().prefix_hash(index(1)), None);
 }

@@ -30,7 +30,7 @@ pub(crate) fn start_instrumented<O: Instrumentation>(
 }
 
 /// Processes all Readys of one peer and returns its messages, committed entries and facts.
-pub(crate) fn drain_all<O: Instrumentation>(
+pub(crate) fn drain_outputs<O: Instrumentation>(
     node: &mut raft::RawNode<O>,
 ) -> (Vec<Message>, Vec<Entry>, Vec<RaftFact>) {
     let taken = drain_readys(node);
@@ -51,7 +51,7 @@ impl Group {
     /// Creates a group whose peers use the given Raft rules, which may include an injected bug.
     pub(crate) fn with_rules(peers: u64, rules: &'static Rules) -> Self {
         let starts = (1..=peers).map(|id| (config(id, peers), Restored::default()));
-        Self::instrumented(starts.collect(), Instrumented { rules, trace: true })
+        Self::with_instrumentation(starts.collect(), Instrumented { rules, trace: true })
     }
 
     /// Creates a group with one peer per element of `logs`. Each element lists the terms of that
@@ -64,6 +64,6 @@ impl Group {
     }
 
     pub(crate) fn from_configs(starts: Vec<(Config, Restored)>) -> Self {
-        Self::instrumented(starts, Instrumented::TRACED)
+        Self::with_instrumentation(starts, Instrumented::TRACED)
     }
 }

@@ -34,7 +34,7 @@ fn elected_leader() -> RawNode {
 }
 
 /// Delivers a message that must be rejected, and checks that the peer is unchanged.
-fn expect_rejected(node: &mut RawNode, message: Message) -> StepError {
+fn expect_step_error(node: &mut RawNode, message: Message) -> StepError {
     let before = codec::encode(node);
     let error = node
         .step(message)
@@ -59,7 +59,7 @@ fn append_conflicting_with_commit_is_rejected() {
             0,
         ),
     ] {
-        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 4, body));
+        let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
         assert!(
             matches!(error, StepError::CommittedOverwritten { .. }),
             "{error}"
@@ -76,7 +76,7 @@ fn append_may_overwrite_uncommitted_entries() {
 
 #[test]
 fn heartbeat_commit_beyond_log_is_rejected() {
-    let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 3, heartbeat(4)));
+    let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 3, heartbeat(4)));
     assert!(matches!(error, StepError::CommitBeyondLog { .. }));
 }
 
@@ -84,7 +84,7 @@ fn heartbeat_commit_beyond_log_is_rejected() {
 fn second_leader_in_same_term_is_rejected() {
     for body in [append(position(0, 0), vec![], 0), heartbeat(0)] {
         let mut node = elected_leader();
-        let error = expect_rejected(&mut node, message(2, 1, 4, body));
+        let error = expect_step_error(&mut node, message(2, 1, 4, body));
         assert!(matches!(error, StepError::RivalLeader { .. }));
         assert_eq!(node.role(), Role::Leader);
     }
@@ -92,7 +92,7 @@ fn second_leader_in_same_term_is_rejected() {
 
 #[test]
 fn ack_beyond_leader_log_is_rejected() {
-    let error = expect_rejected(&mut elected_leader(), message(2, 1, 4, append_matched(5)));
+    let error = expect_step_error(&mut elected_leader(), message(2, 1, 4, append_matched(5)));
     assert!(matches!(error, StepError::MatchBeyondLog { .. }));
 }
 
@@ -105,7 +105,7 @@ fn non_contiguous_entries_are_rejected() {
         append(position(3, 3), vec![entry(4, 4), entry(5, 3)], 0),
         append(position(3, 3), vec![entry(4, 9)], 0),
     ] {
-        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, 8, body));
+        let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 8, body));
         assert!(matches!(error, StepError::BrokenEntries { .. }), "{error}");
     }
 }
@@ -125,7 +125,7 @@ fn out_of_range_terms_and_indexes_are_rejected() {
         (4, heartbeat(huge)),
         (0, heartbeat(0)),
     ] {
-        let error = expect_rejected(&mut follower_in_term_3(), message(2, 1, term_num, body));
+        let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, term_num, body));
         assert!(matches!(error, StepError::OutOfRange { .. }), "{error}");
     }
 }
@@ -133,7 +133,7 @@ fn out_of_range_terms_and_indexes_are_rejected() {
 #[test]
 fn misaddressed_messages_are_rejected() {
     for (from, to) in [(2, 3), (1, 1), (0, 1)] {
-        let error = expect_rejected(
+        let error = expect_step_error(
             &mut follower_in_term_3(),
             message(from, to, 4, heartbeat(0)),
         );
@@ -143,7 +143,7 @@ fn misaddressed_messages_are_rejected() {
 
 #[test]
 fn non_member_can_send_requests_but_not_responses() {
-    let error = expect_rejected(
+    let error = expect_step_error(
         &mut follower_in_term_3(),
         message(9, 1, 4, request_vote_response(true)),
     );
@@ -222,7 +222,7 @@ fn any_append() -> impl Strategy<Value = MessageBody> {
     )
 }
 
-fn any_body() -> impl Strategy<Value = MessageBody> {
+fn any_message_body() -> impl Strategy<Value = MessageBody> {
     let result = prop_oneof![
         any_number().prop_map(|at| AppendResult::Matched { index: index(at) }),
         (any_number(), any_position()).prop_map(|(refused, hint)| AppendResult::Rejected {
@@ -303,7 +303,7 @@ fn any_conf_state() -> impl Strategy<Value = ConfState> {
 }
 
 fn any_message() -> impl Strategy<Value = Message> {
-    (0_u64..6, any_number(), any_body()).prop_map(|(from, term_num, body)| Message {
+    (0_u64..6, any_number(), any_message_body()).prop_map(|(from, term_num, body)| Message {
         from: PeerId::new(from),
         to: PeerId::new(1),
         term: Term::new(term_num),
@@ -347,7 +347,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
     #[test]
-    fn arbitrary_messages_preserve_invariants(
+    fn peer_preserves_invariants_on_arbitrary_messages(
         inputs in prop::collection::vec(any_input(), 1..200),
     ) {
         let mut node = follower_in_term_3();

@@ -49,7 +49,7 @@ struct History {
 }
 
 impl History {
-    fn check(&mut self, group: &Group) -> Result<(), String> {
+    fn check_safety(&mut self, group: &Group) -> Result<(), String> {
         for member in group.members.values() {
             let node = &member.node;
             if node.role() == Role::Leader {
@@ -88,7 +88,7 @@ impl History {
 }
 
 /// Checks that a majority of peers have persisted the given entry. This must hold as soon as the
-/// entry is committed (invariant R6).
+/// entry is committed (invariant R6 in `docs/internals/checking.md`).
 fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks
@@ -170,7 +170,7 @@ fn run_steps(rules: &'static Rules, steps: &[Step]) -> Result<History, String> {
     let mut history = History::default();
     for step in steps {
         apply_step(&mut group, step)?;
-        history.check(&group)?;
+        history.check_safety(&group)?;
     }
     Ok(history)
 }
@@ -192,7 +192,7 @@ const FAST_FAILING_SEED: [u8; 32] = [58; 32];
 
 /// Runs random interleavings until one fails a check. Returns the number of runs, or `None` if none
 /// fails.
-fn runs_until_failure(rules: &'static Rules) -> Option<usize> {
+fn count_runs_until_failure(rules: &'static Rules) -> Option<usize> {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &FAST_FAILING_SEED);
     let mut runner = TestRunner::new_with_rng(ProptestConfig::default(), rng);
     let strategy = prop::collection::vec(any_step(), 100..500);
@@ -203,13 +203,13 @@ fn runs_until_failure(rules: &'static Rules) -> Option<usize> {
 }
 
 #[test]
-fn checks_detect_durability_bugs() {
+fn safety_checks_detect_injected_durability_bugs() {
     static LEADER_MATCH: Rules = Rules {
         leader_match_index: |_, last| last,
         ..CORRECT
     };
     static RELEASE: Rules = Rules {
-        decide_release: |_| Release::Immediate,
+        decide_message_release: |_| Release::Immediate,
         ..CORRECT
     };
     static LATE_WRITE: Rules = Rules {
@@ -218,10 +218,10 @@ fn checks_detect_durability_bugs() {
     };
     for (name, rules) in [
         ("leader_match_index", &LEADER_MATCH),
-        ("decide_release", &RELEASE),
+        ("decide_message_release", &RELEASE),
         ("durable_index", &LATE_WRITE),
     ] {
-        let runs = runs_until_failure(rules);
+        let runs = count_runs_until_failure(rules);
         assert!(runs.is_some(), "{name} was not caught");
     }
 }

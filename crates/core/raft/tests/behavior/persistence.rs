@@ -44,7 +44,7 @@ fn vote_request_waits_for_persistence() {
 }
 
 #[test]
-fn own_vote_counts_once_durable() {
+fn own_vote_counts_only_after_it_is_durable() {
     let mut node = new_follower();
     node.campaign();
     let ready = take_ready(&mut node);
@@ -263,13 +263,13 @@ fn persisting_a_ready_marks_earlier_readys_persisted() {
 
 #[test]
 #[should_panic(expected = "Ready 99 cannot be durable")]
-fn persisted_panics_on_unknown_ready_number() {
+fn marking_unknown_ready_persisted_panics() {
     new_follower().persisted(99);
 }
 
 #[test]
 #[should_panic(expected = "3 cannot be applied")]
-fn applied_panics_if_entry_was_not_in_a_ready() {
+fn marking_entry_applied_before_its_ready_panics() {
     new_follower().applied(index(3));
 }
 

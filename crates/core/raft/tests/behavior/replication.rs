@@ -323,7 +323,7 @@ fn commit_index_never_decreases() {
 }
 
 #[test]
-fn rejection_hints_at_last_possible_match() {
+fn rejection_hint_is_last_possible_match() {
     for (prev, hint) in [
         (position(9, 7), position(6, 3)),
         (position(9, 3), position(6, 3)),
@@ -341,7 +341,7 @@ fn rejection_hints_at_last_possible_match() {
 
 /// Replicates the log `ours` to a follower whose log is `theirs`. Returns the number of rejected
 /// appends.
-fn rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
+fn count_rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
     let mut group = Group::from_logs(&[ours, theirs, ours]);
     group.member(1).node.campaign();
     let mut rejections = 0;
@@ -364,24 +364,27 @@ fn conflict_resolution_skips_whole_terms() {
     let long_tail = [vec![1; 5], vec![2; 100]].concat();
     let other_tail = [vec![1; 5], vec![3; 100]].concat();
     assert_eq!(
-        rejections_until_synced(&other_tail, &long_tail),
+        count_rejections_until_synced(&other_tail, &long_tail),
         1,
         "the follower's hint"
     );
     assert_eq!(
-        rejections_until_synced(&[1; 100], &[1; 5]),
+        count_rejections_until_synced(&[1; 100], &[1; 5]),
         1,
         "one term, short log"
     );
     let short = vec![1; 5];
     assert_eq!(
-        rejections_until_synced(&other_tail, &short),
+        count_rejections_until_synced(&other_tail, &short),
         1,
         "a short log"
     );
     let ours = [vec![1; 5], vec![4; 100]].concat();
     let theirs = [vec![1; 5], vec![2; 30], vec![3; 30]].concat();
-    assert!(rejections_until_synced(&ours, &theirs) <= 2, "two terms");
+    assert!(
+        count_rejections_until_synced(&ours, &theirs) <= 2,
+        "two terms"
+    );
 }
 
 #[test]
@@ -559,7 +562,7 @@ fn heartbeat_delivers_missed_commit_index() {
 fn heartbeat_response_triggers_commit_index_resend() {
     // In TinyKV, a heartbeat is allowed to omit the commit index.
     static HEARTBEATS_WITHOUT_COMMIT: Rules = Rules {
-        heartbeat_commit: |_, _| LogIndex::ZERO,
+        heartbeat_commit_index: |_, _| LogIndex::ZERO,
         ..CORRECT
     };
     let mut group = group_with_lost_commit(&HEARTBEATS_WITHOUT_COMMIT);
@@ -600,7 +603,7 @@ fn heartbeat_does_not_commit_unacked_entries() {
 }
 
 #[test]
-fn append_below_truncated_index_acks_commit_index() {
+fn append_below_truncated_index_is_acked_at_commit_index() {
     let region = Restored {
         hard_state: hard_state(5, 0, 7),
         truncated: position(5, 5),

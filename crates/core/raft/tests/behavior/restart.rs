@@ -6,8 +6,8 @@ use types::codec::encode;
 use types::raft::{Entry, HardState, LogIndex, Message, Role};
 
 use crate::group::{
-    Group, config, drain_all, elect_leader, entries, entry, hard_state, heartbeat, index, message,
-    new_node, peer, position, request_vote, request_vote_response, restored_log,
+    Group, config, drain_outputs, elect_leader, entries, entry, hard_state, heartbeat, index,
+    message, new_node, peer, position, request_vote, request_vote_response, restored_log,
     start_instrumented, term,
 };
 
@@ -50,11 +50,11 @@ fn restarted_peer_does_not_vote_twice() {
         ..Restored::default()
     };
     let mut node = new_node(1, 3, state);
-    drain_all(&mut node);
+    drain_outputs(&mut node);
     let request = message(2, 1, 2, request_vote(position(9, 2)));
     node.step(request).expect("step failed");
     assert_eq!(
-        drain_all(&mut node).0,
+        drain_outputs(&mut node).0,
         [message(1, 2, 2, request_vote_response(false))]
     );
 }
@@ -145,7 +145,7 @@ fn run_as_leader<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Mes
     elect_leader(&mut node);
     node.propose(Bytes::from_static(b"word"))
         .expect("propose failed");
-    let (messages, applied, facts) = drain_all(&mut node);
+    let (messages, applied, facts) = drain_outputs(&mut node);
     assert_eq!(facts.is_empty(), !instrumentation.is_tracing());
     (node, messages, applied)
 }

@@ -4,11 +4,11 @@ use raft::{CORRECT, Instrumented, Restored, Rules};
 use types::raft::{LogPosition, Role};
 
 use crate::group::{
-    RawNode, config, drain_all, drain_messages, elect_leader, entries, hard_state, heartbeat,
+    RawNode, config, drain_messages, drain_outputs, elect_leader, entries, hard_state, heartbeat,
     message, new_node, peer, position, request_vote, request_vote_response, start_instrumented,
 };
 
-fn new_voter(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
+fn voter_with_state(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
     let restored = Restored {
         hard_state: hard_state(term_num, voted, 0),
         entries: entries(log),
@@ -48,7 +48,7 @@ fn peer_votes_for_one_candidate_per_term() {
         (2, 3, false),
         (3, 2, false),
     ] {
-        let mut node = new_voter(1, voted, &[]);
+        let mut node = voter_with_state(1, voted, &[]);
         let granted = is_vote_granted(&mut node, candidate, 1, position(0, 0));
         assert_eq!(
             granted, expected,
@@ -71,7 +71,7 @@ fn vote_requires_up_to_date_log() {
         (&[2, 2], position(1, 1), false),
     ];
     for (own, last, expected) in rows {
-        let mut node = new_voter(2, 0, own);
+        let mut node = voter_with_state(2, 0, own);
         let granted = is_vote_granted(&mut node, 2, 3, last);
         assert_eq!(granted, expected, "own {own:?}, candidate's {last}");
         assert_eq!(node.hard_state().vote, expected.then(|| peer(2)));
@@ -80,7 +80,7 @@ fn vote_requires_up_to_date_log() {
 
 #[test]
 fn candidate_with_empty_or_stale_log_is_rejected() {
-    let mut node = new_voter(2, 0, &[2, 2]);
+    let mut node = voter_with_state(2, 0, &[2, 2]);
     for last in [position(0, 0), position(1, 2), position(9, 1)] {
         assert!(!is_vote_granted(&mut node, 2, 3, last), "{last}");
     }
@@ -89,10 +89,10 @@ fn candidate_with_empty_or_stale_log_is_rejected() {
 
 #[test]
 fn candidate_and_leader_reject_same_term_vote_requests() {
-    let mut candidate = new_voter(0, 0, &[]);
+    let mut candidate = voter_with_state(0, 0, &[]);
     candidate.campaign();
     drain_messages(&mut candidate);
-    let mut leader = new_voter(0, 0, &[]);
+    let mut leader = voter_with_state(0, 0, &[]);
     elect_leader(&mut leader);
     drain_messages(&mut leader);
     for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
@@ -103,7 +103,7 @@ fn candidate_and_leader_reject_same_term_vote_requests() {
 
 #[test]
 fn vote_request_is_rejected_if_term_has_leader() {
-    let mut node = new_voter(1, 0, &[]);
+    let mut node = voter_with_state(1, 0, &[]);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("step failed");
     drain_messages(&mut node);
@@ -113,7 +113,7 @@ fn vote_request_is_rejected_if_term_has_leader() {
 #[test]
 fn only_granted_vote_resets_election_timer() {
     for (last, expected) in [(position(9, 1), 0), (position(0, 0), 7)] {
-        let mut node = new_voter(1, 0, &[1]);
+        let mut node = voter_with_state(1, 0, &[1]);
         node.advance_ticks(7);
         is_vote_granted(&mut node, 2, 2, last);
         assert_eq!(
@@ -148,12 +148,12 @@ fn only_first_response_from_voter_counts() {
             .expect("step failed");
     }
     assert_eq!(node.role(), Role::Candidate);
-    let counted = drain_all(&mut node).2;
+    let counted = drain_outputs(&mut node).2;
     assert_eq!(counted.len(), 1, "{counted:?}");
 }
 
 #[test]
-fn custom_rule_takes_effect_at_startup() {
+fn injected_rule_replaces_correct_rule() {
     static NO_WAIT: Rules = Rules {
         is_own_vote_durable: |_, _| true,
         ..CORRECT

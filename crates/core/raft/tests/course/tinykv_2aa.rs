@@ -358,14 +358,14 @@ fn assert_candidate_follows_leader(network: &Network) {
 #[test]
 fn candidate_reset_term_msg_heartbeat_adopts_term() {
     let mut network = network_with_stale_candidate();
-    network.inject(1, 3, 3, heartbeat(0));
+    network.inject_message(1, 3, 3, heartbeat(0));
     assert_candidate_follows_leader(&network);
 }
 
 #[test]
 fn candidate_reset_term_msg_append_adopts_term() {
     let mut network = network_with_stale_candidate();
-    network.inject(1, 3, 3, append(position(0, 0), vec![], 0));
+    network.inject_message(1, 3, 3, append(position(0, 0), vec![], 0));
     assert_candidate_follows_leader(&network);
 }
 
@@ -384,7 +384,7 @@ fn disruptive_follower_deposes_leader() {
         [Role::Leader, Role::Follower, Role::Candidate]
     );
     assert_eq!(network.terms(), [2, 2, 3]);
-    network.inject(1, 3, 2, heartbeat(0));
+    network.inject_message(1, 3, 2, heartbeat(0));
     assert_eq!(
         network.roles(),
         [Role::Follower, Role::Follower, Role::Candidate]
@@ -425,7 +425,7 @@ fn split_vote_resolves_in_next_campaign() {
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     network.isolate(1);
-    network.campaign_together(&[2, 3]);
+    network.campaign_simultaneously(&[2, 3]);
     for id in [2, 3] {
         let node = network.node(id);
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(3)));

@@ -4,7 +4,7 @@ use raft::{RawNode, Restored};
 use types::raft::{Entry, EntryKind, LogPosition, Message, Role};
 
 use crate::harness::{
-    acknowledge, append, append_matched, append_rejected, drain_messages, drain_readys, elect,
+    acknowledge_log, append, append_matched, append_rejected, drain_messages, drain_readys, elect,
     elect_and_commit, entry, hard_state, heartbeat, index, log_entries, log_terms, message,
     new_node, no_op, peer, position, request_vote, request_vote_response, restored_log,
     restored_with, step, term,
@@ -51,7 +51,7 @@ fn leader_commit_entry_applies_and_broadcasts() {
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("propose failed");
     drain_messages(&mut node);
-    acknowledge(&mut node, &[2, 3]);
+    acknowledge_log(&mut node, &[2, 3]);
     let taken = drain_readys(&mut node);
     assert_eq!(node.commit(), index(li + 1));
     let proposed = crate::harness::command(li + 1, 1, "some data");
@@ -79,9 +79,9 @@ fn leader_acknowledge_commit_requires_majority() {
         let mut node = idle_leader(count);
         let li = node.log().last_index();
         node.propose("some data".into()).expect("propose failed");
-        // The leader counts itself once the entry is on its disk.
+        // The leader counts toward the quorum only after it has persisted the entry.
         drain_messages(&mut node);
-        acknowledge(&mut node, acknowledging);
+        acknowledge_log(&mut node, acknowledging);
         assert_eq!(
             node.commit() > li,
             is_committed,
@@ -99,7 +99,7 @@ fn leader_commit_preceding_entries_with_own_entry() {
         node.propose("some data".into()).expect("propose failed");
         drain_messages(&mut node);
         // As in the TinyKV test, the followers acknowledge all entries.
-        acknowledge(&mut node, &[2, 3]);
+        acknowledge_log(&mut node, &[2, 3]);
         let li = terms.len() as u64;
         let mut expected = crate::harness::entries(terms);
         expected.push(no_op(li + 1, 3));
@@ -302,7 +302,7 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
 }
 
 /// Delivers a vote request from peer 2 for the current term, and returns the response.
-fn vote_response(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
+fn deliver_vote_request(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
     let term_num = node.term().get();
     step(node, 2, term_num, request_vote(last));
     drain_messages(node)
@@ -315,7 +315,7 @@ fn recv_msg_request_vote_requires_up_to_date_log() {
             let mut node = new_node(1, 3, restored_with(hard_state(3, 0, 0), &[2, 2]));
             let granted = term_num == 3 || term_num == 2 && at >= 2;
             assert_eq!(
-                vote_response(&mut node, position(at, term_num)),
+                deliver_vote_request(&mut node, position(at, term_num)),
                 [message(1, 2, 3, request_vote_response(granted))],
                 "{at}@{term_num}"
             );
@@ -327,7 +327,7 @@ fn recv_msg_request_vote_requires_up_to_date_log() {
 fn recv_msg_request_vote_grants_only_same_candidate() {
     for (voted, granted) in [(2, true), (3, false)] {
         let mut node = new_node(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
-        let response = vote_response(&mut node, position(3, 2));
+        let response = deliver_vote_request(&mut node, position(3, 2));
         assert_eq!(response, [message(1, 2, 3, request_vote_response(granted))]);
     }
 }
@@ -341,7 +341,7 @@ fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
     elect(&mut leader, &[3]);
     for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
         drain_messages(&mut node);
-        let response = vote_response(&mut node, position(3, 3));
+        let response = deliver_vote_request(&mut node, position(3, 3));
         assert_eq!(response, [message(1, 2, 3, request_vote_response(false))]);
         assert_eq!(node.role(), role);
     }
@@ -381,7 +381,7 @@ fn leader_increase_next_after_ack() {
         kinds[3..],
         [(4, 2, EntryKind::NoOp), (5, 2, EntryKind::Normal)]
     );
-    acknowledge(&mut node, &[2]);
+    acknowledge_log(&mut node, &[2]);
     let next: Vec<_> = node
         .progress()
         .map(raft::progress::Progress::next)

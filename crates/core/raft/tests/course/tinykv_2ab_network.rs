@@ -26,7 +26,7 @@ fn leader_sync_follower_log_converges() {
         // because its own log can be newer.
         let mut network = Network::from_initial_states(starts);
         network.campaign(1);
-        network.inject(3, 1, 9, request_vote_response(true));
+        network.inject_message(3, 1, 9, request_vote_response(true));
         network.propose(1, "some data");
         let mut expected = leaders.to_vec();
         expected.extend([9, 9]);
@@ -97,7 +97,7 @@ fn commit_without_new_term_entry_uses_no_op() {
     let mut network = Network::new(5);
     network.campaign(1);
     for other in 3..=5 {
-        network.cut(1, other);
+        network.cut_link(1, other);
     }
     network.propose(1, "first");
     network.propose(1, "second");
@@ -124,8 +124,8 @@ fn commit_with_heartbeat_catches_up_follower() {
 #[test]
 fn dueling_candidates_both_step_down() {
     let mut network = Network::new(3);
-    network.cut(1, 3);
-    network.campaign_together(&[1, 3]);
+    network.cut_link(1, 3);
+    network.campaign_simultaneously(&[1, 3]);
     assert_eq!(network.node(1).role(), Role::Leader);
     // One rejection out of three voters does not decide the election.
     assert_eq!(network.node(3).role(), Role::Candidate);
@@ -168,7 +168,7 @@ fn old_messages_are_ignored() {
         network.campaign(leader);
     }
     assert_eq!(network.node(1).term(), term(3));
-    network.inject(2, 1, 2, append(position(2, 2), vec![entry(3, 2)], 2));
+    network.inject_message(2, 1, 2, append(position(2, 2), vec![entry(3, 2)], 2));
     network.propose(1, "some data");
     for id in 1..=3 {
         assert_eq!(network.log_terms(id), [1, 2, 3, 3]);

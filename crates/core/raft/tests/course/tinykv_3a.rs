@@ -5,8 +5,8 @@ use types::codec;
 use types::raft::{ConfChange, Entry, EntryKind, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add_voter, append_matched, config, drain_messages, drain_readys, elect,
-    entry, heartbeat_response, index, log_entries, message, new_node, peer, peers, position,
+    Network, acknowledge_log, add_voter, append_matched, config, drain_messages, drain_readys,
+    elect, entry, heartbeat_response, index, log_entries, message, new_node, peer, peers, position,
     remove_member, request_vote_response, restored_with, start, step, term,
 };
 
@@ -121,7 +121,7 @@ fn assert_leader(network: &Network, leader: u64) {
     }
 }
 
-fn network_led_by_1(count: u64) -> Network {
+fn network_led_by_peer_1(count: u64) -> Network {
     let mut network = Network::new(count);
     network.campaign(1);
     assert_leader(&network, 1);
@@ -130,7 +130,7 @@ fn network_led_by_1(count: u64) -> Network {
 
 #[test]
 fn leader_transfer_to_up_to_date_node_and_back() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.transfer_leader(1, 2);
     assert_leader(&network, 2);
     // The TinyKV test sends this proposal to peer 1, which drops it because it is no longer leader.
@@ -144,7 +144,7 @@ fn leader_transfer_to_up_to_date_node_and_back() {
 
 #[test]
 fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.transfer_leader(2, 2);
     assert_leader(&network, 2);
     network.propose(2, "some data");
@@ -154,7 +154,7 @@ fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
 
 #[test]
 fn leader_transfer_to_slow_follower_waits_for_catch_up() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.propose(1, "some data");
     network.heal();
@@ -170,21 +170,21 @@ fn leader_transfer_to_slow_follower_waits_for_catch_up() {
 
 #[test]
 fn leader_transfer_after_snapshot_succeeds() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.propose(1, "some data");
     network.compact(1);
     network.heal();
     network.transfer_leader(1, 3);
     // Earlier appends to peer 3 were lost. Its heartbeat response makes the leader probe it.
-    network.inject(3, 1, 1, heartbeat_response(1, 1, 0));
+    network.inject_message(3, 1, 1, heartbeat_response(1, 1, 0));
     assert_leader(&network, 3);
     assert_eq!(network.node(3).log().truncated(), position(2, 1));
 }
 
 #[test]
 fn leader_transfer_to_self_is_ignored() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.transfer_leader(1, 1);
     assert_leader(&network, 1);
     assert_eq!(network.node(1).transferee(), None);
@@ -192,18 +192,18 @@ fn leader_transfer_to_self_is_ignored() {
 
 #[test]
 fn leader_transfer_to_non_existing_node_is_rejected() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     let result = network.node_mut(1).transfer_leader(peer(4));
     assert_eq!(result, Err(TransferError::NotAVoter { to: peer(4) }));
     let transferee = peer(4);
-    network.inject(2, 1, 1, MessageBody::TransferLeader { transferee });
+    network.inject_message(2, 1, 1, MessageBody::TransferLeader { transferee });
     assert_leader(&network, 1);
     assert_eq!(network.node(1).transferee(), None);
 }
 
 #[test]
 fn leader_transfer_receive_higher_term_vote_aborts() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
     assert_eq!(network.node(1).transferee(), Some(peer(3)));
@@ -216,7 +216,7 @@ fn leader_transfer_receive_higher_term_vote_aborts() {
 
 #[test]
 fn leader_transfer_remove_node_rejects_removed_target() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.propose_conf_change(1, &remove_member(3));
     let result = network.node_mut(1).transfer_leader(peer(3));
     assert_eq!(result, Err(TransferError::NotAVoter { to: peer(3) }));
@@ -226,7 +226,7 @@ fn leader_transfer_remove_node_rejects_removed_target() {
 
 #[test]
 fn leader_transfer_remove_node_aborts_transfer() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
     // The leader rejects new membership changes during a transfer, but it can still apply one that
@@ -242,7 +242,7 @@ fn leader_transfer_remove_node_aborts_transfer() {
 
 #[test]
 fn leader_transfer_back_cancels_transfer() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
     assert_eq!(network.node(1).transferee(), Some(peer(3)));
@@ -254,7 +254,7 @@ fn leader_transfer_back_cancels_transfer() {
 
 #[test]
 fn leader_transfer_second_transfer_to_another_node_wins() {
-    let mut network = network_led_by_1(3);
+    let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
     network.transfer_leader(1, 2);
@@ -294,6 +294,6 @@ fn transfer_non_member_still_accepts_appends() {
 
 /// Checks that a non-leader ignores acknowledgments.
 fn assert_acks_ignored(node: &mut RawNode) {
-    acknowledge(node, &[2, 3]);
+    acknowledge_log(node, &[2, 3]);
     assert_eq!(node.commit(), index(0));
 }

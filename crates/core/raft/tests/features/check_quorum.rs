@@ -19,23 +19,23 @@ fn with_check_quorum(config: Config) -> Config {
     }
 }
 
-fn check_quorum_node(id: u64, restored: Restored) -> RawNode {
+fn node_with_check_quorum(id: u64, restored: Restored) -> RawNode {
     start(with_check_quorum(config(id, 3)), restored)
 }
 
-fn check_quorum_network(count: u64) -> Network {
+fn network_with_check_quorum(count: u64) -> Network {
     Network::with_config(count, with_check_quorum)
 }
 
 fn elected_leader() -> RawNode {
-    let mut node = check_quorum_node(1, Restored::default());
+    let mut node = node_with_check_quorum(1, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
 /// Returns peer 2 as a follower in term 1 that has just received a heartbeat from peer 1.
 fn follower_with_active_leader() -> RawNode {
-    let mut node = check_quorum_node(2, Restored::default());
+    let mut node = node_with_check_quorum(2, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
     drain_messages(&mut node);
     node
@@ -94,7 +94,7 @@ fn learner_does_not_count_for_check_quorum() {
         learners: peers(&[4]),
         ..ConfState::default()
     };
-    let mut node = check_quorum_node(
+    let mut node = node_with_check_quorum(
         1,
         Restored {
             conf_state: Some(conf_state),
@@ -120,7 +120,7 @@ fn joint_config_needs_both_majorities_active() {
         (&[4, 5], Role::Follower),
         (&[2, 5], Role::Leader),
     ] {
-        let mut node = check_quorum_node(
+        let mut node = node_with_check_quorum(
             1,
             Restored {
                 conf_state: Some(conf_state.clone()),
@@ -139,7 +139,7 @@ fn joint_config_needs_both_majorities_active() {
 
 #[test]
 fn partitioned_leader_steps_down_and_rejects_proposals() {
-    let mut network = check_quorum_network(3);
+    let mut network = network_with_check_quorum(3);
     network.campaign(1);
     network.isolate(1);
     for _ in 0..2 * ELECTION_TICKS {
@@ -233,7 +233,7 @@ fn transfer_vote_request_is_not_ignored() {
 
 #[test]
 fn peer_without_leader_votes_immediately() {
-    let mut node = check_quorum_node(2, Restored::default());
+    let mut node = node_with_check_quorum(2, Restored::default());
     step(&mut node, 3, 1, request_vote(position(0, 0)));
     assert_eq!(
         drain_messages(&mut node),
@@ -255,7 +255,7 @@ fn vote_is_not_withheld_without_check_quorum() {
 
 #[test]
 fn candidate_wins_once_voters_lose_contact_with_leader() {
-    let mut network = check_quorum_network(3);
+    let mut network = network_with_check_quorum(3);
     network.campaign(1);
     network.campaign(3);
     assert_eq!(
@@ -274,7 +274,7 @@ fn candidate_wins_once_voters_lose_contact_with_leader() {
 
 #[test]
 fn stuck_higher_term_candidate_can_rejoin() {
-    let mut network = check_quorum_network(3);
+    let mut network = network_with_check_quorum(3);
     network.campaign(1);
     network.isolate(3);
     for _ in 0..3 {
@@ -300,7 +300,7 @@ fn stuck_higher_term_candidate_can_rejoin() {
 
 #[test]
 fn single_voter_passes_quorum_check() {
-    let mut network = check_quorum_network(1);
+    let mut network = network_with_check_quorum(1);
     network.campaign(1);
     for _ in 0..5 {
         network.tick(1, ELECTION_TICKS);
@@ -310,14 +310,14 @@ fn single_voter_passes_quorum_check() {
 
 #[test]
 fn new_leader_survives_first_quorum_check() {
-    let mut node = check_quorum_node(1, Restored::default());
+    let mut node = node_with_check_quorum(1, Restored::default());
     elect(&mut node, &[2]);
     node.advance_ticks(ELECTION_TICKS);
     assert_eq!(node.role(), Role::Leader);
 }
 
 #[test]
-fn leader_deadline_includes_quorum_check() {
+fn leader_timer_deadline_accounts_for_quorum_check() {
     let mut node = start(
         Config {
             heartbeat_ticks: 9,
@@ -341,7 +341,7 @@ mod forget_leader {
     use super::*;
 
     #[test]
-    fn forget_leader_allows_voting_immediately() {
+    fn follower_votes_immediately_after_forget_leader() {
         let mut node = follower_with_active_leader();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
@@ -354,7 +354,7 @@ mod forget_leader {
 
     #[test]
     fn forget_leader_preserves_term_and_vote() {
-        let mut node = check_quorum_node(2, restored_with(hard_state(1, 1, 0), &[]));
+        let mut node = node_with_check_quorum(2, restored_with(hard_state(1, 1, 0), &[]));
         step(&mut node, 1, 1, heartbeat(0));
         drain_messages(&mut node);
         node.forget_leader();
@@ -383,7 +383,7 @@ mod forget_leader {
     }
 
     #[test]
-    fn read_index_fails_with_no_leader() {
+    fn read_index_fails_after_forget_leader() {
         let mut node = follower_with_active_leader();
         node.forget_leader();
         assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
@@ -404,6 +404,6 @@ mod forget_leader {
         network.node_mut(2).forget_leader();
         network.campaign(3);
         assert_eq!(network.node(3).role(), Role::Leader);
-        assert_eq!(network.count_sent(MessageKind::RequestVote), 4);
+        assert_eq!(network.count_sent_messages(MessageKind::RequestVote), 4);
     }
 }

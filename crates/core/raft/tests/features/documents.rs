@@ -13,11 +13,11 @@ fn read_reference_page(name: &str) -> String {
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn collect_sources(dir: &Path, found: &mut Vec<PathBuf>) {
+fn collect_source_files(dir: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(dir).expect("failed to read directory") {
         let path = entry.expect("failed to read directory entry").path();
         if path.is_dir() {
-            collect_sources(&path, found);
+            collect_source_files(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             found.push(path);
         }
@@ -72,7 +72,7 @@ fn all_tests() -> BTreeSet<String> {
     for (root, prefix) in [("src", &["raft".to_owned()][..]), ("tests", &[])] {
         let root = Path::new(CRATE_DIR).join(root);
         let mut files = Vec::new();
-        collect_sources(&root, &mut files);
+        collect_source_files(&root, &mut files);
         for file in files {
             let module = [prefix, &module_path(&root, &file)].concat();
             let source = fs::read_to_string(&file).expect("failed to read file");
@@ -169,7 +169,7 @@ fn snake_case(name: &str) -> String {
     snake
 }
 
-fn course_rows() -> Vec<Row> {
+fn course_test_rows() -> Vec<Row> {
     let page = read_reference_page("course-tests.md");
     let part = page.split("\n## ").find(|part| part.starts_with("Part A:"));
     parse_rows(part.expect("no part A"))
@@ -177,7 +177,7 @@ fn course_rows() -> Vec<Row> {
 
 #[test]
 fn every_course_test_has_a_matching_port() {
-    let rows = course_rows();
+    let rows = course_test_rows();
     assert_tests_exist(&rows);
     for (project, count) in [("2AA", 24), ("2AB", 26), ("2AC", 2), ("2C", 7), ("3A", 16)] {
         let section = format!("Project {project}");
@@ -199,7 +199,7 @@ fn every_course_test_has_a_matching_port() {
 
 #[test]
 fn every_ported_course_test_is_documented() {
-    let rows = course_rows();
+    let rows = course_test_rows();
     let named: BTreeSet<&String> = rows.iter().flat_map(|row| &row.tests).collect();
     let all = all_tests();
     let ours: BTreeSet<&String> = all

@@ -6,8 +6,9 @@ use raft::{Config, Limits, ProposeError, RawNode, Restored};
 use types::raft::{Entry, Message, MessageBody};
 
 use crate::harness::{
-    Network, acknowledge, append, append_matched, append_rejected, config, drain_messages, elect,
-    elect_and_commit, heartbeat, heartbeat_response, index, message, peer, position, start, step,
+    Network, acknowledge_log, append, append_matched, append_rejected, config, drain_messages,
+    elect, elect_and_commit, heartbeat, heartbeat_response, index, message, peer, position, start,
+    step,
 };
 
 /// Limits that are small enough to reach with a few proposals.
@@ -31,7 +32,7 @@ fn leader_with_limits(limits: Limits) -> RawNode {
     node
 }
 
-fn propose(node: &mut RawNode, bytes: usize) -> Result<(), ProposeError> {
+fn propose_bytes(node: &mut RawNode, bytes: usize) -> Result<(), ProposeError> {
     let data = Bytes::from(vec![b'x'; bytes]);
     node.propose(data).map(|_| ())
 }
@@ -60,7 +61,7 @@ fn follower_progress(node: &RawNode) -> Progress {
 fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u64>> {
     let mut all = Vec::new();
     for _ in 0..count {
-        propose(node, bytes).expect("propose failed");
+        propose_bytes(node, bytes).expect("propose failed");
         all.append(&mut drain_appends(node));
     }
     all
@@ -116,7 +117,7 @@ fn append_respects_entry_and_byte_limits() {
         ..SMALL_LIMITS
     });
     for bytes in [1, 1, 1, 4, 4, 2] {
-        propose(&mut node, bytes).expect("propose failed");
+        propose_bytes(&mut node, bytes).expect("propose failed");
     }
     // Each append reaches the limit of 2 entries. The second and third carry 5 and 6 bytes, within
     // the 6-byte limit.
@@ -130,7 +131,7 @@ fn oversized_entry_is_sent_alone() {
         ..SMALL_LIMITS
     });
     for bytes in [1, 9, 1] {
-        propose(&mut node, bytes).expect("propose failed");
+        propose_bytes(&mut node, bytes).expect("propose failed");
     }
     assert_eq!(drain_appends(&mut node), [[2], [3], [4]]);
 }
@@ -262,7 +263,7 @@ fn retransmitted_probe_omits_large_entries() {
     let mut node = start(config(1, 2), Restored::default());
     elect(&mut node, &[2]);
     drain_messages(&mut node);
-    propose(&mut node, 1_000).expect("propose failed");
+    propose_bytes(&mut node, 1_000).expect("propose failed");
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
     assert_eq!(
         drain_appends(&mut node),
@@ -301,7 +302,7 @@ mod uncommitted {
     fn leader_at_uncommitted_limit() -> RawNode {
         let mut node = leader_with_limits(SMALL_LIMITS);
         for _ in 0..4 {
-            propose(&mut node, 5).expect("propose failed");
+            propose_bytes(&mut node, 5).expect("propose failed");
         }
         node
     }
@@ -309,7 +310,7 @@ mod uncommitted {
     #[test]
     fn proposal_over_uncommitted_limit_is_rejected() {
         let mut node = leader_at_uncommitted_limit();
-        let result = propose(&mut node, 1);
+        let result = propose_bytes(&mut node, 1);
         assert_eq!(
             result,
             Err(ProposeError::TooMuchUncommitted {
@@ -323,7 +324,7 @@ mod uncommitted {
     #[test]
     fn empty_proposal_is_accepted_at_uncommitted_limit() {
         let mut node = leader_at_uncommitted_limit();
-        propose(&mut node, 0).expect("propose failed");
+        propose_bytes(&mut node, 0).expect("propose failed");
     }
 
     #[test]
@@ -332,18 +333,18 @@ mod uncommitted {
         drain_messages(&mut node);
         step(&mut node, 2, 1, append_matched(3));
         assert_eq!(node.commit(), index(3));
-        propose(&mut node, 10).expect("propose failed");
-        assert!(propose(&mut node, 1).is_err());
+        propose_bytes(&mut node, 10).expect("propose failed");
+        assert!(propose_bytes(&mut node, 1).is_err());
     }
 
     #[test]
     fn oversized_proposal_is_accepted_if_nothing_is_uncommitted() {
         let mut node = leader_with_limits(SMALL_LIMITS);
-        propose(&mut node, 1_000).expect("propose failed");
-        assert!(propose(&mut node, 1).is_err());
+        propose_bytes(&mut node, 1_000).expect("propose failed");
+        assert!(propose_bytes(&mut node, 1).is_err());
         drain_messages(&mut node);
-        acknowledge(&mut node, &[2]);
-        propose(&mut node, 1_000).expect("propose failed");
+        acknowledge_log(&mut node, &[2]);
+        propose_bytes(&mut node, 1_000).expect("propose failed");
     }
 
     #[test]

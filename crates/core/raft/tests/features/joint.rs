@@ -8,7 +8,7 @@ use types::raft::{
 };
 
 use crate::harness::{
-    Network, acknowledge, add_learner, add_voter, append_matched, conf_change, config,
+    Network, acknowledge_log, add_learner, add_voter, append_matched, conf_change, config,
     drain_messages, drain_readys, elect, elect_and_commit, index, message, new_node, peer, peers,
     position, preset_config, remove_member, request_vote_response, start, step, term,
 };
@@ -18,7 +18,7 @@ mod removal;
 use SingleChange::{AddLearner, AddVoter, Remove};
 
 /// Returns a change that replaces voters 2 and 3 with peers 4 and 5.
-fn replace_two_voters(transition: Transition) -> ConfChange {
+fn change_replacing_two_voters(transition: Transition) -> ConfChange {
     conf_change(
         transition,
         &[
@@ -38,7 +38,7 @@ fn joint_conf_state(voters: &[u64], outgoing: &[u64]) -> ConfState {
     }
 }
 
-fn restored_with_conf(conf_state: ConfState) -> Restored {
+fn restored_with_conf_state(conf_state: ConfState) -> Restored {
     Restored {
         conf_state: Some(conf_state),
         ..Restored::default()
@@ -68,7 +68,7 @@ mod simple_change {
         elect_and_commit(&mut node, &[2, 3]);
         propose_change(&mut node, &add_voter(4)).expect("propose failed");
         drain_messages(&mut node);
-        acknowledge(&mut node, &[2, 3]);
+        acknowledge_log(&mut node, &[2, 3]);
         assert_eq!(node.commit(), index(2));
         assert_eq!(node.voters(), peers(&[1, 2, 3]));
         let committed = drain_readys(&mut node).committed;
@@ -106,7 +106,7 @@ mod simple_change {
     }
 
     #[test]
-    fn only_one_change_can_be_pending() {
+    fn only_one_conf_change_can_be_pending() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         propose_change(&mut node, &add_voter(4)).expect("propose failed");
@@ -118,7 +118,7 @@ mod simple_change {
             pending,
             "not committed"
         );
-        acknowledge(&mut node, &[2, 3]);
+        acknowledge_log(&mut node, &[2, 3]);
         let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
         assert_eq!(
@@ -137,7 +137,7 @@ mod simple_change {
     }
 
     #[test]
-    fn new_leader_assumes_a_pending_change() {
+    fn new_leader_assumes_conf_change_is_pending() {
         let mut node = new_node(1, 3, crate::harness::restored_log(&[1, 1]));
         elect(&mut node, &[2]);
         drain_messages(&mut node);
@@ -145,7 +145,7 @@ mod simple_change {
         // is its own no-op.
         let pending = Err(ProposeError::ChangePending { index: index(2) });
         assert_eq!(propose_change(&mut node, &add_voter(4)), pending);
-        acknowledge(&mut node, &[2]);
+        acknowledge_log(&mut node, &[2]);
         drain_messages(&mut node);
         propose_change(&mut node, &add_voter(4)).expect("propose failed");
     }
@@ -220,7 +220,7 @@ mod joint_consensus {
     #[test]
     fn explicit_joint_config_is_not_left_automatically() {
         let mut network = network_with_two_spare_peers();
-        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
+        network.propose_conf_change(1, &change_replacing_two_voters(Transition::JointExplicit));
         for id in 1..=5 {
             let expected = joint_conf_state(&[1, 4, 5], &[1, 2, 3]);
             assert_eq!(*network.node(id).conf_state(), expected, "peer {id}");
@@ -239,7 +239,7 @@ mod joint_consensus {
     fn implicit_joint_config_is_left_automatically() {
         for transition in [Transition::JointImplicit, Transition::Auto] {
             let mut network = network_with_two_spare_peers();
-            network.propose_conf_change(1, &replace_two_voters(transition));
+            network.propose_conf_change(1, &change_replacing_two_voters(transition));
             let left = ConfState::from_voters(peers(&[1, 4, 5]));
             for id in [1, 4, 5] {
                 assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
@@ -254,10 +254,10 @@ mod joint_consensus {
     fn auto_leave_is_deferred_during_transfer() {
         let mut network = network_with_two_spare_peers();
         network.member(1).defers_apply = true;
-        network.propose_conf_change(1, &replace_two_voters(Transition::JointImplicit));
+        network.propose_conf_change(1, &change_replacing_two_voters(Transition::JointImplicit));
         network.isolate(2);
         network.transfer_leader(1, 2);
-        network.apply(1);
+        network.apply_deferred_entries(1);
         network.send_heartbeats(1);
         let node = network.node(1);
         assert!(node.conf_state().auto_leave);
@@ -295,12 +295,12 @@ mod joint_consensus {
             let mut node = new_node(
                 1,
                 1,
-                restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+                restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
             );
             elect_and_commit(&mut node, &[2, 3, 4, 5]);
             node.propose("some data".into()).expect("propose failed");
             drain_messages(&mut node);
-            acknowledge(&mut node, acknowledging);
+            acknowledge_log(&mut node, acknowledging);
             assert_eq!(node.commit() == index(2), is_committed, "{acknowledging:?}");
             assert_eq!(node.entry_quorum(index(2)).is_reached(), is_committed);
         }
@@ -316,7 +316,7 @@ mod joint_consensus {
             let mut node = new_node(
                 1,
                 1,
-                restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+                restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
             );
             node.campaign();
             let recipients: Vec<_> = drain_messages(&mut node)
@@ -336,7 +336,7 @@ mod joint_consensus {
         let mut node = new_node(
             1,
             1,
-            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
         );
         node.campaign();
         drain_messages(&mut node);
@@ -347,18 +347,18 @@ mod joint_consensus {
     }
 
     #[test]
-    fn outgoing_leader_counts_only_in_outgoing_set() {
+    fn outgoing_leader_does_not_count_toward_incoming_quorum() {
         let mut node = new_node(
             1,
             1,
-            restored_with_conf(joint_conf_state(&[4, 5, 6], &[1, 2, 3])),
+            restored_with_conf_state(joint_conf_state(&[4, 5, 6], &[1, 2, 3])),
         );
         elect_and_commit(&mut node, &[2, 3, 4, 5, 6]);
         node.propose("some data".into()).expect("propose failed");
         drain_messages(&mut node);
-        acknowledge(&mut node, &[2, 4]);
+        acknowledge_log(&mut node, &[2, 4]);
         assert_eq!(node.commit(), index(1), "no incoming majority");
-        acknowledge(&mut node, &[6]);
+        acknowledge_log(&mut node, &[6]);
         assert_eq!(node.commit(), index(2));
     }
 
@@ -402,14 +402,17 @@ mod joint_consensus {
     }
 
     #[test]
-    fn next_leader_completes_auto_leave() {
+    fn new_leader_leaves_joint_config_automatically() {
         let mut network = network_with_two_spare_peers();
         network.isolate(5);
         // The followers learn that the change is committed, but the leader fails before sending the
         // entry that leaves the joint configuration.
         let node = network.node_mut(1);
-        propose_change(node, &replace_two_voters(Transition::JointImplicit))
-            .expect("propose failed");
+        propose_change(
+            node,
+            &change_replacing_two_voters(Transition::JointImplicit),
+        )
+        .expect("propose failed");
         network.member(1).defers_apply = true;
         network.settle();
         assert!(network.node(2).conf_state().is_joint());
@@ -429,11 +432,11 @@ mod joint_consensus {
     }
 
     #[test]
-    fn only_leave_joint_is_allowed_while_joint() {
+    fn joint_config_rejects_all_changes_except_leaving() {
         let mut node = new_node(
             1,
             1,
-            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
         );
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
         let result = propose_change(&mut node, &add_voter(6));
@@ -445,7 +448,7 @@ mod joint_consensus {
     }
 
     #[test]
-    fn leave_joint_is_rejected_when_not_joint() {
+    fn leaving_joint_config_is_rejected_in_simple_config() {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         let result = propose_change(&mut node, &ConfChange::leave_joint());
@@ -471,7 +474,7 @@ mod joint_consensus {
     #[test]
     fn joint_config_survives_restart() {
         let mut network = network_with_two_spare_peers();
-        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
+        network.propose_conf_change(1, &change_replacing_two_voters(Transition::JointExplicit));
         for id in 1..=5 {
             network.crash_and_restart(id);
             let expected = joint_conf_state(&[1, 4, 5], &[1, 2, 3]);
@@ -486,7 +489,7 @@ mod joint_consensus {
     #[test]
     fn leaving_joint_config_drops_progress_of_removed_voters() {
         let mut network = network_with_two_spare_peers();
-        network.propose_conf_change(1, &replace_two_voters(Transition::JointExplicit));
+        network.propose_conf_change(1, &change_replacing_two_voters(Transition::JointExplicit));
         assert_eq!(network.node(1).progress().len(), 4);
         network.propose_conf_change(1, &ConfChange::leave_joint());
         let followers: Vec<_> = network.node(1).progress().map(Progress::id).collect();
@@ -516,7 +519,7 @@ mod campaigning {
             assert_eq!(network.node(2).role(), Role::Follower);
             assert_eq!(network.node(2).term(), term(1));
         }
-        network.apply(2);
+        network.apply_deferred_entries(2);
         network.campaign(2);
         assert_eq!(network.node(2).role(), Role::Leader);
     }
@@ -524,7 +527,7 @@ mod campaigning {
     #[test]
     fn transfer_waits_for_committed_change_to_apply() {
         let mut network = network_with_unapplied_change();
-        network.inject(1, 2, 1, MessageBody::TimeoutNow);
+        network.inject_message(1, 2, 1, MessageBody::TimeoutNow);
         assert_eq!(network.node(2).role(), Role::Follower);
         assert_eq!(network.node(1).role(), Role::Leader);
     }
@@ -640,12 +643,12 @@ mod entry_quorum {
         let mut node = new_node(
             1,
             1,
-            restored_with_conf(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
+            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
         );
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
         node.propose("some data".into()).expect("propose failed");
         drain_messages(&mut node);
-        acknowledge(&mut node, &[2]);
+        acknowledge_log(&mut node, &[2]);
         let quorum = node.entry_quorum(index(2));
         assert_eq!(quorum.incoming.have, peers(&[1]));
         let outgoing = quorum.outgoing.clone().expect("not joint");

@@ -4,7 +4,7 @@ use raft::{RawNode, Restored, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add_learner, add_voter, append_matched, drain_messages, drain_readys,
+    Network, acknowledge_log, add_learner, add_voter, append_matched, drain_messages, drain_readys,
     elect, elect_and_commit, index, message, new_node, peer, peers, position, remove_member,
     request_vote, request_vote_response, step, term,
 };
@@ -50,9 +50,9 @@ fn learner_ack_does_not_count_toward_commit() {
     let mut node = leader_with_learners();
     node.propose("some data".into()).expect("propose failed");
     drain_messages(&mut node);
-    acknowledge(&mut node, &[3, 4]);
+    acknowledge_log(&mut node, &[3, 4]);
     assert_eq!(node.commit(), index(1));
-    acknowledge(&mut node, &[2]);
+    acknowledge_log(&mut node, &[2]);
     assert_eq!(node.commit(), index(2));
 }
 
@@ -127,7 +127,7 @@ fn acks_sent_before_promotion_count_toward_commit() {
     let mut node = leader_with_learners();
     node.propose("some data".into()).expect("propose failed");
     drain_messages(&mut node);
-    acknowledge(&mut node, &[3]);
+    acknowledge_log(&mut node, &[3]);
     assert_eq!(node.commit(), index(1));
     node.apply_conf_change(&add_voter(3)).expect("apply failed");
     assert_eq!(node.commit(), index(2), "1 and 3 are a quorum");

@@ -109,7 +109,7 @@ fn lease_uses_latest_round_acked_by_quorum() {
 }
 
 #[test]
-fn late_response_does_not_shorten_lease() {
+fn late_heartbeat_response_does_not_shorten_lease() {
     let mut node = leader_with_heartbeat_sent_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
@@ -345,7 +345,7 @@ fn single_voter_gets_lease_without_responses() {
 }
 
 #[test]
-fn oldest_unacked_rounds_are_dropped() {
+fn oldest_unacked_heartbeat_rounds_are_dropped() {
     let mut node = leader_with_heartbeat_sent_at(5_000_000);
     for round in 2..200 {
         node.set_clock(5_000_000 + round);

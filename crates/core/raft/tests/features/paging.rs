@@ -9,7 +9,7 @@ use crate::harness::{
     new_node, position, read_state, remove_member, restored_with, start, step,
 };
 
-fn paged_config(committed_bytes: usize) -> Config {
+fn config_with_page_size(committed_bytes: usize) -> Config {
     Config {
         limits: Limits {
             committed_bytes,
@@ -30,13 +30,13 @@ fn entries_with_sizes(sizes: &[usize]) -> Vec<Entry> {
 }
 
 /// Returns a peer with committed but unapplied entries of the given sizes.
-fn node_with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
+fn node_with_unapplied_entries(sizes: &[usize], committed_bytes: usize) -> RawNode {
     let count = sizes.len() as u64;
     let restored = Restored {
         entries: entries_with_sizes(sizes),
         ..restored_with(hard_state(1, 0, count), &[])
     };
-    start(paged_config(committed_bytes), restored)
+    start(config_with_page_size(committed_bytes), restored)
 }
 
 fn drain_committed_pages(node: &mut RawNode) -> Vec<Vec<u64>> {
@@ -54,7 +54,7 @@ fn committed_indexes(ready: &Ready) -> Vec<u64> {
 
 #[test]
 fn committed_entries_are_paged_in_order() {
-    let mut node = node_with_committed(&[4, 4, 4, 1, 1], 9);
+    let mut node = node_with_unapplied_entries(&[4, 4, 4, 1, 1], 9);
     assert_eq!(
         drain_committed_pages(&mut node),
         [vec![1, 2], vec![3, 4, 5]]
@@ -64,13 +64,13 @@ fn committed_entries_are_paged_in_order() {
 
 #[test]
 fn oversized_entry_gets_its_own_page() {
-    let mut node = node_with_committed(&[1, 100, 1], 9);
+    let mut node = node_with_unapplied_entries(&[1, 100, 1], 9);
     assert_eq!(drain_committed_pages(&mut node), [[1], [2], [3]]);
 }
 
 #[test]
-fn next_page_does_not_wait_for_apply() {
-    let mut node = node_with_committed(&[9, 9, 9], 9);
+fn next_page_is_returned_before_previous_is_applied() {
+    let mut node = node_with_unapplied_entries(&[9, 9, 9], 9);
     assert_eq!(drain_committed_pages(&mut node).len(), 3);
     assert_eq!(node.applied_index(), index(0));
     node.applied(index(2));
@@ -122,7 +122,7 @@ mod async_apply {
         }
         assert_eq!(network.commit_indexes(), [6; 3]);
         assert_eq!(network.node(1).applied_index(), index(1));
-        network.apply(1);
+        network.apply_deferred_entries(1);
         assert_eq!(network.node(1).applied_index(), index(6));
         assert_eq!(network.applied_commands(1).len(), 5);
     }
@@ -178,7 +178,7 @@ mod async_apply {
         let result = network.node_mut(1).propose_conf_change(&remove_member(2));
         let index = index(2);
         assert_eq!(result, Err(ProposeError::ChangePending { index }));
-        network.apply(1);
+        network.apply_deferred_entries(1);
         let node = network.node_mut(1);
         assert!(node.propose_conf_change(&remove_member(2)).is_ok());
     }
@@ -190,7 +190,7 @@ mod async_apply {
         network.member(1).defers_apply = true;
         network.propose(1, "some data");
         assert!(network.node_mut(1).compact(index(2)).is_err());
-        network.apply(1);
+        network.apply_deferred_entries(1);
         assert!(network.node_mut(1).compact(index(2)).is_ok());
     }
 
@@ -219,21 +219,21 @@ mod async_apply {
             .expect("read failed");
         network.settle();
         assert_eq!(network.member(2).reads, [read_state(1, 3)]);
-        network.apply(2);
+        network.apply_deferred_entries(2);
         assert_eq!(network.applied_commands(2), ["some data"]);
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 0);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 0);
     }
 
     #[test]
     #[should_panic(expected = "cannot be applied")]
-    fn applied_panics_if_index_was_not_in_a_ready() {
+    fn marking_index_applied_before_its_ready_panics() {
         let mut node = new_node(1, 1, Restored::default());
         node.applied(index(1));
     }
 
     #[test]
     fn apply_only_ready_needs_no_disk_write() {
-        let mut node = node_with_committed(&[1], 9);
+        let mut node = node_with_unapplied_entries(&[1], 9);
         let ready = node.ready().expect("no Ready");
         assert!(!ready.must_persist());
         assert_eq!(drain_readys(&mut node).committed, []);

@@ -17,11 +17,11 @@ fn with_pre_vote(config: Config) -> Config {
     }
 }
 
-fn pre_vote_node(id: u64, restored: Restored) -> RawNode {
+fn node_with_pre_vote(id: u64, restored: Restored) -> RawNode {
     start(with_pre_vote(config(id, 3)), restored)
 }
 
-fn pre_vote_network() -> Network {
+fn network_with_pre_vote() -> Network {
     Network::with_config(3, with_pre_vote)
 }
 
@@ -47,7 +47,7 @@ fn step_without_state_change(
 
 #[test]
 fn pre_candidate_does_not_increment_term() {
-    let mut node = pre_vote_node(1, restored_log(&[1, 2]));
+    let mut node = node_with_pre_vote(1, restored_log(&[1, 2]));
     node.campaign();
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(2)));
     assert_eq!(node.hard_state().vote, None);
@@ -66,7 +66,7 @@ fn pre_candidate_does_not_increment_term() {
 
 #[test]
 fn granting_pre_vote_leaves_term_and_vote_unchanged() {
-    let mut voter = pre_vote_node(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
+    let mut voter = node_with_pre_vote(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
     // Two candidates request a pre-vote for the same term, and both are granted.
     for candidate in [2, 3] {
         let response =
@@ -80,17 +80,17 @@ fn granting_pre_vote_leaves_term_and_vote_unchanged() {
 
 #[test]
 fn pre_vote_for_shorter_log_is_rejected() {
-    let mut voter = pre_vote_node(1, restored_log(&[1, 2]));
+    let mut voter = node_with_pre_vote(1, restored_log(&[1, 2]));
     let response = step_without_state_change(&mut voter, 2, 7, pre_vote_request((1, 2)));
     assert_eq!(response, [message(1, 2, 6, pre_vote_response(false))]);
 }
 
 #[test]
 fn stale_pre_vote_is_rejected_with_current_term() {
-    let mut voter = pre_vote_node(1, restored_with(hard_state(5, 0, 0), &[]));
+    let mut voter = node_with_pre_vote(1, restored_with(hard_state(5, 0, 0), &[]));
     let response = step_without_state_change(&mut voter, 2, 3, pre_vote_request((9, 2)));
     assert_eq!(response, [message(1, 2, 5, pre_vote_response(false))]);
-    let mut candidate = pre_vote_node(2, restored_with(hard_state(2, 0, 0), &[]));
+    let mut candidate = node_with_pre_vote(2, restored_with(hard_state(2, 0, 0), &[]));
     candidate.campaign();
     drain_messages(&mut candidate);
     step(&mut candidate, 1, 5, pre_vote_response(false));
@@ -102,7 +102,7 @@ fn stale_pre_vote_is_rejected_with_current_term() {
 
 #[test]
 fn same_term_pre_vote_follows_vote_rules() {
-    let mut voter = pre_vote_node(1, restored_with(hard_state(5, 3, 0), &[]));
+    let mut voter = node_with_pre_vote(1, restored_with(hard_state(5, 3, 0), &[]));
     let to_another = step_without_state_change(&mut voter, 2, 5, pre_vote_request((9, 4)));
     assert_eq!(to_another, [message(1, 2, 5, pre_vote_response(false))]);
     let to_the_same = step_without_state_change(&mut voter, 3, 5, pre_vote_request((9, 4)));
@@ -111,7 +111,7 @@ fn same_term_pre_vote_follows_vote_rules() {
 
 #[test]
 fn pre_vote_majority_starts_election() {
-    let mut node = pre_vote_node(1, Restored::default());
+    let mut node = node_with_pre_vote(1, Restored::default());
     node.campaign();
     drain_messages(&mut node);
     step(&mut node, 3, 1, pre_vote_response(true));
@@ -127,7 +127,7 @@ fn pre_vote_majority_starts_election() {
 
 #[test]
 fn pre_vote_loss_reverts_to_follower_in_same_term() {
-    let mut node = pre_vote_node(1, restored_log(&[1]));
+    let mut node = node_with_pre_vote(1, restored_log(&[1]));
     node.campaign();
     drain_messages(&mut node);
     for refusing in [2, 3] {
@@ -138,7 +138,7 @@ fn pre_vote_loss_reverts_to_follower_in_same_term() {
 
 #[test]
 fn pre_vote_from_earlier_round_does_not_count() {
-    let mut node = pre_vote_node(1, restored_log(&[1]));
+    let mut node = node_with_pre_vote(1, restored_log(&[1]));
     node.campaign();
     drain_messages(&mut node);
     step(&mut node, 2, 2, pre_vote_response(true));
@@ -156,7 +156,7 @@ fn pre_vote_from_earlier_round_does_not_count() {
 
 #[test]
 fn vote_does_not_count_as_pre_vote() {
-    let mut node = pre_vote_node(1, restored_log(&[1]));
+    let mut node = node_with_pre_vote(1, restored_log(&[1]));
     node.campaign();
     drain_messages(&mut node);
     step_without_state_change(&mut node, 2, 1, request_vote_response(true));
@@ -165,7 +165,7 @@ fn vote_does_not_count_as_pre_vote() {
 #[test]
 fn pre_candidate_steps_down_on_leader_message() {
     for body in [heartbeat(0), append(position(0, 0), vec![], 0)] {
-        let mut node = pre_vote_node(1, restored_log(&[1]));
+        let mut node = node_with_pre_vote(1, restored_log(&[1]));
         node.campaign();
         drain_messages(&mut node);
         step(&mut node, 2, 1, body);
@@ -179,7 +179,7 @@ fn pre_candidate_steps_down_on_leader_message() {
 
 #[test]
 fn pre_candidate_can_vote_for_another_peer() {
-    let mut node = pre_vote_node(1, restored_log(&[1]));
+    let mut node = node_with_pre_vote(1, restored_log(&[1]));
     node.campaign();
     drain_messages(&mut node);
     step(&mut node, 2, 2, request_vote(position(1, 1)));
@@ -200,7 +200,7 @@ fn single_voter_needs_no_pre_votes() {
 
 #[test]
 fn isolated_peer_does_not_increment_term() {
-    let mut network = pre_vote_network();
+    let mut network = network_with_pre_vote();
     network.campaign(1);
     network.isolate(3);
     for _ in 0..20 {
@@ -211,8 +211,8 @@ fn isolated_peer_does_not_increment_term() {
 }
 
 #[test]
-fn rejoining_peer_with_shorter_log_does_not_disrupt() {
-    let mut network = pre_vote_network();
+fn rejoining_peer_with_shorter_log_does_not_depose_leader() {
+    let mut network = network_with_pre_vote();
     network.campaign(1);
     network.isolate(3);
     network.propose(1, "it misses this");
@@ -230,7 +230,7 @@ fn rejoining_peer_with_shorter_log_does_not_disrupt() {
 /// Check quorum protects the leader even from a candidate with an equally long log. The etcd preset
 /// enables both features.
 #[test]
-fn rejoining_peer_does_not_disrupt_with_check_quorum() {
+fn rejoining_peer_does_not_depose_leader_with_check_quorum() {
     let mut network = Network::with_config(3, |config| Config {
         check_quorum: true,
         ..with_pre_vote(config)
@@ -251,11 +251,11 @@ fn rejoining_peer_does_not_disrupt_with_check_quorum() {
 }
 
 #[test]
-fn split_vote_after_pre_vote_resolves_next_term() {
-    let mut network = pre_vote_network();
+fn split_vote_after_pre_vote_resolves_in_next_term() {
+    let mut network = network_with_pre_vote();
     network.campaign(1);
     network.isolate(1);
-    network.campaign_together(&[2, 3]);
+    network.campaign_simultaneously(&[2, 3]);
     for id in [2, 3] {
         let node = network.node(id);
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
@@ -341,7 +341,7 @@ fn election_succeeds_if_only_some_peers_use_pre_vote() {
 
 #[test]
 fn transferee_skips_pre_vote() {
-    let mut node = pre_vote_node(2, Restored::default());
+    let mut node = node_with_pre_vote(2, Restored::default());
     step(
         &mut node,
         1,
@@ -360,7 +360,7 @@ fn transferee_skips_pre_vote() {
 
 #[test]
 fn leader_responds_to_pre_vote_without_stepping_down() {
-    let mut leader = pre_vote_node(1, Restored::default());
+    let mut leader = node_with_pre_vote(1, Restored::default());
     leader.campaign();
     drain_messages(&mut leader);
     step(&mut leader, 2, 1, pre_vote_response(true));
@@ -376,7 +376,7 @@ fn leader_responds_to_pre_vote_without_stepping_down() {
 
 #[test]
 fn candidate_timeout_restarts_pre_vote() {
-    let mut node = pre_vote_node(1, Restored::default());
+    let mut node = node_with_pre_vote(1, Restored::default());
     node.campaign();
     drain_messages(&mut node);
     step(&mut node, 2, 1, pre_vote_response(true));

@@ -171,7 +171,7 @@ mod mit6824 {
         network.send_heartbeats(1);
         network.send_heartbeats(1);
         assert_eq!(network.commit_indexes(), [5; 3]);
-        assert_eq!(network.count_sent(MessageKind::Heartbeat), 0);
+        assert_eq!(network.count_sent_messages(MessageKind::Heartbeat), 0);
     }
 
     /// The limits on RPC count and size come from the MIT 6.824 tests `TestCount2B` and
@@ -241,7 +241,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn heartbeat_repeats_pending_snapshot_request() {
+    fn pending_snapshot_request_is_repeated_on_heartbeat() {
         let mut network = network_with_preset(Preset::Mit6824);
         network.campaign(1);
         network.isolate(3);

@@ -61,7 +61,10 @@ impl<O: Instrumentation> RandomFaults<O> {
             (configure(config), Restored::default())
         };
         Self {
-            network: Network::instrumented((1..=PEER_COUNT).map(start).collect(), instrumentation),
+            network: Network::with_instrumentation(
+                (1..=PEER_COUNT).map(start).collect(),
+                instrumentation,
+            ),
             rng: Xoshiro256StarStar::seed_from_u64(seed),
             min_read_index: BTreeMap::new(),
             confirmed_reads: 0,
@@ -87,7 +90,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     }
 
     /// Performs one random event.
-    fn step(&mut self) {
+    fn run_random_event(&mut self) {
         let (id, leader) = (self.random_peer(), self.pick_leader());
         match self.random_below(1_000) {
             0..=549 => self.deliver_random_message(),
@@ -105,7 +108,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             935..=944 => self.crash_peer(id),
             945..=954 => self.inject_partition(id),
             955..=958 => self.network.heal(),
-            959..=969 => self.fail_snapshots(leader),
+            959..=969 => self.report_snapshots_lost(leader),
             970..=974 => self.network.node_mut(id).forget_leader(),
             975..=984 => self.network.node_mut(id).campaign(),
             _ => self.suspend_peer(id),
@@ -158,7 +161,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     }
 
     fn propose(&mut self, id: u64) {
-        // Non-leaders reject the proposal.
+        // Ignore the error, because a peer that is not the leader rejects the proposal.
         let _ = self.network.node_mut(id).propose("some data".into());
         self.network.process_readys(id);
     }
@@ -216,7 +219,7 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     fn finish_write_and_apply(&mut self, id: u64) {
         self.network.finish_write(id);
-        self.network.apply(id);
+        self.network.apply_deferred_entries(id);
         self.network.process_readys(id);
     }
 
@@ -249,7 +252,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             0 => self.network.isolate(id),
             1 => self.network.isolate(leader),
             2 => self.partition_randomly(),
-            _ => self.network.cut_one_way(id, other),
+            _ => self.network.cut_link_one_way(id, other),
         }
     }
 
@@ -259,13 +262,13 @@ impl<O: Instrumentation> RandomFaults<O> {
         let side = |id: u64| sides >> (id - 1) & 1;
         for a in 1..=PEER_COUNT {
             for b in (a + 1..=PEER_COUNT).filter(|&b| side(a) != side(b)) {
-                self.network.cut(a, b);
+                self.network.cut_link(a, b);
             }
         }
     }
 
     /// Reports all of the peer's in-flight snapshots as lost, even if they will still be delivered.
-    fn fail_snapshots(&mut self, id: u64) {
+    fn report_snapshots_lost(&mut self, id: u64) {
         let node = self.network.node_mut(id);
         let sent: Vec<PeerId> = node
             .progress()
@@ -290,7 +293,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             while !self.network.member(id).writing.is_empty() {
                 self.network.finish_write(id);
             }
-            self.network.apply(id);
+            self.network.apply_deferred_entries(id);
         }
         self.network.settle();
         for round in 0..2_000 {
@@ -298,7 +301,7 @@ impl<O: Instrumentation> RandomFaults<O> {
                 self.tick(id, 1);
             }
             if round % 30 == 0 {
-                (1..=PEER_COUNT).for_each(|id| self.fail_snapshots(id));
+                (1..=PEER_COUNT).for_each(|id| self.report_snapshots_lost(id));
             }
             self.network.settle();
             if round % 10 == 9 && self.has_converged() {
@@ -371,14 +374,14 @@ fn run_seeds_instrumented(
     for seed in seeds {
         let mut run = RandomFaults::new(seed, preset, instrumentation, &configure);
         for _ in 0..STEPS_PER_RUN {
-            run.step();
+            run.run_random_event();
         }
         run.heal_and_assert_convergence();
         totals.commits += run.network.commit_indexes().into_iter().max().unwrap_or(0);
         totals.terms += run.network.terms().into_iter().max().unwrap_or(0);
         totals.reads += run.confirmed_reads;
         let kind = types::raft::MessageKind::Snapshot;
-        totals.snapshots += run.network.count_sent(kind);
+        totals.snapshots += run.network.count_sent_messages(kind);
     }
     totals
 }
@@ -483,7 +486,7 @@ mod injected_bugs {
     #[should_panic]
     fn detects_messages_sent_before_persisting() {
         static RULES: Rules = Rules {
-            decide_release: |_: &PersistCheck| Release::Immediate,
+            decide_message_release: |_: &PersistCheck| Release::Immediate,
             ..CORRECT
         };
         run_seeds_with_rules(0, &RULES, Preset::TinyKv, |config| config);

@@ -5,10 +5,10 @@ use raft::{Config, Limits, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, acknowledge, config, drain_messages, drain_readys, elect, elect_and_commit, heartbeat,
-    heartbeat_response, heartbeat_with_round, index, message, new_node, peer, peers, position,
-    preset_config, read_state, remove_member, request_vote, request_vote_response, restored_with,
-    start, step,
+    Network, acknowledge_log, config, drain_messages, drain_readys, elect, elect_and_commit,
+    heartbeat, heartbeat_response, heartbeat_with_round, index, message, new_node, peer, peers,
+    position, preset_config, read_state, remove_member, request_vote, request_vote_response,
+    restored_with, start, step,
 };
 
 fn elected_leader() -> RawNode {
@@ -84,7 +84,7 @@ fn read_waits_for_first_commit_in_term() {
         "no round is started"
     );
     // The new leader does not know yet whether entry 2, from the previous term, is committed.
-    acknowledge(&mut node, &[2]);
+    acknowledge_log(&mut node, &[2]);
     assert_eq!(node.commit(), index(3));
     drain_messages(&mut node);
     step(&mut node, 2, 2, heartbeat_response(3, 3, 1));
@@ -92,7 +92,7 @@ fn read_waits_for_first_commit_in_term() {
 }
 
 #[test]
-fn one_round_confirms_all_earlier_reads() {
+fn one_heartbeat_round_confirms_all_pending_reads() {
     let mut node = elected_leader();
     for id in 1..=5 {
         request_read(&mut node, id);
@@ -105,7 +105,7 @@ fn one_round_confirms_all_earlier_reads() {
 }
 
 #[test]
-fn earlier_heartbeat_round_does_not_confirm_later_read() {
+fn heartbeat_round_sent_before_read_does_not_confirm_it() {
     let mut node = elected_leader();
     request_read(&mut node, 1);
     drain_messages(&mut node);
@@ -119,7 +119,7 @@ fn earlier_heartbeat_round_does_not_confirm_later_read() {
 }
 
 #[test]
-fn later_round_confirms_earlier_reads() {
+fn ack_of_later_heartbeat_round_confirms_earlier_reads() {
     let mut node = elected_leader();
     for id in 1..=3 {
         request_read(&mut node, id);
@@ -139,7 +139,7 @@ fn read_index_is_commit_index_at_request_time() {
     drain_messages(&mut node);
     node.propose("later".into()).expect("propose failed");
     drain_messages(&mut node);
-    acknowledge(&mut node, &[2]);
+    acknowledge_log(&mut node, &[2]);
     drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(2, 2, 1));
     assert_eq!(node.commit(), index(2));
@@ -206,7 +206,7 @@ fn re_elected_leader_drops_reads_from_earlier_term() {
     step(&mut node, 2, 2, request_vote(position(9, 2)));
     elect(&mut node, &[2]);
     drain_messages(&mut node);
-    acknowledge(&mut node, &[2, 3]);
+    acknowledge_log(&mut node, &[2, 3]);
     drain_messages(&mut node);
     // Deliver a response to a round from the earlier term, then a response from this term with the
     // same round number. Neither may confirm the old read.
@@ -240,12 +240,12 @@ fn retry_recovers_lost_read_response() {
 }
 
 #[test]
-fn duplicate_read_gets_two_valid_responses() {
+fn duplicated_read_request_is_answered_twice() {
     let mut network = network_with_leader();
     let body = MessageBody::ReadIndex { id: ReadId(7) };
-    network.inject(2, 1, 1, body.clone());
+    network.inject_message(2, 1, 1, body.clone());
     network.propose(1, "between");
-    network.inject(2, 1, 1, body);
+    network.inject_message(2, 1, 1, body);
     assert_eq!(
         network.member(2).reads,
         [read_state(7, 2), read_state(7, 3)]
@@ -281,7 +281,7 @@ fn pending_reads_are_limited() {
     request_read(&mut node, 3);
 }
 
-fn leader_with_conf(conf_state: ConfState, voters: &[u64]) -> RawNode {
+fn leader_with_conf_state(conf_state: ConfState, voters: &[u64]) -> RawNode {
     let mut node = new_node(
         1,
         1,
@@ -301,7 +301,7 @@ fn learner_response_does_not_confirm_read() {
         learners: peers(&[4, 5]),
         ..ConfState::default()
     };
-    let mut node = leader_with_conf(conf_state, &[2, 3]);
+    let mut node = leader_with_conf_state(conf_state, &[2, 3]);
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 4, 1, heartbeat_response(1, 1, 1));
@@ -318,7 +318,7 @@ fn joint_config_read_needs_both_majorities() {
         outgoing: peers(&[1, 4, 5]),
         ..ConfState::default()
     };
-    let mut node = leader_with_conf(conf_state, &[2, 3, 4, 5]);
+    let mut node = leader_with_conf_state(conf_state, &[2, 3, 4, 5]);
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
@@ -361,7 +361,7 @@ fn read_index_works_when_heartbeats_are_appends() {
     network.read_index(3, 7);
     assert_eq!(network.member(3).reads, [read_state(7, 1)]);
     network.send_heartbeats(1);
-    assert_eq!(network.count_sent(MessageKind::Heartbeat), 4);
+    assert_eq!(network.count_sent_messages(MessageKind::Heartbeat), 4);
 }
 
 #[test]
@@ -383,7 +383,7 @@ fn vote_and_append_responses_do_not_confirm_read() {
     request_read(&mut node, 7);
     drain_messages(&mut node);
     step(&mut node, 2, 1, request_vote_response(true));
-    acknowledge(&mut node, &[2, 3]);
+    acknowledge_log(&mut node, &[2, 3]);
     assert_eq!(drain_readys(&mut node).reads, []);
 }
 

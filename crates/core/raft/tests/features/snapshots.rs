@@ -5,26 +5,26 @@ use raft::{CompactError, RawNode, Ready, Restored, SnapshotError, StepError};
 use types::raft::{ConfState, MessageKind, Role, Snapshot};
 
 use crate::harness::{
-    Network, acknowledge, append, append_matched, append_rejected, apply, config, drain_messages,
-    drain_readys, elect, elect_and_commit, entry, hard_state, heartbeat_response, index, log_terms,
-    message, new_node, no_op, peer, peers, position, restored_snapshot, restored_with, snapshot,
-    snapshot_body, start, step, term,
+    Network, acknowledge_log, append, append_matched, append_rejected, apply_entries, config,
+    drain_messages, drain_readys, elect, elect_and_commit, entry, hard_state, heartbeat_response,
+    index, log_terms, message, new_node, no_op, peer, peers, position, restored_snapshot,
+    restored_with, snapshot, snapshot_body, start, step, term,
 };
 
 const VOTERS: &[u64] = &[1, 2, 3];
 
 /// Returns leader 1 of term 2. Its log is compacted up to index 10 and holds only its no-op at 11,
 /// which peer 3 also has. Peer 2 has no entries and needs a snapshot.
-fn compacted_leader() -> RawNode {
+fn leader_with_compacted_log() -> RawNode {
     let mut node = new_node(1, 3, restored_snapshot(position(10, 1), VOTERS));
     elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 2, append_rejected(10, position(0, 0)));
     node
 }
 
-/// Like [`compacted_leader`], but the leader has already sent a snapshot to peer 2.
+/// Like [`leader_with_compacted_log`], but the leader has already sent a snapshot to peer 2.
 fn leader_with_snapshot_in_flight() -> RawNode {
-    let mut node = compacted_leader();
+    let mut node = leader_with_compacted_log();
     drain_messages(&mut node);
     node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
         .expect("send failed");
@@ -58,7 +58,7 @@ fn take_ready(node: &mut RawNode) -> Ready {
     node.ready().expect("no Ready")
 }
 
-fn follower_state(node: &RawNode) -> ProgressState {
+fn progress_state_of_peer_2(node: &RawNode) -> ProgressState {
     let progress = node.progress().find(|follower| follower.id() == peer(2));
     progress.map(Progress::state).expect("no progress")
 }
@@ -68,10 +68,10 @@ mod leader_side {
 
     #[test]
     fn snapshot_is_requested_from_host_once() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
         assert_eq!(
-            follower_state(&node),
+            progress_state_of_peer_2(&node),
             ProgressState::Snapshot { last: None }
         );
         node.propose("some data".into()).expect("propose failed");
@@ -82,7 +82,7 @@ mod leader_side {
 
     #[test]
     fn snapshot_request_repeats_on_heartbeat_response() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         node.advance_ticks(1);
         assert_eq!(drain_readys(&mut node).snapshots_wanted, []);
@@ -110,7 +110,7 @@ mod leader_side {
         step(&mut node, 2, 2, append_matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
         assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(follower_state(&node), ProgressState::Replicate);
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Replicate);
     }
 
     #[test]
@@ -125,7 +125,7 @@ mod leader_side {
         step(&mut node, 2, 2, append_matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
         assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(follower_state(&node), ProgressState::Replicate);
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Replicate);
     }
 
     #[test]
@@ -133,7 +133,10 @@ mod leader_side {
         let mut node = leader_with_snapshot_in_flight();
         step(&mut node, 2, 2, append_matched(4));
         let last = Some(index(10));
-        assert_eq!(follower_state(&node), ProgressState::Snapshot { last });
+        assert_eq!(
+            progress_state_of_peer_2(&node),
+            ProgressState::Snapshot { last }
+        );
     }
 
     #[test]
@@ -158,14 +161,14 @@ mod leader_side {
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
         assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
         assert_eq!(
-            follower_state(&node),
+            progress_state_of_peer_2(&node),
             ProgressState::Probe { waiting: true }
         );
     }
 
     #[test]
     fn snapshot_is_requested_again_after_host_failure() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
@@ -174,7 +177,7 @@ mod leader_side {
 
     #[test]
     fn snapshot_report_is_ignored_if_none_is_pending() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         let before: Vec<_> = node.progress().cloned().collect();
         node.report_snapshot(peer(3), false);
@@ -186,7 +189,7 @@ mod leader_side {
 
     #[test]
     fn unrequested_snapshot_is_rejected() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         let at_10 = || snapshot(position(10, 1), VOTERS);
         for other in [1, 3, 9] {
@@ -201,7 +204,7 @@ mod leader_side {
 
     #[test]
     fn snapshot_below_truncated_index_is_rejected() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         let last = position(9, 1);
         let truncated = position(10, 1);
@@ -211,7 +214,7 @@ mod leader_side {
 
     #[test]
     fn mismatched_or_unapplied_snapshot_is_rejected() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         node.propose("not committed".into())
             .expect("propose failed");
@@ -219,14 +222,15 @@ mod leader_side {
             let result = node.send_snapshot(peer(2), snapshot(last, VOTERS));
             assert_eq!(result, Err(SnapshotError::NotInLog { last }));
         }
-        // The snapshot may include more than the follower needed when it was requested.
+        // The leader accepts a snapshot at index 11, although one at the truncated index 10 would
+        // be enough for the follower.
         node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
             .expect("send failed");
     }
 
     #[test]
     fn deposed_leader_sends_no_snapshot() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         step(&mut node, 3, 3, crate::harness::heartbeat(0));
         let result = node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS));
@@ -257,7 +261,7 @@ mod leader_side {
 
     #[test]
     fn compacting_to_earlier_index_is_a_no_op() {
-        let mut node = compacted_leader();
+        let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
         node.compact(index(11)).expect("compact failed");
         node.compact(index(4)).expect("compact failed");
@@ -269,7 +273,7 @@ mod leader_side {
         let mut network = network_with_lagging_follower(2, 10);
         network.send_heartbeats(1);
         network.propose(1, "behind it");
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 1);
         assert_eq!(network.commit_indexes(), [12; 3]);
         assert_eq!(network.node(2).log().truncated(), position(11, 1));
         assert_eq!(network.applied_commands(2), ["behind it"]);
@@ -288,7 +292,7 @@ mod leader_side {
         };
         node.send_snapshot(peer(2), newer).expect("send failed");
         step(&mut node, 2, 2, append_matched(11));
-        assert_eq!(follower_state(&node), ProgressState::Replicate);
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Replicate);
     }
 }
 
@@ -312,7 +316,7 @@ mod forced {
         network.node_mut(1).force_snapshot(peer(2));
         network.send_heartbeats(1);
         network.send_heartbeats(1);
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 1);
         assert_eq!(network.node(2).log().truncated(), position(3, 1));
         assert_eq!(network.node(3).log().truncated(), position(0, 0));
         network.propose(1, "behind it");
@@ -328,7 +332,7 @@ mod forced {
         node.force_snapshot(peer(2));
         step(&mut node, 2, 1, append_matched(2));
         assert_eq!(
-            follower_state(&node),
+            progress_state_of_peer_2(&node),
             ProgressState::Snapshot { last: None }
         );
         step(&mut node, 3, 1, append_matched(3));
@@ -346,7 +350,7 @@ mod forced {
         for _ in 0..40 {
             network.send_heartbeats(1);
         }
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 0);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 0);
         assert_eq!(network.commit_indexes(), [4; 2]);
     }
 
@@ -359,7 +363,7 @@ mod forced {
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         }
         assert_eq!(
-            follower_state(&node),
+            progress_state_of_peer_2(&node),
             ProgressState::Snapshot { last: None }
         );
     }
@@ -395,7 +399,7 @@ mod follower_side {
     }
 
     #[test]
-    fn later_entries_wait_for_snapshot_persistence() {
+    fn entries_after_snapshot_wait_until_it_is_persisted() {
         let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let first = take_ready(&mut node);
@@ -449,7 +453,7 @@ mod follower_side {
     }
 
     #[test]
-    fn snapshot_matching_log_only_advances_commit() {
+    fn snapshot_that_matches_log_only_advances_commit_index() {
         let mut node = follower_with_log(&[1, 1, 1, 1], 1);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
         let ready = take_ready(&mut node);
@@ -460,7 +464,7 @@ mod follower_side {
     }
 
     #[test]
-    fn ack_of_snapshot_matching_log_waits_for_persistence() {
+    fn ack_of_snapshot_that_matches_log_waits_for_persistence() {
         let mut node = follower_with_log(&[], 0);
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
@@ -611,7 +615,7 @@ mod follower_side {
     }
 
     #[test]
-    fn append_older_than_snapshot_acks_commit_index() {
+    fn append_older_than_snapshot_is_acked_at_commit_index() {
         let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         drain_messages(&mut node);
@@ -710,13 +714,13 @@ mod restart {
         let mut network = network_with_lagging_follower(3, 5);
         network.member(3).is_slow = true;
         network.send_heartbeats(1);
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 1);
         network.crash_and_restart(3);
         assert_eq!(network.node(3).log().last_index(), index(1));
         network.member(3).is_slow = false;
         network.node_mut(1).report_snapshot(peer(3), false);
         network.send_heartbeats(1);
-        assert_eq!(network.count_sent(MessageKind::Snapshot), 2);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 2);
         assert_eq!(network.node(3).commit(), index(6));
     }
 
@@ -743,8 +747,8 @@ fn snapshot_is_applied_before_later_entries() {
     assert_eq!(node.applied_index(), index(2));
     node.applied(index(10));
     let second = take_ready(&mut node);
-    apply(&mut node, &second.committed);
+    apply_entries(&mut node, &second.committed);
     assert_eq!(node.applied_index(), index(11));
-    acknowledge(&mut node, &[1]);
+    acknowledge_log(&mut node, &[1]);
     assert_eq!(node.role(), Role::Follower);
 }

@@ -4,8 +4,9 @@ use raft::{Config, Instrumentation, Instrumented, ProposeError, RawNode, Restore
 use types::raft::{MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
-    Network, acknowledge, append, append_matched, config, drain_messages, elect, elect_and_commit,
-    heartbeat, index, message, new_node, peer, position, preset_config, remove_member, step, term,
+    Network, acknowledge_log, append, append_matched, config, drain_messages, elect,
+    elect_and_commit, heartbeat, index, message, new_node, peer, position, preset_config,
+    remove_member, step, term,
 };
 
 const ELECTION_TICKS: u32 = 10;
@@ -26,7 +27,7 @@ fn start_transfer<O: Instrumentation>(node: &mut RawNode<O>, target: u64) {
     node.transfer_leader(peer(target)).expect("transfer failed");
 }
 
-fn timeout_now(target: u64) -> types::raft::Message {
+fn timeout_now_message(target: u64) -> types::raft::Message {
     message(1, target, 1, MessageBody::TimeoutNow)
 }
 
@@ -34,7 +35,7 @@ fn timeout_now(target: u64) -> types::raft::Message {
 fn up_to_date_target_gets_timeout_now_immediately() {
     let mut node = elected_leader();
     start_transfer(&mut node, 2);
-    assert!(drain_messages(&mut node).contains(&timeout_now(2)));
+    assert!(drain_messages(&mut node).contains(&timeout_now_message(2)));
     assert_eq!(node.transferee(), Some(peer(2)));
     assert_eq!(node.role(), Role::Leader, "still leader in this term");
 }
@@ -45,13 +46,13 @@ fn lagging_target_catches_up_first() {
     node.propose("some data".into()).expect("propose failed");
     drain_messages(&mut node);
     start_transfer(&mut node, 2);
-    assert!(!drain_messages(&mut node).contains(&timeout_now(2)));
+    assert!(!drain_messages(&mut node).contains(&timeout_now_message(2)));
     step(&mut node, 2, 1, append_matched(2));
-    assert!(drain_messages(&mut node).contains(&timeout_now(2)));
+    assert!(drain_messages(&mut node).contains(&timeout_now_message(2)));
     // `TimeoutNow` is sent only once, even if more acknowledgments arrive.
     step(&mut node, 2, 1, append_matched(2));
     step(&mut node, 3, 1, append_matched(2));
-    assert!(!drain_messages(&mut node).contains(&timeout_now(2)));
+    assert!(!drain_messages(&mut node).contains(&timeout_now_message(2)));
 }
 
 #[test]
@@ -67,7 +68,7 @@ fn commit_index_is_sent_before_timeout_now() {
         .into_iter()
         .filter(|m| m.to == peer(2));
     let commit = message(1, 2, 1, append(position(2, 1), vec![], 2));
-    assert_eq!(to_2.collect::<Vec<_>>(), [commit, timeout_now(2)]);
+    assert_eq!(to_2.collect::<Vec<_>>(), [commit, timeout_now_message(2)]);
 }
 
 #[test]
@@ -77,7 +78,7 @@ fn target_campaigns_after_applying_conf_change() {
     network.propose_conf_change(1, &remove_member(3));
     network.transfer_leader(1, 2);
     assert_eq!(network.node(2).role(), Role::Follower);
-    network.apply(2);
+    network.apply_deferred_entries(2);
     network.settle();
     assert_eq!(network.node(2).role(), Role::Leader);
     assert_eq!(network.node(1).leader(), Some(peer(2)));
@@ -89,8 +90,8 @@ fn higher_term_cancels_deferred_transfer_campaign() {
     network.member(2).defers_apply = true;
     network.propose_conf_change(1, &remove_member(3));
     network.transfer_leader(1, 2);
-    network.inject(1, 2, 2, heartbeat(0));
-    network.apply(2);
+    network.inject_message(1, 2, 2, heartbeat(0));
+    network.apply_deferred_entries(2);
     network.settle();
     assert_eq!(network.node(2).role(), Role::Follower);
 }
@@ -152,7 +153,7 @@ fn new_target_replaces_transfer_and_resets_deadline() {
     node.advance_ticks(ELECTION_TICKS - 1);
     start_transfer(&mut node, 3);
     assert_eq!(node.transferee(), Some(peer(3)));
-    assert!(drain_messages(&mut node).contains(&timeout_now(3)));
+    assert!(drain_messages(&mut node).contains(&timeout_now_message(3)));
     node.advance_ticks(1);
     assert_eq!(node.transferee(), Some(peer(3)));
     node.advance_ticks(ELECTION_TICKS - 1);
@@ -256,7 +257,7 @@ fn lost_timeout_now_is_not_resent() {
         network.tick(1, 1);
     }
     assert_eq!(network.node(1).role(), Role::Leader);
-    assert_eq!(network.count_sent(MessageKind::TimeoutNow), 1);
+    assert_eq!(network.count_sent_messages(MessageKind::TimeoutNow), 1);
     network.propose(1, "some data");
     assert_eq!(network.commit_indexes(), [2; 3]);
 }
@@ -327,12 +328,12 @@ fn in_flight_proposals_commit_during_transfer() {
     node.propose("some data".into()).expect("propose failed");
     start_transfer(&mut node, 2);
     drain_messages(&mut node);
-    acknowledge(&mut node, &[3]);
+    acknowledge_log(&mut node, &[3]);
     assert_eq!(node.commit(), index(2));
 }
 
 #[test]
-fn self_or_non_member_target_starts_no_transfer() {
+fn transfer_to_self_or_non_member_does_not_start() {
     let mut node = elected_leader();
     start_transfer(&mut node, 1);
     assert_eq!(node.transferee(), None);

@@ -8,7 +8,7 @@ use types::raft::{
     Message, MessageBody, Preset, RaftFact, ReadId, Role, SingleChange, Snapshot, Term, Transition,
 };
 
-use super::apply;
+use super::apply_entries;
 
 pub(crate) fn peer(id: u64) -> PeerId {
     PeerId::new(id)
@@ -259,7 +259,7 @@ pub(crate) fn drain_readys<O: Instrumentation>(node: &mut RawNode<O>) -> Drained
         if let Some(snapshot) = &ready.snapshot {
             node.applied(snapshot.last.index);
         }
-        apply(node, &ready.committed);
+        apply_entries(node, &ready.committed);
         taken.messages.extend(ready.messages);
         taken.messages.extend(ready.messages_after_persist);
         taken.entries.extend(ready.entries);
@@ -304,12 +304,12 @@ pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
 pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     elect(node, voters);
     drain_messages(node);
-    acknowledge(node, voters);
+    acknowledge_log(node, voters);
     drain_messages(node);
 }
 
 /// Delivers an acknowledgment of the leader's whole log from each of `followers`.
-pub(crate) fn acknowledge<O: Instrumentation>(node: &mut RawNode<O>, followers: &[u64]) {
+pub(crate) fn acknowledge_log<O: Instrumentation>(node: &mut RawNode<O>, followers: &[u64]) {
     let (term_num, last) = (node.term().get(), node.log().last_index().get());
     for &follower in followers {
         step(node, follower, term_num, append_matched(last));

@@ -26,10 +26,10 @@ pub(crate) use build::*;
 const MAX_MESSAGES: usize = 50_000;
 
 /// Applies entries, including membership changes, and reports them as applied.
-pub(crate) fn apply<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]) {
+pub(crate) fn apply_entries<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]) {
     for entry in entries {
         if let Some(change) = decode_conf_change(entry) {
-            // An invalid change has no effect on any peer.
+            // Ignore the error: every peer rejects an invalid change in the same way.
             let _ = node.apply_conf_change(&change);
         }
         node.applied(entry.index);
@@ -97,7 +97,7 @@ impl<O: Instrumentation> Member<O> {
             // been persisted yet.
             return;
         }
-        apply(&mut self.node, &entries);
+        apply_entries(&mut self.node, &entries);
         self.disk.applied = self.node.applied_index();
         self.disk.conf_state = Some(self.node.conf_state().clone());
         self.applied.extend(entries);
@@ -150,12 +150,15 @@ impl Network {
     }
 
     pub(crate) fn from_initial_states(starts: Vec<(Config, Restored)>) -> Self {
-        Self::instrumented(starts, Uninstrumented)
+        Self::with_instrumentation(starts, Uninstrumented)
     }
 }
 
 impl<O: Instrumentation> Network<O> {
-    pub(crate) fn instrumented(starts: Vec<(Config, Restored)>, instrumentation: O) -> Self {
+    pub(crate) fn with_instrumentation(
+        starts: Vec<(Config, Restored)>,
+        instrumentation: O,
+    ) -> Self {
         let members = starts.into_iter().map(|(config, restored)| {
             let id = config.id.get();
             (id, Member::new(config, restored, instrumentation))
@@ -205,19 +208,19 @@ impl<O: Instrumentation> Network<O> {
         self.members.remove(&id);
     }
 
-    pub(crate) fn cut(&mut self, a: u64, b: u64) {
+    pub(crate) fn cut_link(&mut self, a: u64, b: u64) {
         self.cuts.extend([(a, b), (b, a)]);
     }
 
     /// Drops messages from `from` to `to`, but not in the other direction.
-    pub(crate) fn cut_one_way(&mut self, from: u64, to: u64) {
+    pub(crate) fn cut_link_one_way(&mut self, from: u64, to: u64) {
         self.cuts.insert((from, to));
     }
 
     pub(crate) fn isolate(&mut self, id: u64) {
         let others: Vec<u64> = self.members.keys().copied().filter(|&o| o != id).collect();
         for other in others {
-            self.cut(id, other);
+            self.cut_link(id, other);
         }
     }
 
@@ -301,7 +304,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// Applies the queued entries of a peer with `defers_apply` set.
-    pub(crate) fn apply(&mut self, id: u64) {
+    pub(crate) fn apply_deferred_entries(&mut self, id: u64) {
         self.member(id).apply_queued_entries();
     }
 
@@ -318,7 +321,7 @@ impl<O: Instrumentation> Network<O> {
         self.process_all_readys();
         for _ in 0..MAX_MESSAGES {
             let Some(message) = self.in_transit.pop_front() else {
-                self.check_agreement();
+                self.assert_raft_safety();
                 return;
             };
             self.deliver(message);
@@ -336,7 +339,7 @@ impl<O: Instrumentation> Network<O> {
             self.cuts.contains(&(from, to)) || self.ignored.contains(&message.body.kind());
         if let (false, Some(member)) = (is_lost, self.members.get_mut(&to)) {
             match member.node.step(message) {
-                // Responses from a removed peer are expected to be rejected.
+                // `UnknownPeer` is not a failure, because a removed peer may still send responses.
                 Ok(()) | Err(raft::StepError::UnknownPeer { .. }) => {}
                 Err(error) => panic!("{error}"),
             }
@@ -345,7 +348,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// Injects a message, then runs the network until it is idle.
-    pub(crate) fn inject(&mut self, from: u64, to: u64, term_num: u64, body: MessageBody) {
+    pub(crate) fn inject_message(&mut self, from: u64, to: u64, term_num: u64, body: MessageBody) {
         self.send(vec![message(from, to, term_num, body)]);
         self.settle();
     }
@@ -358,7 +361,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     /// Starts elections on several peers before any message is delivered.
-    pub(crate) fn campaign_together(&mut self, ids: &[u64]) {
+    pub(crate) fn campaign_simultaneously(&mut self, ids: &[u64]) {
         for &id in ids {
             self.node_mut(id).campaign();
         }
@@ -448,14 +451,14 @@ impl<O: Instrumentation> Network<O> {
             .collect()
     }
 
-    pub(crate) fn count_sent(&self, kind: MessageKind) -> usize {
+    pub(crate) fn count_sent_messages(&self, kind: MessageKind) -> usize {
         let is_kind = |message: &&Message| message.body.kind() == kind;
         self.sent.iter().filter(is_kind).count()
     }
 
     /// Asserts Election Safety and State Machine Safety (Raft paper, figure 3): no two peers were
     /// leader in the same term or applied different entries at the same index.
-    fn check_agreement(&self) {
+    fn assert_raft_safety(&self) {
         for (term, leaders) in &self.leaders {
             assert_eq!(leaders.len(), 1, "{leaders:?} led in {term}");
         }

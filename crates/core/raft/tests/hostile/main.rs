@@ -26,7 +26,7 @@ impl SeededRng {
 }
 
 impl RandomSource for SeededRng {
-    fn below(&mut self, bound: u64) -> u64 {
+    fn random_below(&mut self, bound: u64) -> u64 {
         self.0.next_u64() % bound
     }
 }
@@ -35,7 +35,7 @@ impl RandomSource for SeededRng {
 fn run_sequences(seeds: std::ops::Range<u64>) {
     let mut total = Counts::default();
     for seed in seeds.clone() {
-        let counts = sequence::run(&mut SeededRng::new(seed), 200);
+        let counts = sequence::run_random_sequence(&mut SeededRng::new(seed), 200);
         total.accepted += counts.accepted;
         total.rejected += counts.rejected;
         total.as_leader += counts.as_leader;
@@ -100,18 +100,18 @@ fn valid_messages() -> Vec<Vec<u8>> {
 /// Returns random bytes, or a valid message with bytes changed, truncated or inserted.
 fn random_input(rng: &mut SeededRng, valid_messages: &[Vec<u8>]) -> Vec<u8> {
     let random_index = |rng: &mut SeededRng, len: usize| {
-        usize::try_from(rng.below(len.max(1) as u64)).expect("out of range")
+        usize::try_from(rng.random_below(len.max(1) as u64)).expect("out of range")
     };
     if rng.one_in(2) {
         let len = random_index(rng, 64);
-        return (0..len).map(|_| rng.below(256) as u8).collect();
+        return (0..len).map(|_| rng.random_below(256) as u8).collect();
     }
     let nth = random_index(rng, valid_messages.len());
     let mut bytes = valid_messages[nth].clone();
-    for _ in 0..=rng.below(3) {
+    for _ in 0..=rng.random_below(3) {
         let at = random_index(rng, bytes.len());
-        match rng.below(3) {
-            0 if at < bytes.len() => bytes[at] = rng.below(256) as u8,
+        match rng.random_below(3) {
+            0 if at < bytes.len() => bytes[at] = rng.random_below(256) as u8,
             1 => bytes.truncate(at),
             _ => bytes.insert(at.min(bytes.len()), 255),
         }

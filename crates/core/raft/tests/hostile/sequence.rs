@@ -14,12 +14,12 @@ use types::raft::{
 
 /// A source of random numbers.
 pub(crate) trait RandomSource {
-    /// A number from 0 to `bound - 1`.
-    fn below(&mut self, bound: u64) -> u64;
+    /// Returns a random number in `0..bound`.
+    fn random_below(&mut self, bound: u64) -> u64;
 
-    /// True with a probability of 1 in `cases`.
+    /// Returns `true` with probability `1 / cases`.
     fn one_in(&mut self, cases: u64) -> bool {
-        self.below(cases) == 0
+        self.random_below(cases) == 0
     }
 }
 
@@ -36,11 +36,11 @@ pub(crate) const LIMITS: Limits = Limits {
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
-    /// Messages that the peer accepted.
+    /// The number of messages that the peer accepted.
     pub(crate) accepted: u64,
-    /// Messages that the peer rejected with an error.
+    /// The number of messages that the peer rejected with an error.
     pub(crate) rejected: u64,
-    /// The number of events after which the peer was leader.
+    /// The number of events that ended with the peer in the leader role.
     pub(crate) as_leader: u64,
 }
 
@@ -49,11 +49,11 @@ pub(crate) struct Counts {
 /// # Panics
 ///
 /// Panics if a rejected message changes the peer's state or a limit is exceeded.
-pub(crate) fn run(rng: &mut dyn RandomSource, messages: usize) -> Counts {
+pub(crate) fn run_random_sequence(rng: &mut dyn RandomSource, messages: usize) -> Counts {
     if rng.one_in(2) {
-        Driver::new(rng, Instrumented::TRACED).run_messages(rng, messages)
+        Driver::new(rng, Instrumented::TRACED).deliver_random_messages(rng, messages)
     } else {
-        Driver::new(rng, Uninstrumented).run_messages(rng, messages)
+        Driver::new(rng, Uninstrumented).deliver_random_messages(rng, messages)
     }
 }
 
@@ -69,8 +69,8 @@ struct Driver<O: Instrumentation> {
 
 impl<O: Instrumentation> Driver<O> {
     fn new(rng: &mut dyn RandomSource, instrumentation: O) -> Self {
-        let preset = Preset::ALL[usize::try_from(rng.below(3)).expect("out of range")];
-        let voters = (1..=1 + rng.below(5)).map(PeerId::new).collect();
+        let preset = Preset::ALL[usize::try_from(rng.random_below(3)).expect("out of range")];
+        let voters = (1..=1 + rng.random_below(5)).map(PeerId::new).collect();
         let lease = Lease {
             duration_us: 900,
             refusal_us: 1_000,
@@ -78,7 +78,7 @@ impl<O: Instrumentation> Driver<O> {
         let config = Config {
             limits: LIMITS,
             lease: rng.one_in(3).then_some(lease),
-            seed: rng.below(1_000),
+            seed: rng.random_below(1_000),
             ..Config::from_preset(preset, PeerId::new(1), voters)
         };
         let restored = Restored {
@@ -100,7 +100,7 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn run_messages(mut self, rng: &mut dyn RandomSource, messages: usize) -> Counts {
+    fn deliver_random_messages(mut self, rng: &mut dyn RandomSource, messages: usize) -> Counts {
         for _ in 0..messages {
             self.run_random_host_action(rng);
             let message = self.random_message(rng);
@@ -112,41 +112,41 @@ impl<O: Instrumentation> Driver<O> {
             } else {
                 self.counts.accepted += 1;
             }
-            self.check_invariants();
+            self.assert_invariants();
         }
         self.counts
     }
 
     /// Makes one random call that the application would make, such as a tick or a proposal.
     fn run_random_host_action(&mut self, rng: &mut dyn RandomSource) {
-        match rng.below(16) {
+        match rng.random_below(16) {
             0 => {
-                self.clock_us += rng.below(500);
+                self.clock_us += rng.random_below(500);
                 self.node.set_clock(self.clock_us);
                 self.node
-                    .advance_ticks(u32::try_from(rng.below(25)).expect("out of range"));
+                    .advance_ticks(u32::try_from(rng.random_below(25)).expect("out of range"));
             }
             1 => self.node.campaign(),
             2 => {
-                let size = usize::try_from(rng.below(100)).expect("out of range");
+                let size = usize::try_from(rng.random_below(100)).expect("out of range");
                 let _ = self.node.propose(Bytes::from(vec![7; size]));
             }
             3 => {
                 let _ = self.node.propose_conf_change(&random_conf_change(rng));
             }
             4 => {
-                let _ = self.node.transfer_leader(PeerId::new(rng.below(7)));
+                let _ = self.node.transfer_leader(PeerId::new(rng.random_below(7)));
             }
             5 => {
-                let _ = self.node.read_index(ReadId(rng.below(9)));
+                let _ = self.node.read_index(ReadId(rng.random_below(9)));
             }
             6 => {
-                let _ = self.node.compact(LogIndex::new(rng.below(12)));
+                let _ = self.node.compact(LogIndex::new(rng.random_below(12)));
             }
             7 => self.node.forget_leader(),
             8 => self
                 .node
-                .report_snapshot(PeerId::new(rng.below(7)), rng.one_in(2)),
+                .report_snapshot(PeerId::new(rng.random_below(7)), rng.one_in(2)),
             9..=11 => self.process_ready(),
             12..=13 => self.complete_pending_writes(),
             _ => {}
@@ -160,7 +160,7 @@ impl<O: Instrumentation> Driver<O> {
         let Some(ready) = self.node.ready() else {
             return;
         };
-        check_ready(&ready);
+        assert_ready_within_limits(&ready);
         self.pending_writes.push(ready.number);
         if let Some(snapshot) = &ready.snapshot {
             self.to_apply = snapshot.last.index;
@@ -193,11 +193,11 @@ impl<O: Instrumentation> Driver<O> {
         }
     }
 
-    fn check_invariants(&self) {
+    fn assert_invariants(&self) {
         let (node, log) = (&self.node, self.node.log());
         assert!(node.applied_index() <= node.commit() && node.commit() <= log.last_index());
         assert!(node.applied_index() <= log.persisted() && log.persisted() <= log.last_index());
-        assert!(node.waiting_reads() <= LIMITS.waiting_reads);
+        assert!(node.waiting_read_count() <= LIMITS.waiting_reads);
         assert!(node.votes().len() <= node.voters().len());
         assert!(node.ticks_to_deadline() >= 1);
         for follower in node.progress() {
@@ -212,7 +212,7 @@ impl<O: Instrumentation> Driver<O> {
     }
 
     fn random_message(&self, rng: &mut dyn RandomSource) -> Message {
-        let from = rng.below(7);
+        let from = rng.random_below(7);
         let to = if rng.one_in(50) { 2 } else { 1 };
         Message {
             from: PeerId::new(from),
@@ -226,25 +226,28 @@ impl<O: Instrumentation> Driver<O> {
     /// immediately.
     fn nearby_term(&self, rng: &mut dyn RandomSource) -> Term {
         let own = self.node.term().get();
-        match rng.below(40) {
-            0 => Term::new(types::id::MAX_SAFE - rng.below(3)),
-            1 => Term::new(raft::MAX_TERM_OR_INDEX + rng.below(2)),
+        match rng.random_below(40) {
+            0 => Term::new(types::id::MAX_SAFE - rng.random_below(3)),
+            1 => Term::new(raft::MAX_TERM_OR_INDEX + rng.random_below(2)),
             2 => Term::ZERO,
-            3..=7 => Term::new(own.saturating_sub(rng.below(3))),
-            8..=10 => Term::new(own.saturating_add(rng.below(3)).min(types::id::MAX_SAFE)),
+            3..=7 => Term::new(own.saturating_sub(rng.random_below(3))),
+            8..=10 => Term::new(
+                own.saturating_add(rng.random_below(3))
+                    .min(types::id::MAX_SAFE),
+            ),
             _ => Term::new(own),
         }
     }
 
     fn nearby_index(&self, rng: &mut dyn RandomSource) -> LogIndex {
         let last = self.node.log().last_index().get();
-        LogIndex::new(match rng.below(60) {
-            0 => types::id::MAX_SAFE - rng.below(3),
-            1 => raft::MAX_TERM_OR_INDEX + rng.below(2),
-            2 => rng.below(types::id::MAX_SAFE),
+        LogIndex::new(match rng.random_below(60) {
+            0 => types::id::MAX_SAFE - rng.random_below(3),
+            1 => raft::MAX_TERM_OR_INDEX + rng.random_below(2),
+            2 => rng.random_below(types::id::MAX_SAFE),
             3..=20 => last,
             21..=25 => last.saturating_add(1).min(types::id::MAX_SAFE),
-            _ => last.saturating_sub(rng.below(6)),
+            _ => last.saturating_sub(rng.random_below(6)),
         })
     }
 
@@ -258,7 +261,7 @@ impl<O: Instrumentation> Driver<O> {
     }
 
     fn random_body(&self, rng: &mut dyn RandomSource) -> MessageBody {
-        match rng.below(16) {
+        match rng.random_below(16) {
             0 => MessageBody::PreVote {
                 last: self.nearby_position(rng),
                 commit: self.nearby_position(rng),
@@ -282,12 +285,12 @@ impl<O: Instrumentation> Driver<O> {
             },
             10 => MessageBody::Heartbeat {
                 commit: self.nearby_index(rng),
-                round: rng.below(9),
+                round: rng.random_below(9),
             },
             11 => MessageBody::HeartbeatResponse {
                 commit: self.nearby_index(rng),
                 last: self.nearby_index(rng),
-                round: rng.below(9),
+                round: rng.random_below(9),
             },
             12 => MessageBody::Snapshot {
                 snapshot: Box::new(Snapshot {
@@ -298,13 +301,13 @@ impl<O: Instrumentation> Driver<O> {
             },
             13 => MessageBody::TimeoutNow,
             14 => MessageBody::TransferLeader {
-                transferee: PeerId::new(rng.below(7)),
+                transferee: PeerId::new(rng.random_below(7)),
             },
             _ if rng.one_in(2) => MessageBody::ReadIndex {
-                id: ReadId(rng.below(9)),
+                id: ReadId(rng.random_below(9)),
             },
             _ => MessageBody::ReadIndexResponse {
-                id: ReadId(rng.below(9)),
+                id: ReadId(rng.random_below(9)),
                 index: self.nearby_index(rng),
             },
         }
@@ -313,11 +316,17 @@ impl<O: Instrumentation> Driver<O> {
     fn random_append(&self, rng: &mut dyn RandomSource) -> MessageBody {
         let prev = self.nearby_position(rng);
         let term = self.nearby_term(rng).get();
-        let count = rng.below(4);
+        let count = rng.random_below(4);
         let first = prev.index.get().saturating_add(1);
         let entries = (0..count)
             .map(|nth| first.saturating_add(nth).min(types::id::MAX_SAFE))
-            .map(|at| entry(at, term.saturating_sub(rng.below(8) / 7), rng.below(30)))
+            .map(|at| {
+                entry(
+                    at,
+                    term.saturating_sub(rng.random_below(8) / 7),
+                    rng.random_below(30),
+                )
+            })
             .collect();
         MessageBody::Append {
             prev,
@@ -327,7 +336,7 @@ impl<O: Instrumentation> Driver<O> {
     }
 
     fn random_append_result(&self, rng: &mut dyn RandomSource) -> AppendResult {
-        match rng.below(5) {
+        match rng.random_below(5) {
             0 => AppendResult::Stale,
             1 => AppendResult::Rejected {
                 refused: self.nearby_index(rng),
@@ -340,7 +349,7 @@ impl<O: Instrumentation> Driver<O> {
     }
 }
 
-fn check_ready(ready: &Ready) {
+fn assert_ready_within_limits(ready: &Ready) {
     let size = |entries: &[Entry]| entries.iter().map(|entry| entry.data.len()).sum::<usize>();
     let committed = &ready.committed;
     assert!(committed.len() <= 1 || size(committed) <= LIMITS.committed_bytes);
@@ -363,9 +372,9 @@ fn entry(at: u64, term: u64, size: u64) -> Entry {
 }
 
 fn random_conf_change(rng: &mut dyn RandomSource) -> ConfChange {
-    let changes = (0..rng.below(4)).map(|_| {
-        let peer = PeerId::new(rng.below(7));
-        match rng.below(3) {
+    let changes = (0..rng.random_below(4)).map(|_| {
+        let peer = PeerId::new(rng.random_below(7));
+        match rng.random_below(3) {
             0 => SingleChange::AddVoter(peer),
             1 => SingleChange::AddLearner(peer),
             _ => SingleChange::Remove(peer),
@@ -373,7 +382,7 @@ fn random_conf_change(rng: &mut dyn RandomSource) -> ConfChange {
     });
     ConfChange {
         changes: changes.collect(),
-        transition: match rng.below(3) {
+        transition: match rng.random_below(3) {
             0 => Transition::Auto,
             1 => Transition::JointImplicit,
             _ => Transition::JointExplicit,
@@ -387,8 +396,8 @@ fn random_conf_state(rng: &mut dyn RandomSource) -> ConfState {
         return ConfState::from_voters([1, 2, 3].map(PeerId::new).to_vec());
     }
     let mut peers = || {
-        (0..rng.below(4))
-            .map(|_| PeerId::new(rng.below(7)))
+        (0..rng.random_below(4))
+            .map(|_| PeerId::new(rng.random_below(7)))
             .collect()
     };
     ConfState {

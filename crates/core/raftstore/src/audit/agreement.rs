@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// Compares every pair of replicas of each region.
-pub(super) fn check(replicas: &[Replica], findings: &mut Vec<Finding>) {
+pub(super) fn check_replicas_agree(replicas: &[Replica], findings: &mut Vec<Finding>) {
     for group in group_by_region(replicas).values() {
         for (at, left) in group.iter().enumerate() {
             for right in &group[at + 1..] {
@@ -151,7 +151,13 @@ fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
             Some(Proposal::Request(request)) => {
                 let region = &replica.state.region;
                 // A rejected command has no effect, as on a running store.
-                let _ = apply::execute_once(&CORRECT, region, &mut data, &mut sessions, &request);
+                let _ = apply::execute_request_once(
+                    &CORRECT,
+                    region,
+                    &mut data,
+                    &mut sessions,
+                    &request,
+                );
             }
             Some(Proposal::Split(_)) => break,
             Some(Proposal::CompactLog { .. }) | None => {}

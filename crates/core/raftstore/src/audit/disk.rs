@@ -30,7 +30,7 @@ pub(super) struct Replica {
 }
 
 /// Checks a disk and returns its readable replicas for comparison with other disks.
-pub(super) fn check(
+pub(super) fn check_disk(
     store: StoreId,
     image: &DiskImage,
     findings: &mut Vec<Finding>,
@@ -43,7 +43,7 @@ pub(super) fn check(
         pairs: contents.data.len() as u64,
         regions: Vec::new(),
     };
-    let mut region_data = data_by_region(store, &contents, findings);
+    let mut region_data = group_data_by_region(store, &contents, findings);
     let mut replicas = Vec::new();
     for (region, rows) in &contents.regions {
         findings.extend(leftover_rows(rows).map(|kind| Finding::Contradiction {
@@ -140,7 +140,7 @@ fn leftover_rows(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
 }
 
 /// Groups the data by region. Keys outside every region are reported as findings.
-fn data_by_region(
+fn group_data_by_region(
     store: StoreId,
     contents: &Contents,
     findings: &mut Vec<Finding>,

@@ -1,7 +1,7 @@
 //! Checks exported disks for consistency, individually and against each other.
 //!
-//! The disks may have been exported at different times during a run. Every check holds for any two
-//! on-disk states of a correct cluster.
+//! The disks may have been exported at different times during a run. The checks allow for this, so
+//! the disks of a correct cluster pass regardless of when each one was exported.
 
 mod agreement;
 mod disk;
@@ -22,7 +22,7 @@ pub use finding::Finding;
 /// that another client may have overwritten since.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Acknowledged {
-    /// The column family. Defaults to `Default` when deserialized.
+    /// The column family. If the serialized form omits it, the default column family is used.
     #[serde(default)]
     pub cf: ColumnFamily,
     /// The key that was written.
@@ -102,11 +102,11 @@ pub fn check_acknowledged(disks: &[(StoreId, DiskImage)], acknowledged: &[Acknow
     let mut report = Report::default();
     let mut replicas = Vec::new();
     for (store, image) in disks {
-        let (summary, mut peers) = disk::check(*store, image, &mut report.findings);
+        let (summary, mut peers) = disk::check_disk(*store, image, &mut report.findings);
         report.stores.push(summary);
         replicas.append(&mut peers);
     }
-    agreement::check(&replicas, &mut report.findings);
+    agreement::check_replicas_agree(&replicas, &mut report.findings);
     agreement::check_acknowledged(&replicas, acknowledged, &mut report.findings);
     report
 }

@@ -8,14 +8,14 @@ use types::{
     view::FactBody,
 };
 
-use super::{Peer, PeerContext, decode_proposal, housekeeping::RETAINED_LOG_BYTES};
+use super::{Peer, PeerContext, decode_proposal, housekeeping::MAX_RETAINED_LOG_BYTES};
 use crate::{
     apply,
     rules::{CompactionCheck, ReplyCheck, ReplyVerdict},
 };
 
 impl Peer {
-    pub(super) fn apply(
+    pub(super) fn apply_committed_entries(
         &mut self,
         committed: &[Entry],
         ctx: &mut PeerContext<'_>,
@@ -26,7 +26,7 @@ impl Peer {
                 break;
             }
             let next = (self.rules.next_apply_offset)(nth, committed.len());
-            self.apply_next(&committed[next], ctx)?;
+            self.apply_entry_and_reply(&committed[next], ctx)?;
         }
         if !committed.is_empty() && !self.is_blocked {
             self.report_applied(ctx);
@@ -41,7 +41,7 @@ impl Peer {
         while !self.is_blocked
             && let Some(entry) = self.waiting.pop_front()
         {
-            self.apply_next(&entry, ctx)?;
+            self.apply_entry_and_reply(&entry, ctx)?;
         }
         if self.applied > before && !self.is_blocked {
             self.report_applied(ctx);
@@ -49,8 +49,9 @@ impl Peer {
         Ok(())
     }
 
-    /// Advances Raft's applied index and records it in the trace. This is skipped for a blocked
-    /// peer, so code that applies a split, membership change or snapshot must call it explicitly.
+    /// Advances Raft's applied index and records it in the trace. The normal apply path skips this
+    /// call for a blocked peer, so code that applies a split, membership change or snapshot must
+    /// make the call itself.
     pub(super) fn report_applied(&mut self, ctx: &mut PeerContext<'_>) {
         self.raft.applied(self.applied);
         self.report_data_hash(self.applied, ctx);
@@ -66,7 +67,11 @@ impl Peer {
         ctx.push_fact(self.region.id, body);
     }
 
-    fn apply_next(&mut self, entry: &Entry, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+    fn apply_entry_and_reply(
+        &mut self,
+        entry: &Entry,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), Stop> {
         let expected = self.applied.next();
         if entry.index != expected {
             return Err(Stop::EntriesSkipped {
@@ -99,7 +104,8 @@ impl Peer {
             Proposal::Request(request) => {
                 let (data, sessions) = (&mut self.data, &mut self.sessions);
                 let region = &self.region;
-                let result = apply::execute_once(self.rules, region, data, sessions, &request);
+                let result =
+                    apply::execute_request_once(self.rules, region, data, sessions, &request);
                 return Ok(Some(result));
             }
             Proposal::CompactLog { to } => self.apply_compaction(to),
@@ -127,7 +133,7 @@ impl Peer {
         result: Option<&Result<CommandResult, ReplyError>>,
         ctx: &mut PeerContext<'_>,
     ) {
-        while let Some((proposed_at, id)) = self.pop_pending(at.index) {
+        while let Some((proposed_at, id)) = self.pop_pending_request(at.index) {
             let stale = || Err(ReplyError::StaleCommand { term: at.term });
             let result = match (self.rules.decide_reply)(&ReplyCheck { proposed_at, at }) {
                 ReplyVerdict::Result => result.cloned().unwrap_or_else(stale),
@@ -158,7 +164,7 @@ impl Peer {
                 at,
             });
             if verdict == ReplyVerdict::Stale {
-                ctx.reject(*id, ReplyError::StaleCommand { term });
+                ctx.reject_request(*id, ReplyError::StaleCommand { term });
             }
             verdict == ReplyVerdict::Pending
         });
@@ -186,7 +192,7 @@ impl Peer {
     /// Compacts the log up to `compact_index`. Entries that a follower needs after a snapshot may
     /// be retained until it catches up or stops responding.
     pub(super) fn run_pending_compaction(&mut self) {
-        let index = self.max_compactable_index(self.compact_index, RETAINED_LOG_BYTES);
+        let index = self.max_compactable_index(self.compact_index, MAX_RETAINED_LOG_BYTES);
         let log = self.raft.log();
         if index > log.truncated().index
             && let Some(term) = log.term(index)

@@ -122,7 +122,7 @@ impl Peer {
 
     /// The tick of a hibernating leader's next region heartbeat, or `None` for any other peer.
     pub(crate) fn hibernation_deadline(&self) -> Option<u64> {
-        (self.hibernate_state == HibernateState::Leading).then(|| self.tasks.next_heartbeat())
+        (self.hibernate_state == HibernateState::Leading).then(|| self.tasks.next_heartbeat_tick())
     }
 
     /// On a leader, checks whether the region can hibernate and, if so, sends the followers a
@@ -274,7 +274,7 @@ impl Peer {
         message: HibernateMessage,
         ctx: &mut PeerContext<'_>,
     ) {
-        let message = self.message_to(to, PeerMessage::Hibernate(message));
+        let message = self.build_message_to(to, PeerMessage::Hibernate(message));
         ctx.output.messages.push(message);
     }
 }

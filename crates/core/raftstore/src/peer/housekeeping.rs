@@ -17,10 +17,10 @@ use super::{Effect, Peer, PeerContext};
 const LOG_LIMIT_FACTOR: u64 = 4;
 /// How many bytes of entries a `CompactLog` command may leave in the log for a follower that is
 /// catching up after a snapshot. The region's data size is used instead if it is larger.
-pub(super) const RETAINED_LOG_BYTES: u64 = 64 << 10;
-/// The number of minimum election timeouts without a leader after which a peer checks whether it
-/// was removed. A peer still waiting for its first snapshot is destroyed instead. The value allows
-/// for clock drift: even a leader with the slowest clock sends a heartbeat within this time.
+pub(super) const MAX_RETAINED_LOG_BYTES: u64 = 64 << 10;
+/// How long a peer goes without a leader before it checks whether it was removed, in minimum
+/// election timeouts. A peer still waiting for its first snapshot is destroyed instead. The value
+/// allows for clock drift: even a leader with the slowest clock sends a heartbeat within this time.
 const STALE_PEER_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
 
 /// When each task is due next, in ticks of the store's clock.
@@ -57,7 +57,7 @@ impl TaskSchedule {
     }
 
     /// The tick of the next region heartbeat.
-    pub(super) const fn next_heartbeat(&self) -> u64 {
+    pub(super) const fn next_heartbeat_tick(&self) -> u64 {
         self.heartbeat_at
     }
 
@@ -106,9 +106,9 @@ impl Peer {
         }
     }
 
-    /// Whether this peer may have been removed from the region without being notified. A leader can
-    /// never rule this out. Any other peer can, unless it asked the scheduler to validate its
-    /// membership and has had no contact with its group since.
+    /// Whether this peer may have been removed from the region without being notified. Always true
+    /// for a leader. For any other peer, true if it asked the scheduler to validate its membership
+    /// and has had no contact with its group since.
     pub(crate) fn may_be_stale(&self) -> bool {
         self.raft.role() == Role::Leader || self.tasks.is_validating
     }
@@ -159,7 +159,7 @@ impl Peer {
                     commit: LogPosition::default(),
                 },
             };
-            let message = self.message_to(to, PeerMessage::Raft(message));
+            let message = self.build_message_to(to, PeerMessage::Raft(message));
             ctx.output.messages.push(message);
         }
     }
@@ -222,7 +222,7 @@ impl Peer {
     pub(super) fn propose_compaction(&mut self, keep: u64) -> Result<(), AdminError> {
         self.check_leader()?;
         let index = LogIndex::new(self.applied.get().saturating_sub(keep));
-        let index = self.max_compactable_index(index, RETAINED_LOG_BYTES);
+        let index = self.max_compactable_index(index, MAX_RETAINED_LOG_BYTES);
         let log = self.raft.log();
         let term = log.term(index).filter(|_| index > log.truncated().index);
         let term = term.ok_or(AdminError::NothingToCompact)?;

@@ -71,7 +71,7 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) options: StoreOptions,
     /// Whether the store's peer count exceeds the hibernation threshold.
     pub(crate) is_hibernation_enabled: bool,
-    /// Changes that the store handles after the peer returns.
+    /// State changes that the store must process after the peer has handled the input.
     pub(crate) effects: Vec<Effect>,
 }
 
@@ -85,7 +85,7 @@ impl PeerContext<'_> {
         });
     }
 
-    fn reject(&mut self, id: RequestId, error: ReplyError) {
+    fn reject_request(&mut self, id: RequestId, error: ReplyError) {
         let result = Err(error);
         self.output.replies.push(Reply { id, result });
     }
@@ -124,8 +124,8 @@ pub(crate) struct Child {
     pub(crate) campaigns: bool,
 }
 
-/// The last reported election timer: the tick of its last reset and its timeout in ticks. `None` if
-/// the timer is stopped.
+/// The last reported state of the election timer: the tick of its last reset, and its timeout in
+/// ticks. `None` if the timer is stopped.
 type ReportedTimer = Option<(u64, u32)>;
 
 /// The replica of a region on this store.
@@ -172,7 +172,7 @@ pub(crate) struct Peer {
     hibernate_state: HibernateState,
     idle: IdleSince,
     timer: Option<ReportedTimer>,
-    /// The tick to which Raft has been advanced.
+    /// The store tick up to which this peer's Raft timers have been advanced.
     pub(crate) ticked: u64,
     /// A drained Ready, kept to reuse its allocations.
     #[serde(skip)]
@@ -237,7 +237,7 @@ impl Peer {
     }
 
     /// Holds back all messages until the store's bootstrap write is durable.
-    pub(crate) fn wait_for_bootstrap(&mut self, event: EventId) {
+    pub(crate) fn hold_messages_until_bootstrapped(&mut self, event: EventId) {
         self.in_flight = Some(InFlight {
             creates: true,
             number: 0,
@@ -274,7 +274,7 @@ impl Peer {
     }
 
     /// The position of the last entry known to be committed.
-    pub(crate) fn committed(&self) -> LogPosition {
+    pub(crate) fn committed_position(&self) -> LogPosition {
         let index = self.raft.commit();
         let term = self.raft.log().term(index).unwrap_or_default();
         LogPosition { index, term }
@@ -295,7 +295,7 @@ impl Peer {
     }
 
     /// Builds a message from this peer, tagged with the current epoch.
-    fn message_to(&self, to: PeerMeta, body: PeerMessage) -> StoreMessage {
+    fn build_message_to(&self, to: PeerMeta, body: PeerMessage) -> StoreMessage {
         StoreMessage {
             region: self.region.id,
             epoch: self.region.epoch,
@@ -331,7 +331,7 @@ impl Peer {
 
     /// Removes and returns the pending request with the lowest log index, if that index is at most
     /// `to`.
-    fn pop_pending(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
+    fn pop_pending_request(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
         self.pending
             .first_key_value()
             .filter(|(first, _)| first.index <= to)?;
@@ -339,21 +339,21 @@ impl Peer {
     }
 
     /// Fails the pending requests up to `to`, whose results this peer can no longer determine.
-    pub(crate) fn fail_pending(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn fail_pending_requests(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
-        while let Some((_, id)) = self.pop_pending(to) {
+        while let Some((_, id)) = self.pop_pending_request(to) {
             if let Some(error) = (self.rules.unknown_result_reply)(region) {
-                ctx.reject(id, error);
+                ctx.reject_request(id, error);
             }
         }
     }
 
     /// Fails all pending requests before the peer is destroyed.
-    pub(crate) fn fail_all_pending(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn fail_all_pending_requests(&mut self, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
-        self.fail_pending(self.raft.log().last_index(), ctx);
+        self.fail_pending_requests(self.raft.log().last_index(), ctx);
         for id in self.reads.take_all() {
-            ctx.reject(id, ReplyError::RegionNotFound { region });
+            ctx.reject_request(id, ReplyError::RegionNotFound { region });
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Proposes commands.
+//! Proposes client commands and membership changes to Raft.
 
 use raft::ProposeError;
 use types::{
@@ -39,7 +39,7 @@ impl Peer {
         if self.region.epoch.version < request.epoch.version {
             self.append_no_op();
         }
-        apply::check(&self.region, request)?;
+        apply::check_request(&self.region, request)?;
         if is_busy {
             let reason = BusyReason::DirtyData;
             return Err(ReplyError::ServerIsBusy { reason });
@@ -50,7 +50,7 @@ impl Peer {
         let has_own_entry = self.raft.log().last().term == self.raft.term();
         let bypasses_log = ctx.options.read_mode != ReadMode::Log && has_own_entry;
         if !request.command.is_write() && bypasses_log {
-            return self.read(request);
+            return self.request_read_index(request);
         }
         if let Some(at) = self.find_pending_large_command(request) {
             // Replace the earlier request ID, because the client only waits for its latest attempt.
@@ -62,7 +62,7 @@ impl Peer {
         let at = self
             .raft
             .propose(data)
-            .map_err(|error| self.proposal_error(error))?;
+            .map_err(|error| self.to_reply_error(error))?;
         self.pending.insert(at, request.id);
         if let Some(seq) = request.session.filter(|_| is_large) {
             self.large_commands.insert(request.id.client, (seq, at));
@@ -95,7 +95,7 @@ impl Peer {
     }
 
     /// Converts a Raft proposal error into a client error.
-    fn proposal_error(&self, error: ProposeError) -> ReplyError {
+    fn to_reply_error(&self, error: ProposeError) -> ReplyError {
         match error {
             ProposeError::NotLeader { leader } => self.not_leader_error(leader),
             ProposeError::Transferring { to } => self.not_leader_error(Some(to)),
@@ -133,7 +133,7 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), AdminError> {
         self.check_leader()?;
-        let is_in_effect = steps.iter().all(|step| self.is_in_effect(step));
+        let is_in_effect = steps.iter().all(|step| self.is_step_in_effect(step));
         if !(self.rules.needs_proposal)(is_in_effect) {
             return Err(AdminError::NoChange);
         }
@@ -175,14 +175,16 @@ impl Peer {
                 voters.push(peer);
             }
         }
-        let healthy = voters.iter().filter(|voter| self.is_healthy(**voter, ctx));
+        let healthy = voters
+            .iter()
+            .filter(|voter| self.is_peer_healthy(**voter, ctx));
         // TinyKV deletes a region by removing its last peer.
         voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
     }
 
     /// Whether a peer has contacted the leader within the minimum election timeout and can catch up
     /// from the log without a snapshot.
-    fn is_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
+    fn is_peer_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
         let mut followers = self.raft.progress();
         let last_contact = self.last_contact.get(&peer).copied().unwrap_or_default();
         peer == self.meta.id
@@ -193,7 +195,7 @@ impl Peer {
     }
 
     /// Whether the current membership already reflects `step`.
-    fn is_in_effect(&self, step: &OperatorStep) -> bool {
+    fn is_step_in_effect(&self, step: &OperatorStep) -> bool {
         let members = self.raft.conf_state();
         match *step {
             OperatorStep::AddPeer { peer } | OperatorStep::PromoteLearner { peer } => {

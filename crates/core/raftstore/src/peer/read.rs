@@ -40,7 +40,7 @@ impl Reads {
 
 impl Peer {
     /// Asks Raft for a read index (thesis, section 6.4).
-    pub(super) fn read(&mut self, request: &Request) -> Result<(), ReplyError> {
+    pub(super) fn request_read_index(&mut self, request: &Request) -> Result<(), ReplyError> {
         self.reads.last += 1;
         let id = ReadId(self.reads.last);
         self.raft.read_index(id).map_err(|error| match error {
@@ -78,13 +78,13 @@ impl Peer {
         while is_due(&self.reads)
             && let Some((_, request)) = self.reads.confirmed.pop_first()
         {
-            let result = apply::execute(self.rules, &self.region, &mut self.data, &request);
+            let result = apply::execute_request(self.rules, &self.region, &mut self.data, &request);
             let id = request.id;
             ctx.output.replies.push(Reply { id, result });
         }
         if self.raft.role() != Role::Leader {
             for id in self.reads.take_all() {
-                ctx.reject(id, self.not_leader_error(self.raft.leader()));
+                ctx.reject_request(id, self.not_leader_error(self.raft.leader()));
             }
         }
     }

@@ -68,7 +68,7 @@ impl Peer {
             _ => self.send_messages(&mut ready.messages, ctx),
         }
         if let Some(snapshot) = ready.snapshot.take() {
-            self.install(&snapshot, ctx)?;
+            self.start_install(&snapshot, ctx)?;
         }
         let (number, must_persist) = (ready.number, ready.must_persist());
         let held = &mut ready.messages_after_persist;
@@ -90,7 +90,7 @@ impl Peer {
         }
         self.on_reads_confirmed(ready.reads.drain(..));
         self.queue_snapshot_requests(ready.snapshots_wanted.drain(..));
-        self.apply(&std::mem::take(&mut ready.committed), ctx)
+        self.apply_committed_entries(&std::mem::take(&mut ready.committed), ctx)
     }
 
     /// Sends the messages of a Ready that writes nothing. The messages are held back only if the
@@ -123,11 +123,11 @@ impl Peer {
             };
             let creates = self.is_initialized()
                 && can_create_peer(&message.body)
-                && !self.is_replication_only(&message, ctx);
+                && !self.is_append_for_existing_peer(&message, ctx);
             let range = creates.then(|| (self.region.start.clone(), self.region.end.clone()));
             ctx.output.messages.push(StoreMessage {
                 range,
-                ..self.message_to(to, PeerMessage::Raft(message))
+                ..self.build_message_to(to, PeerMessage::Raft(message))
             });
         }
     }
@@ -135,7 +135,7 @@ impl Peer {
     /// Whether `message` is an append that must not create its target peer. The only appends that
     /// may create one are those that serve as heartbeats (`heartbeat_as_append`) to a follower with
     /// no known match index.
-    fn is_replication_only(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
+    fn is_append_for_existing_peer(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
         let is_matched = || {
             let mut followers = self.raft.progress();
             let to = followers.find(|follower| follower.id() == message.to);

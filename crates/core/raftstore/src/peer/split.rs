@@ -1,4 +1,4 @@
-//! Applies splits.
+//! Validates and applies region splits.
 
 use types::{
     id::PeerId,

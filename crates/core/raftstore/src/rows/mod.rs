@@ -57,39 +57,39 @@ pub enum Content {
 /// * a row of the scheduler: `01 05` and its encoded key
 #[must_use]
 pub fn tinykv_key(key: &RowKey) -> Bytes {
-    const LOCAL: u8 = 1;
-    const RAFT: u8 = 2;
-    const META: u8 = 3;
+    const LOCAL_PREFIX: u8 = 1;
+    const REGION_RAFT_PREFIX: u8 = 2;
+    const REGION_META_PREFIX: u8 = 3;
     let region_key = |kind: u8, region: RegionId, suffix: u8| {
         let mut out = BytesMut::with_capacity(19);
-        out.put_slice(&[LOCAL, kind]);
+        out.put_slice(&[LOCAL_PREFIX, kind]);
         out.put_u64(region.get());
         out.put_u8(suffix);
         out
     };
     match key {
-        RowKey::StoreIdent => Bytes::from_static(&[LOCAL, 2]),
-        RowKey::LastCycle => Bytes::from_static(&[LOCAL, 4]),
+        RowKey::StoreIdent => Bytes::from_static(&[LOCAL_PREFIX, 2]),
+        RowKey::LastCycle => Bytes::from_static(&[LOCAL_PREFIX, 4]),
         RowKey::RaftLog { region, first } => {
-            let mut out = region_key(RAFT, *region, 1);
+            let mut out = region_key(REGION_RAFT_PREFIX, *region, 1);
             out.put_u64(first.get());
             out.freeze()
         }
-        RowKey::RaftState { region } => region_key(RAFT, *region, 2).freeze(),
-        RowKey::ApplyState { region } => region_key(RAFT, *region, 3).freeze(),
-        RowKey::RegionState { region } => region_key(META, *region, 1).freeze(),
+        RowKey::RaftState { region } => region_key(REGION_RAFT_PREFIX, *region, 2).freeze(),
+        RowKey::ApplyState { region } => region_key(REGION_RAFT_PREFIX, *region, 3).freeze(),
+        RowKey::RegionState { region } => region_key(REGION_META_PREFIX, *region, 1).freeze(),
         RowKey::Session { region, client } => {
-            let mut out = region_key(META, *region, 2);
+            let mut out = region_key(REGION_META_PREFIX, *region, 2);
             out.put_u64(client.get());
             out.freeze()
         }
         RowKey::Snapshot { region, part } => {
-            let mut out = region_key(META, *region, 3);
+            let mut out = region_key(REGION_META_PREFIX, *region, 3);
             out.put_u32(*part);
             out.freeze()
         }
         RowKey::Scheduler(key) => {
-            let mut out = BytesMut::from(&[LOCAL, 5][..]);
+            let mut out = BytesMut::from(&[LOCAL_PREFIX, 5][..]);
             out.put_slice(&codec::encode(key));
             out.freeze()
         }
@@ -125,14 +125,14 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
         "{key:?} does not match its content: {content:?}"
     );
     let bytes = match content {
-        Content::StoreIdent(value) => encode_small(value),
-        Content::LastCycle(value) => encode_small(value),
+        Content::StoreIdent(value) => encode_small_value(value),
+        Content::LastCycle(value) => encode_small_value(value),
         Content::RaftLog(value) => codec::encode(value).into(),
-        Content::RaftState(value) => encode_small(value),
-        Content::ApplyState(value) => encode_small(value),
-        Content::RegionState(value) => encode_small(value),
-        Content::Session(value) => encode_small(value),
-        Content::SnapshotOrigin(value) => encode_small(value),
+        Content::RaftState(value) => encode_small_value(value),
+        Content::ApplyState(value) => encode_small_value(value),
+        Content::RegionState(value) => encode_small_value(value),
+        Content::Session(value) => encode_small_value(value),
+        Content::SnapshotOrigin(value) => encode_small_value(value),
         Content::Data(value) | Content::Scheduler(value) | Content::SnapshotChunk(value) => {
             value.clone()
         }
@@ -145,7 +145,7 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
 }
 
 /// Encodes a small value into an exactly sized allocation.
-fn encode_small<T: Serialize>(value: &T) -> Bytes {
+fn encode_small_value<T: Serialize>(value: &T) -> Bytes {
     codec::with_encoded(value, Bytes::copy_from_slice)
 }
 
@@ -191,7 +191,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     }
     let content = match &row.key {
         RowKey::StoreIdent => {
-            check_version(row)?;
+            check_format_version(row)?;
             codec::decode(bytes).map(Content::StoreIdent)
         }
         RowKey::LastCycle => codec::decode(bytes).map(Content::LastCycle),
@@ -221,7 +221,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
 }
 
 /// Checks the disk format version, which is the first field of the store identity in every version.
-fn check_version(row: &Row) -> Result<(), Stop> {
+fn check_format_version(row: &Row) -> Result<(), Stop> {
     let (found, _) = postcard::take_from_bytes::<u32>(&row.value.bytes)
         .map_err(|error| corrupt_row_error(row, &format!("no version: {error}")))?;
     if found > DISK_VERSION {

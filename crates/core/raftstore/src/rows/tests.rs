@@ -23,7 +23,7 @@ fn entry(index: u64, term: u64, kind: EntryKind, data: Vec<u8>) -> Entry {
     }
 }
 
-fn put_request() -> Vec<u8> {
+fn encoded_put_request() -> Vec<u8> {
     codec::encode(&Proposal::Request(Request {
         id: RequestId {
             client: ClientId::new(1),
@@ -79,7 +79,7 @@ fn sample_rows() -> Vec<(RowKey, Content)> {
     let run = LogRun {
         entries: vec![
             entry(6, 6, EntryKind::NoOp, Vec::new()),
-            entry(7, 6, EntryKind::Normal, put_request()),
+            entry(7, 6, EntryKind::Normal, encoded_put_request()),
         ],
     };
     let position = LogPosition {
@@ -160,9 +160,12 @@ fn decoded_entry_metadata_matches_full_entries() {
             continue;
         };
         let briefs: Vec<EntryBrief> = run.entries.iter().map(EntryBrief::from).collect();
-        assert_eq!(LogRun::decode_briefs(&codec::encode(&run)), Ok(briefs));
+        assert_eq!(
+            LogRun::decode_entry_metadata(&codec::encode(&run)),
+            Ok(briefs)
+        );
     }
-    assert!(LogRun::decode_briefs(&[1]).is_err());
+    assert!(LogRun::decode_entry_metadata(&[1]).is_err());
 }
 
 #[test]

@@ -136,7 +136,7 @@ impl LogRun {
     /// # Errors
     ///
     /// Returns [`DecodeError`] if `bytes` is not an encoded run.
-    pub fn decode_briefs(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
+    pub fn decode_entry_metadata(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
         let run: BorrowedRun = codec::decode_borrowed(bytes)?;
         let brief = |entry: &BorrowedEntry| EntryBrief {
             index: entry.index,

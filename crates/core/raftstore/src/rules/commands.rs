@@ -1,4 +1,6 @@
 //! Rules about commands, clients and replies.
+//!
+//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
 
 use types::{
     id::RegionId,
@@ -9,7 +11,7 @@ use types::{
 /// Decides whether to execute a committed request, given the `result` of checking its region, epoch
 /// and key again at apply time. The region may have changed since the proposal, so this second
 /// check is authoritative. Without it, a key could be written to the wrong region after a split
-/// (X11, S4-10).
+/// (pitfalls X11 and S4-10).
 ///
 /// # Errors
 ///
@@ -40,7 +42,7 @@ pub enum SessionVerdict {
 
 /// Compares an operation with its client's last one to detect duplicates (MIT 6.824, lab 3). Every
 /// replica does this at apply time. Checking before the proposal is not enough, because another
-/// leader may have the same operation in its log (X24).
+/// leader may have the same operation in its log (pitfall X24).
 #[must_use]
 pub fn check_session(check: &SessionCheck) -> SessionVerdict {
     match check.last {
@@ -51,7 +53,7 @@ pub fn check_session(check: &SessionCheck) -> SessionVerdict {
 }
 
 /// Whether a session records an operation's result. Reads must be recorded too, or a retried
-/// operation would be executed again (S2-7).
+/// operation would be executed again (pitfall S2-7).
 #[must_use]
 pub fn should_record_result(_is_write: bool) -> bool {
     true
@@ -67,15 +69,15 @@ pub enum CopyReason {
 }
 
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried
-/// operation would be treated as new (S1-3).
+/// operation would be treated as new (pitfall S1-3).
 #[must_use]
 pub fn should_copy_sessions(_reason: CopyReason) -> bool {
     true
 }
 
 /// Returns the offset of the next entry to apply in a batch of `count` committed entries, `nth` of
-/// which are already applied. Entries must be applied in log order, which a solution that applies
-/// them from two goroutines can violate (X28).
+/// which are already applied. Entries must be applied in log order. A Go implementation that
+/// applies them from two goroutines can reorder them (pitfall X28).
 #[must_use]
 pub fn next_apply_offset(nth: usize, _count: usize) -> usize {
     nth
@@ -107,12 +109,12 @@ pub enum ReplyVerdict {
 /// was proposed as entry 7 of term 3:
 ///
 /// * Entry 7 of term 3 is applied: this is the request. Both index *and* term must match, or the
-///   client could receive another request's result (S1-4, S2-8).
+///   client could receive another request's result (pitfalls S1-4 and S2-8).
 /// * Entry 7 of term 4 is applied: another leader has overwritten the request.
-/// * Entry 6 of term 4 is applied: terms never decrease, so the request is lost, too (S4-5).
+/// * Entry 6 of term 4 is applied: terms never decrease, so the request is lost (pitfall S4-5).
 /// * Entry 6 of term 3 is applied: the client waits.
 ///
-/// Every request eventually gets exactly one reply (S2-1).
+/// Every request eventually gets exactly one reply (pitfall S2-1).
 #[must_use]
 pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
     let ReplyCheck { proposed_at, at } = *check;
@@ -126,21 +128,22 @@ pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
 }
 
 /// The reply to a request whose result this peer can no longer determine, because the peer was
-/// removed or a snapshot replaced its log. Without a reply, the client would wait forever (X18).
+/// removed or a snapshot replaced its log. Without a reply, the client would wait forever (pitfall
+/// X18).
 #[must_use]
 pub fn unknown_result_reply(region: RegionId) -> Option<ReplyError> {
     Some(ReplyError::Undetermined { region })
 }
 
 /// The leader hint that a follower returns to a client. Without it, the client has to try each
-/// store in turn (S4-6).
+/// store in turn (pitfall S4-6).
 #[must_use]
 pub fn leader_hint(known: Option<PeerMeta>) -> Option<PeerMeta> {
     known
 }
 
-/// Whether to send a Raft message. Dropping certain kinds prevents any leader from being elected
-/// (S2-6).
+/// Whether to send a Raft message of the given kind. Always true: if a store dropped some kinds, no
+/// leader could be elected (pitfall S2-6).
 #[must_use]
 pub fn should_send_message(_kind: MessageKind) -> bool {
     true

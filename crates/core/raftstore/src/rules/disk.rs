@@ -1,4 +1,6 @@
 //! Rules for what a peer persists and how it recovers after a restart.
+//!
+//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 
@@ -18,7 +20,7 @@ pub enum PeerRow {
 }
 
 /// Whether rows of the given kind are deleted when their peer is destroyed. If the apply state were
-/// kept, a later peer of the region would start with the stale applied index (S3-5).
+/// kept, a later peer of the region would start with the stale applied index (pitfall S3-5).
 #[must_use]
 pub fn is_deleted_with_peer(_row: PeerRow) -> bool {
     true
@@ -26,7 +28,7 @@ pub fn is_deleted_with_peer(_row: PeerRow) -> bool {
 
 /// Whether installing a snapshot replaces the region's data with the snapshot's key-value pairs.
 /// This is always true; otherwise the applied index would advance while the data stayed stale
-/// (S0-2).
+/// (pitfall S0-2).
 #[must_use]
 pub fn should_install_snapshot_data(_pairs: u64) -> bool {
     true
@@ -46,7 +48,7 @@ pub struct CompactionCheck {
 }
 
 /// Whether to execute a committed compaction. It must remove at least one entry, and only applied
-/// ones. If compaction never runs, the log grows without bound (S0-5).
+/// ones. If compaction never runs, the log grows without bound (pitfall S0-5).
 #[must_use]
 pub fn can_compact_log(check: &CompactionCheck) -> bool {
     let CompactionCheck { to, applied, .. } = *check;
@@ -54,7 +56,8 @@ pub fn can_compact_log(check: &CompactionCheck) -> bool {
 }
 
 /// Whether a log of `bytes` bytes must be compacted (MIT 6.824: `maxraftstate`). `limit` is also in
-/// bytes, and 0 means no limit. This is checked after all committed entries are applied (S1-5).
+/// bytes, and 0 means no limit. This is checked after all committed entries are applied (pitfall
+/// S1-5).
 #[must_use]
 pub fn is_log_too_large(bytes: u64, limit: u64) -> bool {
     limit > 0 && bytes >= limit
@@ -70,35 +73,36 @@ pub enum Flush {
 }
 
 /// Whether the applied index is written atomically with the applied data. With two separate writes,
-/// a crash in between would skip entries or apply them twice (X10, S3-8).
+/// a crash in between would skip entries or apply them twice (pitfalls X10 and S3-8).
 #[must_use]
 pub fn should_write_applied_index(_reason: Flush) -> bool {
     true
 }
 
 /// Returns the index from which old log rows are deleted when entries `first` to `last` are
-/// written. Otherwise, overwritten entries would reappear after a restart (S4-4).
+/// written. If those rows were kept, overwritten entries would reappear after a restart (pitfall
+/// S4-4).
 #[must_use]
 pub fn first_index_to_delete(first: LogIndex, _last: LogIndex) -> LogIndex {
     first
 }
 
 /// Returns the last log position to record in the Raft state after appending up to `new`. Index and
-/// term must be updated together; a stale term would break voting and log matching (X19).
+/// term must be updated together; a stale term would break voting and log matching (pitfall X19).
 #[must_use]
 pub fn last_position_after_append(_old: LogPosition, new: LogPosition) -> LogPosition {
     new
 }
 
 /// Returns the last index that a peer keeps on restart. It must keep the entries after a snapshot
-/// too, because it has acknowledged them (S1-1).
+/// too, because it has acknowledged them (pitfall S1-1).
 #[must_use]
 pub fn last_index_on_restart(_truncated: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
 
-/// Returns the applied index to resume from after a restart. If it were one lower, an entry would
-/// be applied twice (S4-7).
+/// Returns the applied index to resume from after a restart. Resuming from a lower index would
+/// apply entries twice (pitfall S4-7).
 #[must_use]
 pub fn applied_index_on_restart(_truncated: LogIndex, applied: LogIndex) -> LogIndex {
     applied

@@ -1,4 +1,6 @@
 //! Rules for a region's membership and key range.
+//!
+//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
 
 use types::{
     id::{PeerId, StoreId},
@@ -7,8 +9,8 @@ use types::{
 };
 
 /// Whether a committed membership change was proposed for the current configuration. Without this
-/// check, a change that is proposed twice or reapplied after a crash would take effect twice (S3-8,
-/// S3-12).
+/// check, a change that is proposed twice or reapplied after a crash would take effect twice
+/// (pitfalls S3-8 and S3-12).
 #[must_use]
 pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bool {
     proposed.conf_ver == current.conf_ver
@@ -16,21 +18,21 @@ pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bo
 
 /// Whether a membership change must be proposed, which is the case only if it is not yet in effect.
 /// The scheduler resends a step until a heartbeat shows the result, which can take a long time.
-/// Without this check, every retry would add a log entry (S3-12).
+/// Without this check, every retry would add a log entry (pitfall S3-12).
 #[must_use]
 pub fn needs_proposal(is_in_effect: bool) -> bool {
     !is_in_effect
 }
 
 /// Whether a membership change increments `conf_ver`. It does so only if the membership changed,
-/// because the scheduler expects exactly one increment per change (S3-8, S3-12).
+/// because the scheduler expects exactly one increment per change (pitfalls S3-8 and S3-12).
 #[must_use]
 pub fn should_increment_conf_ver(is_changed: bool) -> bool {
     is_changed
 }
 
 /// Whether a peer applies a committed membership change. Every peer must: if only the leader did, a
-/// removed follower would never be destroyed (S3-3).
+/// removed follower would never be destroyed (pitfall S3-3).
 #[must_use]
 pub fn should_apply_conf_change(_is_leader: bool) -> bool {
     true
@@ -38,7 +40,7 @@ pub fn should_apply_conf_change(_is_leader: bool) -> bool {
 
 /// Whether a leader transfers leadership instead of removing itself. This is required in a two-peer
 /// region: if the leader left before the other peer saw the removal commit, that peer would wait
-/// forever for the removed leader's vote (S3-10).
+/// forever for the removed leader's vote (pitfall S3-10).
 #[must_use]
 pub fn must_transfer_leader_first(peers: usize, removes_itself: bool) -> bool {
     removes_itself && peers == 2
@@ -56,7 +58,7 @@ pub struct SplitCheck<'a> {
 }
 
 /// Whether a region can be split at a key. The key must be strictly inside the range, or one of the
-/// resulting regions would be empty (X20).
+/// resulting regions would be empty (pitfall X20).
 #[must_use]
 pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
     let is_before_end = check.end.is_empty() || check.key < check.end;
@@ -64,7 +66,7 @@ pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
 }
 
 /// Returns the peers of the region created by a split. IDs are assigned in the order of the parent
-/// region's peers, which, unlike hash map order, is the same on every store (X15).
+/// region's peers, which, unlike hash map order, is the same on every store (pitfall X15).
 #[must_use]
 pub fn peers_of_new_region(
     _local_store: StoreId,
@@ -80,7 +82,7 @@ pub fn peers_of_new_region(
 }
 
 /// Whether the store's range map is updated when a region's range changes or is first set. The map
-/// must always be consistent with the regions (S3-6).
+/// must always be consistent with the regions (pitfall S3-6).
 #[must_use]
 pub fn should_update_range_map(_is_first: bool) -> bool {
     true
@@ -93,7 +95,7 @@ pub fn should_update_range_map(_is_first: bool) -> bool {
 /// destroyed, but S1 crashes before persisting the commit index. After restarting, S1 still needs
 /// S2's vote, which it can never get. The reported position lets S1 commit the change instead.
 #[must_use]
-pub fn tombstone_commit(committed: LogPosition) -> Option<LogPosition> {
+pub fn tombstone_commit_position(committed: LogPosition) -> Option<LogPosition> {
     (committed.index > LogIndex::ZERO).then_some(committed)
 }
 
@@ -110,7 +112,7 @@ pub enum ClearScope {
 
 /// Selects the data to delete along with a peer. An uninitialized peer has no data, but its empty
 /// start and end keys look like the entire key space. Clearing that range would delete other
-/// regions' data (X14).
+/// regions' data (pitfall X14).
 #[must_use]
 pub fn data_to_clear(is_initialized: bool) -> ClearScope {
     if is_initialized {

@@ -29,7 +29,7 @@ fn reply_requires_matching_index_and_term() {
 }
 
 #[test]
-fn session_check_classifies_sequence_numbers() {
+fn session_check_detects_new_repeated_and_older_requests() {
     let classify = |last, seq| check_session(&SessionCheck { last, seq });
     assert_eq!(classify(None, 1), SessionVerdict::New);
     assert_eq!(classify(Some(1), 2), SessionVerdict::New);
@@ -52,7 +52,7 @@ fn split_key_must_be_inside_region() {
 }
 
 #[test]
-fn split_peers_are_same_on_every_store() {
+fn split_assigns_same_peer_ids_on_every_store() {
     let peer = |id, store| PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(store),
@@ -65,7 +65,7 @@ fn split_peers_are_same_on_every_store() {
 }
 
 #[test]
-fn compaction_requires_applied_matching_entry() {
+fn compaction_requires_applied_entry_with_matching_term() {
     let can_compact = |to: LogPosition, own_term| {
         can_compact_log(&CompactionCheck {
             to,
@@ -84,8 +84,11 @@ fn compaction_requires_applied_matching_entry() {
 
 #[test]
 fn tombstone_reports_nonzero_commit() {
-    assert_eq!(tombstone_commit(LogPosition::default()), None);
-    assert_eq!(tombstone_commit(position(7, 2)), Some(position(7, 2)));
+    assert_eq!(tombstone_commit_position(LogPosition::default()), None);
+    assert_eq!(
+        tombstone_commit_position(position(7, 2)),
+        Some(position(7, 2))
+    );
 }
 
 #[test]

@@ -149,7 +149,7 @@ impl Packer {
         let mut packed = Vec::new();
         for (cf, key, value) in self.data.iter_after(self.last_packed.as_ref()) {
             self.left = self.left.saturating_sub((key.len() + value.len()) as u64);
-            codec::encode_to(&(cf, key, value), &mut packed);
+            codec::encode_into(&(cf, key, value), &mut packed);
             self.chunks.push(&packed, self.left);
             last = Some((cf, key));
             if self.chunks.bytes >= until {

@@ -63,13 +63,13 @@ impl Fixture {
             peer: PeerId::new(1),
             conf_state: ConfState::from_voters(vec![PeerId::new(1)]),
         });
-        fixture.commit(ops);
+        fixture.write_to_disk(ops);
         fixture
     }
 
-    fn commit(&mut self, mut ops: Vec<RowOp>) {
+    fn write_to_disk(&mut self, mut ops: Vec<RowOp>) {
         let cycle: Cycle = self.disk.cycle().next();
-        ops.push(put(RowKey::LastCycle, &Content::LastCycle(cycle)));
+        ops.push(put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
         self.disk.apply(&DiskWrite { cycle, ops });
     }
 
@@ -89,15 +89,15 @@ impl Fixture {
             .add_ready(number, hard_state, entries, &mut Vec::new(), EVENT);
     }
 
-    fn write(&mut self) {
+    fn persist_pending_changes(&mut self) {
         if let Some((ops, _)) = self.storage.build_write(None, EVENT) {
-            self.commit(ops);
+            self.write_to_disk(ops);
             self.durable = self.model.clone();
         }
     }
 
     /// Reads the log back from disk, as a restart would.
-    fn reload(&self) -> Vec<Entry> {
+    fn read_log_from_disk(&self) -> Vec<Entry> {
         let contents = Contents::read(&self.disk.image()).expect("invalid rows");
         let (_, entries) = PeerStorage::load(R1, &contents.regions[&R1]).expect("invalid log");
         entries
@@ -108,11 +108,11 @@ impl Fixture {
 fn overwritten_entries_do_not_reappear_after_restart() {
     let mut fixture = Fixture::new();
     fixture.append(6, 5, 6);
-    fixture.write();
+    fixture.persist_pending_changes();
     fixture.append(8, 1, 7);
-    fixture.write();
+    fixture.persist_pending_changes();
     let log = [entry(6, 6), entry(7, 6), entry(8, 7)];
-    assert_eq!(fixture.reload(), log);
+    assert_eq!(fixture.read_log_from_disk(), log);
     let runs = |fixture: &Fixture| {
         fixture
             .storage
@@ -127,15 +127,15 @@ fn overwritten_entries_do_not_reappear_after_restart() {
         "a partially overwritten row should be kept"
     );
     fixture.append(9, 1, 7);
-    fixture.write();
+    fixture.persist_pending_changes();
     fixture.append(7, 1, 8);
-    fixture.write();
+    fixture.persist_pending_changes();
     assert_eq!(
         runs(&fixture),
         [6, 7],
         "a new run should delete all later rows"
     );
-    assert_eq!(fixture.reload(), [entry(6, 6), entry(7, 8)]);
+    assert_eq!(fixture.read_log_from_disk(), [entry(6, 6), entry(7, 8)]);
 }
 
 #[test]
@@ -144,9 +144,9 @@ fn batched_readys_share_one_log_row() {
     fixture.append(6, 3, 6);
     fixture.append(7, 4, 7);
     fixture.append(9, 1, 8);
-    fixture.write();
+    fixture.persist_pending_changes();
     let log = [entry(6, 6), entry(7, 7), entry(8, 7), entry(9, 8)];
-    assert_eq!(fixture.reload(), log);
+    assert_eq!(fixture.read_log_from_disk(), log);
     assert_eq!(fixture.storage.runs.len(), 1);
 }
 
@@ -190,7 +190,7 @@ proptest! {
                     term += bump.max(u64::from(first <= last));
                     fixture.append(first, count, term);
                 }
-                Step::Write => fixture.write(),
+                Step::Write => fixture.persist_pending_changes(),
                 Step::Restart => {
                     let contents = Contents::read(&fixture.disk.image()).expect("invalid rows");
                     let rows = &contents.regions[&R1];
@@ -200,7 +200,7 @@ proptest! {
                     fixture.model = entries;
                 }
             }
-            prop_assert_eq!(&fixture.reload(), &fixture.durable);
+            prop_assert_eq!(&fixture.read_log_from_disk(), &fixture.durable);
         }
     }
 }

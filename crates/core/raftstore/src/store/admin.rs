@@ -17,7 +17,7 @@ use crate::{
 
 impl Store {
     /// Starts an admin command and replies with whether it was accepted.
-    pub(super) fn handle_admin(
+    pub(super) fn handle_admin_request(
         &mut self,
         request: &AdminRequest,
         output: &mut Output,

@@ -161,13 +161,13 @@ impl Store {
         if !self.is_hibernation_enabled() || !self.is_covered_by_heartbeats(region) {
             return;
         }
-        let ctx = self.ctx(output);
+        let ctx = self.peer_context(output);
         if let Some(peer) = self.peers.get_mut(&region) {
             peer.start_hibernation(&ctx);
         }
         self.hibernating.leading.insert(region);
         self.hibernating.sending_heartbeats.remove(&region);
-        self.refresh_peer(region);
+        self.refresh_peer_bookkeeping(region);
     }
 
     /// Whether every other store with a peer of `region` receives heartbeats from a local leader

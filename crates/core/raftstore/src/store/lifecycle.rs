@@ -26,7 +26,7 @@ impl Store {
         meta: PeerMeta,
         output: &mut Output,
     ) {
-        let storage = PeerStorage::uninitialized(region, self.vote_state(region));
+        let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
         let state = InitialState {
             region: placeholder_region(region),
             storage,
@@ -37,13 +37,13 @@ impl Store {
         let mut peer = result.expect("an empty log is always consistent");
         let row = peer.region_state(PeerState::Uninitialized);
         let ops = vec![peer.storage.region_state_op(row)];
-        peer.stage_barrier(ops, &self.ctx(output));
+        peer.stage_barrier(ops, &self.peer_context(output));
         self.tombstones.remove(&region);
         // Candidates resend their vote requests, so the buffered one can be dropped.
         self.pending_votes.remove(&region);
         self.peers.insert(region, peer);
         self.report_peer_started(region, output);
-        self.refresh_peer(region);
+        self.refresh_peer_bookkeeping(region);
     }
 
     /// Updates the range map after a region changes or is initialized.
@@ -76,7 +76,7 @@ impl Store {
             // the data above the split key. Delete it after the rows that the split flushed.
             let removal = child
                 .data
-                .delete_ops(&child.region.start, &child.region.end);
+                .delete_range_ops(&child.region.start, &child.region.end);
             if let Some(parent) = self.peers.get_mut(&parent) {
                 parent.storage.extend_barrier(removal);
             }
@@ -93,9 +93,9 @@ impl Store {
         self.report_region_change(id, RegionChange::Split, output);
         self.report_peer_started(id, output);
         if let Some(peer) = self.peers.get(&id) {
-            peer.report_data_hash(peer.applied, &mut self.ctx(output));
+            peer.report_data_hash(peer.applied, &mut self.peer_context(output));
         }
-        self.refresh_peer(id);
+        self.refresh_peer_bookkeeping(id);
         match self.pending_votes.remove(&id) {
             Some(vote) => self.handle_message(&vote, output),
             None => Ok(()),
@@ -120,7 +120,7 @@ impl Store {
         let mut ops = peer.storage.bootstrap_ops(row);
         ops.extend(peer.sessions.flush_all(id));
         let mut output = Output::default();
-        peer.stage_barrier(ops, &self.ctx(&mut output));
+        peer.stage_barrier(ops, &self.peer_context(&mut output));
         Ok(peer)
     }
 
@@ -136,7 +136,7 @@ impl Store {
             return None;
         }
         let Some(existing) = self.peers.get(&id) else {
-            return Some(self.vote_state(id));
+            return Some(self.tombstone_vote_state(id));
         };
         assert!(
             !existing.is_initialized(),
@@ -148,10 +148,10 @@ impl Store {
         }
         let vote_state = existing.vote_state();
         if existing.receiving.is_some() {
-            self.orphan_ops.push(snapshot::delete_op(id));
+            self.orphan_ops.push(snapshot::delete_rows_op(id));
         }
         self.peers.remove(&id);
-        self.refresh_peer(id);
+        self.refresh_peer_bookkeeping(id);
         Some(vote_state)
     }
 
@@ -168,14 +168,14 @@ impl Store {
         let Some(mut peer) = self.peers.remove(&id) else {
             return;
         };
-        self.refresh_peer(id);
+        self.refresh_peer_bookkeeping(id);
         self.writing.retain(|region| *region != id);
-        let mut ctx = self.ctx(output);
-        peer.fail_all_pending(&mut ctx);
+        let mut ctx = self.peer_context(output);
+        peer.fail_all_pending_requests(&mut ctx);
         let tombstone = RegionState {
             state: PeerState::Tombstone {
                 vote_state: peer.vote_state(),
-                committed: peer.committed().max(reported),
+                committed: peer.committed_position().max(reported),
             },
             region: final_region,
             peer: peer.meta.id,

@@ -41,7 +41,7 @@ use crate::{
 };
 
 use hibernate::HibernatingRegions;
-pub use write::{FLUSH_BYTES, FLUSH_KEYS};
+pub use write::{FORCED_FLUSH_BYTES, FORCED_FLUSH_KEYS};
 
 /// A multi-raft store that hosts the peers of one server. See the crate documentation.
 #[derive(Debug, Clone, Serialize)]
@@ -73,13 +73,14 @@ pub struct Store {
     /// The peers that are generating a snapshot. Their steps are scheduled independently of ticks.
     #[serde(skip)]
     generating: SortedSet<RegionId>,
-    /// The peers with unwritten changes.
+    /// The regions whose peers have changes that still need a disk write.
     unwritten: SortedSet<RegionId>,
-    /// The peers with rows in the in-flight write.
+    /// The regions whose peers have rows in the in-flight disk write.
     writing: Vec<RegionId>,
     /// Row operations that no live peer owns, such as those that delete a destroyed peer.
     pub(crate) orphan_ops: Vec<RowOp>,
-    /// The deadline for flushing applied data if no other write includes it first.
+    /// The time at which applied data is flushed to disk, unless an earlier write has already
+    /// included it.
     flush_at: Option<StoreTime>,
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
@@ -113,7 +114,7 @@ impl Store {
             rule_registry,
             now,
             ticks,
-            tick: ticks.at(now),
+            tick: ticks.count_at(now),
             peers: SortedMap::new(),
             ranges: Ranges::default(),
             tombstones: SortedMap::new(),
@@ -152,7 +153,7 @@ impl Store {
     pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
         match result {
             Ok(()) => {
-                output.write = self.next_write().map(Arc::new);
+                output.write = self.build_next_write().map(Arc::new);
                 output.wake_at = self.wake_at();
             }
             Err(stop) => {
@@ -181,7 +182,7 @@ impl Store {
 
     /// The number of rejected inputs, by reason.
     #[must_use]
-    pub const fn refused(&self) -> &SortedMap<Refused, u64> {
+    pub const fn refusal_counts(&self) -> &SortedMap<Refused, u64> {
         &self.refused
     }
 
@@ -219,7 +220,7 @@ impl Store {
                 Input::Wake | Input::Request(_) => {}
                 Input::Message(message) => self.handle_message(message, output)?,
                 Input::Durable(cycle) => self.on_durable(*cycle, output)?,
-                Input::Admin(request) => self.handle_admin(request, output)?,
+                Input::Admin(request) => self.handle_admin_request(request, output)?,
                 Input::FromScheduler(message) => self.handle_scheduler_message(message, output)?,
                 Input::Options(options) => self.set_options(options),
                 Input::Rules(name) => self.change_rules(name.as_deref(), output),
@@ -247,12 +248,12 @@ impl Store {
             self.options.election_ticks = before.election_ticks;
             return;
         }
-        self.set_timing();
+        self.apply_timing_options();
     }
 
     /// Applies the configured election timeout and heartbeat interval to all peers, starting at the
     /// current tick.
-    fn set_timing(&mut self) {
+    fn apply_timing_options(&mut self) {
         let (ticks, now) = (self.ticks(), self.now);
         let (election, heartbeat) = (self.options.election_ticks, self.options.heartbeat_ticks);
         let regions: Vec<RegionId> = self.peers.keys().copied().collect();
@@ -263,9 +264,9 @@ impl Store {
                     panic!("the settings were validated, but {region}: {error}");
                 }
             }
-            self.refresh_peer(region);
+            self.refresh_peer_bookkeeping(region);
         }
-        self.ticks.set_length(self.options.tick_us, now);
+        self.ticks.set_tick_length(self.options.tick_us, now);
     }
 
     /// Injects the bug with the given name, or restores the correct rules if `name` is `None`. An
@@ -309,7 +310,7 @@ impl Store {
     /// ticked now; the rest catch up on their next input.
     fn advance_clock(&mut self, now: StoreTime, output: &mut Output) -> Result<(), Stop> {
         self.now = self.now.max(now);
-        self.tick = self.ticks.at(self.now);
+        self.tick = self.ticks.count_at(self.now);
         let (ticks, event) = (self.ticks(), self.last_event);
         let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
         let due = self.deadlines.iter().take_while(is_due);
@@ -321,7 +322,10 @@ impl Store {
         let mut due = due.map(|region| (region, event)).collect();
         self.process_due_regions(&mut due, output)?;
         self.wake_regions(output)?;
-        if self.heartbeat_at().is_some_and(|at| at <= ticks) {
+        if self
+            .next_store_heartbeat_tick()
+            .is_some_and(|at| at <= ticks)
+        {
             self.heartbeat_at = ticks + u64::from(self.options.store_heartbeat_ticks);
             self.send_store_heartbeat(output);
         }
@@ -387,7 +391,7 @@ impl Store {
         output: &mut Output,
         step: impl FnOnce(&mut Peer, &mut PeerContext<'_>) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
-        let mut ctx = self.ctx(output);
+        let mut ctx = self.peer_context(output);
         let (ticks, now) = (ctx.ticks, self.now.get());
         let Some(peer) = self.peers.get_mut(&region) else {
             return Ok(());
@@ -396,7 +400,7 @@ impl Store {
         step(peer, &mut ctx)?;
         peer.wake_if_not_idle(ticks);
         let effects = std::mem::take(&mut ctx.effects);
-        self.refresh_peer(region);
+        self.refresh_peer_bookkeeping(region);
         effects
             .into_iter()
             .try_for_each(|effect| self.handle_effect(region, effect, output))
@@ -404,7 +408,7 @@ impl Store {
 
     /// Refreshes the store's bookkeeping for a peer that may have changed, including its next
     /// deadline and whether it has unwritten changes.
-    pub(crate) fn refresh_peer(&mut self, region: RegionId) {
+    pub(crate) fn refresh_peer_bookkeeping(&mut self, region: RegionId) {
         let is_hibernation_enabled = self.is_hibernation_enabled();
         let Some(peer) = self.peers.get(&region) else {
             self.generating.remove(&region);
@@ -447,7 +451,7 @@ impl Store {
             .extend(deadline.map(|deadline| (deadline, region)));
     }
 
-    pub(crate) fn ctx<'a>(&self, output: &'a mut Output) -> PeerContext<'a> {
+    pub(crate) fn peer_context<'a>(&self, output: &'a mut Output) -> PeerContext<'a> {
         PeerContext {
             output,
             cause: self.last_event,
@@ -466,7 +470,7 @@ impl Store {
     }
 
     /// The tick of the next store heartbeat, or `None` if store heartbeats are disabled.
-    fn heartbeat_at(&self) -> Option<u64> {
+    fn next_store_heartbeat_tick(&self) -> Option<u64> {
         (self.options.store_heartbeat_ticks > 0).then_some(self.heartbeat_at)
     }
 
@@ -475,7 +479,7 @@ impl Store {
         let liveness = self
             .hibernating
             .liveness_deadline(self.options.election_ticks.into());
-        let next = [peer, self.heartbeat_at(), liveness];
+        let next = [peer, self.next_store_heartbeat_tick(), liveness];
         let next = next.into_iter().flatten().min();
         let next = next.map(|next| self.ticks.time_of_tick(next.max(self.ticks() + 1)));
         let generating = self.generation_deadlines().map(|(due, _)| due).min();
@@ -485,7 +489,7 @@ impl Store {
 
     fn propose(&mut self, request: &Request, output: &mut Output) {
         let is_busy = request.command.is_write() && self.exceeds_dirty_limit();
-        let mut ctx = self.ctx(output);
+        let mut ctx = self.peer_context(output);
         let (ticks, now) = (ctx.ticks, self.now.get());
         let result = match self.peers.get_mut(&request.region) {
             Some(peer) if peer.is_initialized() => {
@@ -498,7 +502,7 @@ impl Store {
             }),
         };
         if let Err(error) = result {
-            let result = Err(self.with_sibling_region(error, request));
+            let result = Err(self.add_key_owner_to_error(error, request));
             let id = request.id;
             output.replies.push(Reply { id, result });
         }
@@ -517,7 +521,7 @@ impl Store {
 
     /// Adds the region that now contains the key to an `EpochNotMatch` error. After a split, it may
     /// differ from the requested region.
-    fn with_sibling_region(&self, error: ReplyError, request: &Request) -> ReplyError {
+    fn add_key_owner_to_error(&self, error: ReplyError, request: &Request) -> ReplyError {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;
         };

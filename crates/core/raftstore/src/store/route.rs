@@ -24,7 +24,7 @@ use crate::{
 const MAX_PENDING_VOTES: usize = 1_024;
 
 /// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
-pub(crate) const fn is_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
+pub(crate) const fn is_epoch_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
     epoch.version < other.version || epoch.conf_ver < other.conf_ver
 }
 
@@ -36,7 +36,7 @@ impl Store {
     ) -> Result<(), Stop> {
         self.record_store_contact(message.from.store, output)?;
         match self.admit_message(message, output) {
-            Ok(true) => self.step(message, output),
+            Ok(true) => self.dispatch_message(message, output),
             Ok(false) => Ok(()),
             Err(refused) => {
                 self.count_rejected_input(refused);
@@ -62,7 +62,7 @@ impl Store {
             if inner.from != message.from.id {
                 return Err(Refused::UnknownSender);
             }
-            check_entries(inner)?;
+            check_entries_decodable(inner)?;
         }
         if self.peers.contains_key(&message.region) && !self.check_existing_peer(message, output)? {
             return Ok(false);
@@ -83,7 +83,7 @@ impl Store {
         let peer = &self.peers[&message.region];
         let (local, epoch) = (peer.meta, peer.region.epoch);
         if let PeerMessage::Tombstone { committed } = message.body {
-            if message.to == local && is_stale(epoch, message.epoch) {
+            if message.to == local && is_epoch_stale(epoch, message.epoch) {
                 let mut region = peer.region.clone();
                 region.epoch = message.epoch;
                 // The new membership is unknown, because the message carries only the epoch.
@@ -93,10 +93,10 @@ impl Store {
             return Ok(false);
         }
         let is_removed_sender = peer.is_initialized()
-            && is_stale(message.epoch, epoch)
+            && is_epoch_stale(message.epoch, epoch)
             && peer.region.peer_on(message.from.store).is_none();
         if is_removed_sender {
-            send_tombstone(message, epoch, peer.committed(), output);
+            send_tombstone(message, epoch, peer.committed_position(), output);
             return Err(Refused::UnknownSender);
         }
         let known = peer.region.peer(message.from.id);
@@ -131,12 +131,13 @@ impl Store {
             && let PeerState::Tombstone { committed, .. } = tombstone.state
         {
             let (tombstone_epoch, members) = (tombstone.region.epoch, &tombstone.region);
-            if is_stale(message.epoch, tombstone_epoch) {
-                // Without the member list, there is no way to check whether the sender was removed.
+            if is_epoch_stale(message.epoch, tombstone_epoch) {
+                // If the tombstone has no member list, the store cannot tell whether the sender was
+                // removed.
                 let is_known = !members.peers.is_empty();
                 if is_known && members.peer_on(message.from.store).is_none() {
                     send_tombstone(message, tombstone_epoch, committed, output);
-                } else if let Some(commit) = (self.rules.tombstone_commit)(committed) {
+                } else if let Some(commit) = (self.rules.tombstone_commit_position)(committed) {
                     reject_vote_for_removed_peer(message, tombstone_epoch, commit, output);
                 }
                 return Err(Refused::Tombstone);
@@ -175,7 +176,11 @@ impl Store {
         }
     }
 
-    fn step(&mut self, message: &StoreMessage, output: &mut Output) -> Result<(), Stop> {
+    fn dispatch_message(
+        &mut self,
+        message: &StoreMessage,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
         let (region, from) = (message.region, message.from);
         match &message.body {
             PeerMessage::Raft(inner) if inner.body.kind() == MessageKind::Snapshot => {
@@ -226,7 +231,7 @@ impl Store {
 
     /// The term and vote of the region's previous peer on this store, which a new peer must
     /// inherit.
-    pub(super) fn vote_state(&self, region: RegionId) -> types::raft::HardState {
+    pub(super) fn tombstone_vote_state(&self, region: RegionId) -> types::raft::HardState {
         match self.tombstones.get(&region) {
             Some(RegionState {
                 state: PeerState::Tombstone { vote_state, .. },
@@ -314,7 +319,7 @@ const fn build_response(
 }
 
 /// Checks that every entry of an append can be decoded.
-fn check_entries(message: &Message) -> Result<(), Refused> {
+fn check_entries_decodable(message: &Message) -> Result<(), Refused> {
     let MessageBody::Append { entries, .. } = &message.body else {
         return Ok(());
     };

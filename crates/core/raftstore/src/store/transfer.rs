@@ -28,7 +28,7 @@ impl Store {
             }
         };
         let peer = &self.peers[&region];
-        if peer.raft.would_restore(message) != Ok(true) {
+        if peer.raft.would_restore_snapshot(message) != Ok(true) {
             return self.step_raft(region, from, message.clone(), output);
         }
         self.with_peer(region, output, |peer, ctx| {
@@ -99,7 +99,7 @@ impl Store {
         // installation or rejected.
         if let Some(peer) = self.peers.get_mut(&region) {
             peer.discard_received_snapshot();
-            self.refresh_peer(region);
+            self.refresh_peer_bookkeeping(region);
         }
         result
     }

@@ -13,14 +13,14 @@ use crate::{peer::Peer, refused::Refused, rows::Content, storage};
 
 /// The number of dirty keys (applied but not yet on disk) that forces a flush even when Raft is
 /// waiting for the write. Above twice this number, client writes fail with `ServerIsBusy`.
-pub const FLUSH_KEYS: u64 = 4_096;
-/// The equivalent of `FLUSH_KEYS` for the size of the dirty data, in bytes.
-pub const FLUSH_BYTES: u64 = 4 << 20;
+pub const FORCED_FLUSH_KEYS: u64 = 4_096;
+/// The size of dirty data, in bytes, that forces a flush. Works like `FORCED_FLUSH_KEYS`.
+pub const FORCED_FLUSH_BYTES: u64 = 4 << 20;
 
 /// The maximum number of dirty keys in a small flush. A small flush adds little latency, so it is
 /// included in any disk write.
-const SMALL_FLUSH_KEYS: u64 = 64;
-const SMALL_FLUSH_BYTES: u64 = 16 << 10;
+const MAX_SMALL_FLUSH_KEYS: u64 = 64;
+const MAX_SMALL_FLUSH_BYTES: u64 = 16 << 10;
 /// How long a small flush is delayed so that it can be batched with another write, in microseconds.
 /// Writes are expensive, and a busy store will issue one soon.
 const FLUSH_DELAY_US: u64 = 50_000;
@@ -29,7 +29,7 @@ impl Store {
     /// Whether there is too much dirty data to accept client writes.
     pub(super) fn exceeds_dirty_limit(&self) -> bool {
         let (keys, bytes) = self.dirty_stats();
-        keys > 2 * FLUSH_KEYS || bytes > 2 * FLUSH_BYTES
+        keys > 2 * FORCED_FLUSH_KEYS || bytes > 2 * FORCED_FLUSH_BYTES
     }
 
     /// Returns the number of dirty keys and their size in bytes.
@@ -67,22 +67,22 @@ impl Store {
     ///
     /// | Dirty data | Messages wait for the write | No messages wait |
     /// | --- | --- | --- |
-    /// | small ([`SMALL_FLUSH_KEYS`]) | yes | yes, after [`FLUSH_DELAY_US`] |
+    /// | small ([`MAX_SMALL_FLUSH_KEYS`]) | yes | yes, after [`FLUSH_DELAY_US`] |
     /// | medium | no | yes |
-    /// | large ([`FLUSH_KEYS`]) | yes | yes |
+    /// | large ([`FORCED_FLUSH_KEYS`]) | yes | yes |
     ///
     /// If other rows must be written anyway, a small amount of dirty data is included without
     /// delay.
-    fn plan_write(&mut self) -> Option<bool> {
+    fn decide_flush_for_next_write(&mut self) -> Option<bool> {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
             is_urgent |= peer.storage.needs_urgent_write();
             has_rows |= peer.storage.has_queued_rows();
         }
         let (keys, bytes) = self.dirty_stats();
-        let is_small = keys <= SMALL_FLUSH_KEYS && bytes <= SMALL_FLUSH_BYTES;
+        let is_small = keys <= MAX_SMALL_FLUSH_KEYS && bytes <= MAX_SMALL_FLUSH_BYTES;
         if is_urgent {
-            return Some(is_small || keys >= FLUSH_KEYS || bytes >= FLUSH_BYTES);
+            return Some(is_small || keys >= FORCED_FLUSH_KEYS || bytes >= FORCED_FLUSH_BYTES);
         }
         if is_small && !has_rows && !self.unwritten.is_empty() {
             let at = self.now.plus(FLUSH_DELAY_US);
@@ -93,11 +93,11 @@ impl Store {
     }
 
     /// Builds the next write. Returns `None` if a write is in flight or nothing needs writing yet.
-    pub(super) fn next_write(&mut self) -> Option<DiskWrite> {
+    pub(super) fn build_next_write(&mut self) -> Option<DiskWrite> {
         if self.written != self.durable {
             return None;
         }
-        let flush = self.plan_write()?;
+        let flush = self.decide_flush_for_next_write()?;
         if flush {
             self.flush_at = None;
         }
@@ -126,7 +126,10 @@ impl Store {
         }
         self.written = self.written.next();
         let cycle = self.written;
-        ops.push(storage::put(RowKey::LastCycle, &Content::LastCycle(cycle)));
+        ops.push(storage::put_row_op(
+            RowKey::LastCycle,
+            &Content::LastCycle(cycle),
+        ));
         Some(DiskWrite { cycle, ops })
     }
 
@@ -137,7 +140,7 @@ impl Store {
         self.writing = self.peers.keys().copied().collect();
         let event = self.last_event;
         for peer in self.peers.values_mut() {
-            Peer::wait_for_bootstrap(peer, event);
+            Peer::hold_messages_until_bootstrapped(peer, event);
         }
     }
 }

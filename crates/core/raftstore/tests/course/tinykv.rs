@@ -28,8 +28,8 @@ use types::{
 };
 
 use crate::harness::{
-    R1, R2, TestEnv, b, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put,
-    region, request, unwrap_raft,
+    R1, R2, TestEnv, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put, region,
+    request, to_bytes, unwrap_raft,
 };
 
 /// An entry's index and term, in the order that TinyKV's tests use.
@@ -70,7 +70,8 @@ impl TestEnv {
         self.start(n);
     }
 
-    /// Starts a store with this log. The first entry is compacted, and the rest are uncommitted.
+    /// Starts store `n` with the entries in `log`. The first entry is compacted, and the rest are
+    /// uncommitted.
     fn start_with_log(&mut self, n: u64, log: &[IndexTerm]) {
         let (truncated, last) = (position(log[0]), position(log[log.len() - 1]));
         self.restart_with_edited_disk(n, |image| {
@@ -98,7 +99,7 @@ impl TestEnv {
         self.restart_with_edited_disk(n, |image| {
             edit_row(image, &key, |content| match content {
                 Content::RegionState(state) => {
-                    (state.region.start, state.region.end) = (b(start), b(end));
+                    (state.region.start, state.region.end) = (to_bytes(start), to_bytes(end));
                     state.region.epoch = epoch;
                 }
                 other => panic!("{other:?}"),
@@ -370,7 +371,7 @@ pub(crate) fn is_initial_msg() {
         let replicates = matches!(body, MessageBody::Append { .. });
         let message = StoreMessage {
             to: peer_at(7, 4),
-            range: (!replicates).then(|| (b(""), b(""))),
+            range: (!replicates).then(|| (to_bytes(""), to_bytes(""))),
             body: PeerMessage::Raft(Message {
                 from: PeerId::new(1),
                 to: PeerId::new(7),
@@ -465,7 +466,7 @@ pub(crate) fn check_region_epoch() {
         let split = FromScheduler::SplitIds {
             region: R1,
             epoch: sent_epoch,
-            key: b("m"),
+            key: to_bytes("m"),
             new_region: R2,
             new_peers: vec![PeerId::new(9)],
         };
@@ -478,7 +479,7 @@ pub(crate) fn check_region_epoch() {
             let now = StoreTime::new(env.now);
             store.handle(&Envelope { now, inputs }, &mut Output::default());
             let is_refused = store
-                .refused()
+                .refusal_counts()
                 .contains_key(&Refused::StaleSchedulerMessage);
             assert_eq!(is_refused, sent_epoch != epoch(2, 2), "{message:?}");
         }
@@ -502,7 +503,7 @@ pub(crate) fn raftstore_err_to_pb_error() {
         errors.push(env.replies_to(id)[0].result.clone());
     }
     env.split_region("m", &[11, 12, 13]);
-    errors.push(env.call_in(R1, get("z")));
+    errors.push(env.call_region(R1, get("z")));
     // The leader is replaced while this command is in its log.
     let deposed = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(deposed));
@@ -543,7 +544,7 @@ pub(crate) fn raftstore_err_to_pb_error() {
         .store
         .as_ref()
         .expect("store should be up")
-        .refused();
+        .refusal_counts();
     assert_eq!(refused.get(&Refused::WrongStore), Some(&1));
 }
 
@@ -589,7 +590,7 @@ pub(crate) fn split_check() {
             ToScheduler::AskSplit { key, .. } => Some(key.clone()),
             _ => None,
         });
-    assert_eq!(split_key, Some(b("k2 1")));
+    assert_eq!(split_key, Some(to_bytes("k2 1")));
 }
 
 /// The ID of the store that is partitioned until it needs a snapshot.
@@ -608,7 +609,7 @@ fn cluster_needing_snapshot(keys: u64) -> TestEnv {
         env.write(R1, &format!("k{nth:02}"), "a value of some bytes");
     }
     for nth in keys..30 {
-        let deleted = env.call_in(R1, Command::delete(b(&format!("k{nth:02}"))));
+        let deleted = env.call_region(R1, Command::delete(to_bytes(&format!("k{nth:02}"))));
         assert_eq!(deleted, Ok(CommandResult::Delete));
     }
     env.run_ms(500);

@@ -15,12 +15,12 @@ use types::{
 
 use crate::{
     damage::healthy_disks,
-    harness::{R1, b, edit_apply_state, edit_raft_state, edit_row, put, request},
+    harness::{R1, edit_apply_state, edit_raft_state, edit_row, put, request, to_bytes},
 };
 
 type Disks = Vec<(StoreId, DiskImage)>;
 
-fn log_keys(image: &DiskImage) -> Vec<RowKey> {
+fn log_row_keys(image: &DiskImage) -> Vec<RowKey> {
     let keys = image.rows.iter().map(|row| row.key.clone());
     keys.filter(|key| matches!(key, RowKey::RaftLog { .. }))
         .collect()
@@ -32,7 +32,7 @@ fn remove_row(image: &mut DiskImage, key: &RowKey) {
 
 /// Applies `change` to the first entry of a log row. `at` is the zero-based index of the row.
 fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::raft::Entry)) {
-    let key = log_keys(image).swap_remove(at);
+    let key = log_row_keys(image).swap_remove(at);
     edit_row(image, &key, |content| match content {
         Content::RaftLog(run) => change(&mut run.entries[0]),
         other => panic!("{other:?}"),
@@ -42,7 +42,7 @@ fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::
 fn data_key(key: &str) -> RowKey {
     RowKey::Data {
         cf: ColumnFamily::Default,
-        key: b(key),
+        key: to_bytes(key),
     }
 }
 
@@ -132,7 +132,7 @@ fn detects_wrong_store_id_and_newer_format() {
 fn detects_log_gap() {
     assert_detects(
         |disks| {
-            let key = log_keys(&disks[0].1).swap_remove(1);
+            let key = log_row_keys(&disks[0].1).swap_remove(1);
             remove_row(&mut disks[0].1, &key);
         },
         |finding| is_contradiction(finding, "are missing"),
@@ -191,7 +191,11 @@ fn detects_inconsistent_raft_and_apply_state() {
 #[test]
 fn detects_entry_without_command() {
     assert_detects(
-        |disks| edit_entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
+        |disks| {
+            edit_entry(&mut disks[0].1, 1, |entry| {
+                entry.data = to_bytes("nonsense")
+            })
+        },
         |finding| is_contradiction(finding, "has invalid data"),
     );
 }
@@ -230,7 +234,7 @@ fn detects_different_data_at_same_index() {
     assert_detects(
         |disks| {
             edit_row(&mut disks[0].1, &data_key("k3"), |content| {
-                *content = Content::Data(b("other"));
+                *content = Content::Data(to_bytes("other"));
             });
         },
         differ,
@@ -263,7 +267,7 @@ fn detects_key_outside_all_regions() {
         |disks| {
             let key = RowKey::RegionState { region: R1 };
             edit_row(&mut disks[0].1, &key, |content| match content {
-                Content::RegionState(state) => state.region.end = b("k2"),
+                Content::RegionState(state) => state.region.end = to_bytes("k2"),
                 other => panic!("{other:?}"),
             });
         },
@@ -277,7 +281,7 @@ fn detects_different_regions_at_same_epoch() {
         |disks| {
             let key = RowKey::RegionState { region: R1 };
             edit_row(&mut disks[0].1, &key, |content| match content {
-                Content::RegionState(state) => state.region.end = b("z"),
+                Content::RegionState(state) => state.region.end = to_bytes("z"),
                 other => panic!("{other:?}"),
             });
         },
@@ -298,8 +302,8 @@ fn detects_acknowledged_write_missing_from_majority() {
     let acknowledged: Vec<Acknowledged> = (0..6)
         .map(|n| Acknowledged {
             cf: ColumnFamily::Default,
-            key: b(&format!("k{n}")),
-            value: Some(b("v")),
+            key: to_bytes(&format!("k{n}")),
+            value: Some(to_bytes("v")),
         })
         .collect();
     let mut disks = healthy_disks();
@@ -318,7 +322,7 @@ fn detects_acknowledged_write_missing_from_majority() {
     ));
     let deleted = Acknowledged {
         cf: ColumnFamily::Default,
-        key: b("never"),
+        key: to_bytes("never"),
         value: None,
     };
     assert_eq!(

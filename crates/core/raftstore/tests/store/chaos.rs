@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, CommandResult},
 };
 
-use crate::harness::{TestEnv, b, get, put};
+use crate::harness::{TestEnv, get, put, to_bytes};
 
 #[derive(Debug, Clone)]
 enum Step {
@@ -41,7 +41,12 @@ fn steps_strategy() -> impl Strategy<Value = Vec<Step>> {
 
 /// Submits a command to the leader without waiting for the reply. If there is no leader or `n` is
 /// 1, the command goes to store `n` instead.
-fn submit(env: &mut TestEnv, n: u64, is_put: bool, sent: &mut Vec<types::store::RequestId>) {
+fn submit_command(
+    env: &mut TestEnv,
+    n: u64,
+    is_put: bool,
+    sent: &mut Vec<types::store::RequestId>,
+) {
     let to = env.leader().filter(|_| n != 1).unwrap_or(n);
     if env.node(to).store.is_none() {
         return;
@@ -54,8 +59,8 @@ fn submit(env: &mut TestEnv, n: u64, is_put: bool, sent: &mut Vec<types::store::
 
 fn apply_step(env: &mut TestEnv, step: &Step, sent: &mut Vec<types::store::RequestId>) {
     match *step {
-        Step::Put(n) => submit(env, n, true, sent),
-        Step::Get(n) => submit(env, n, false, sent),
+        Step::Put(n) => submit_command(env, n, true, sent),
+        Step::Get(n) => submit_command(env, n, false, sent),
         Step::Crash { store, keep_write } => env.crash(store, keep_write),
         Step::Start(n) if env.node(n).store.is_none() => env.start(n),
         Step::Start(_) => {}
@@ -98,8 +103,8 @@ proptest! {
             })
             .map(|(at, _)| Acknowledged {
                 cf: ColumnFamily::Default,
-                key: b(&at.to_string()),
-                value: Some(b(&at.to_string())),
+                key: to_bytes(&at.to_string()),
+                value: Some(to_bytes(&at.to_string())),
             })
             .collect();
         let report = audit::check_acknowledged(&env.disk_images(), &acknowledged);

@@ -7,7 +7,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::harness::{TestEnv, b, get, pair, put};
+use crate::harness::{TestEnv, get, pair, put, to_bytes};
 
 fn run_workload(env: &mut TestEnv) -> u64 {
     let leader = env.wait_for_leader();
@@ -35,20 +35,23 @@ fn bootstrapped_cluster_elects_leader_and_serves_commands() {
         env.call(leader, put("c", "3")).result,
         Ok(CommandResult::Put)
     );
-    let value = Some(b(""));
+    let value = Some(to_bytes(""));
     assert_eq!(
         env.call(leader, get("b")).result,
         Ok(CommandResult::Get { value })
     );
-    let delete = Command::delete(b("a"));
+    let delete = Command::delete(to_bytes("a"));
     assert_eq!(env.call(leader, delete).result, Ok(CommandResult::Delete));
     let value = None;
     assert_eq!(
         env.call(leader, get("a")).result,
         Ok(CommandResult::Get { value })
     );
-    let scan = Command::scan(b(""), b(""), 10);
-    let pairs = vec![(b("b"), b("")), (b("c"), b("3"))];
+    let scan = Command::scan(to_bytes(""), to_bytes(""), 10);
+    let pairs = vec![
+        (to_bytes("b"), to_bytes("")),
+        (to_bytes("c"), to_bytes("3")),
+    ];
     assert_eq!(
         env.call(leader, scan).result,
         Ok(CommandResult::Scan { pairs })
@@ -96,7 +99,7 @@ fn full_cluster_restart_loses_no_data() {
         env.start(n);
     }
     let leader = env.wait_for_leader();
-    let value = Some(b("v19"));
+    let value = Some(to_bytes("v19"));
     assert_eq!(
         env.call(leader, get("k5")).result,
         Ok(CommandResult::Get { value })
@@ -141,7 +144,7 @@ fn disk_round_trips_through_image() {
     assert_eq!(&again, disk);
     assert_eq!(raftstore::image::hash(&disk.image()), disk.hash());
     let mut keys = disk.rows().keys().map(raftstore::rows::tinykv_key);
-    assert!(keys.any(|key| key == b("default_k0")));
+    assert!(keys.any(|key| key == to_bytes("default_k0")));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Tests for client replies and rejected inputs.
 
-use raftstore::{FLUSH_BYTES, FLUSH_KEYS, Refused, Store};
+use raftstore::{FORCED_FLUSH_BYTES, FORCED_FLUSH_KEYS, Refused, Store};
 use types::{
     id::{Cycle, RegionId, StoreId},
     io::{Delivered, Envelope, Input, Output, Stop},
@@ -13,7 +13,7 @@ use types::{
 
 use crate::harness::{R1, TestEnv, get, pair, peer, put, region, request, unwrap_raft_mut};
 
-fn followers_of(leader: u64) -> [u64; 2] {
+fn follower_stores(leader: u64) -> [u64; 2] {
     let mut others = (1..=3).filter(|n| *n != leader);
     [0; 2].map(|_| others.next().expect("there should be two followers"))
 }
@@ -23,7 +23,7 @@ fn follower_returns_leader_hint() {
     let mut env = TestEnv::new(3);
     let leader = env.wait_for_leader();
     env.run_ms(200);
-    let [follower, _] = followers_of(leader);
+    let [follower, _] = follower_stores(leader);
     let error = ReplyError::NotLeader {
         region: R1,
         leader: Some(peer(leader)),
@@ -90,7 +90,7 @@ fn old_leader_replies_after_successor_commits_its_entry() {
     let mut env = TestEnv::new(3);
     let old = env.wait_for_leader();
     env.run_ms(200);
-    let [one, other] = followers_of(old);
+    let [one, other] = follower_stores(old);
     env.isolated.insert(StoreId::new(other));
     // The entry reaches one follower, whose acknowledgment never arrives.
     env.node(one).disk_stalls = true;
@@ -161,8 +161,8 @@ fn prepare_requests_with_dirty_data(env: &mut TestEnv, count: u64, value: &str) 
 fn writes_are_rejected_above_dirty_limit() {
     let megabyte = "x".repeat(1 << 20);
     let floods = [
-        (2 * FLUSH_KEYS + 1, "v"),
-        (2 * FLUSH_BYTES / (1 << 20), megabyte.as_str()),
+        (2 * FORCED_FLUSH_KEYS + 1, "v"),
+        (2 * FORCED_FLUSH_BYTES / (1 << 20), megabyte.as_str()),
     ];
     for (count, value) in floods {
         let mut env = single_store_cluster();
@@ -189,7 +189,7 @@ fn writes_are_rejected_above_dirty_limit() {
 #[test]
 fn writes_are_accepted_at_dirty_limit() {
     let mut env = single_store_cluster();
-    let inputs = prepare_requests_with_dirty_data(&mut env, 2 * FLUSH_KEYS, "v");
+    let inputs = prepare_requests_with_dirty_data(&mut env, 2 * FORCED_FLUSH_KEYS, "v");
     env.deliver_all(1, inputs);
     env.settle();
     let found = env.replies_to(request(801, get("")).id);
@@ -246,7 +246,7 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
         output.messages.is_empty() && output.write.is_none(),
         "{input:?}"
     );
-    assert_eq!(store.refused().get(&refused), Some(&1), "{input:?}");
+    assert_eq!(store.refusal_counts().get(&refused), Some(&1), "{input:?}");
     assert_eq!(store.view().peers, before);
 }
 
@@ -320,7 +320,7 @@ fn rejected_inputs_are_counted_and_ignored() {
         assert_refused(store.clone(), &input, refused);
     }
     let output = deliver_input(&mut store, Input::Message(good));
-    assert!(output.write.is_some() && store.refused().is_empty());
+    assert!(output.write.is_some() && store.refusal_counts().is_empty());
 }
 
 #[test]
@@ -329,7 +329,7 @@ fn store_stops_if_committed_entry_is_overwritten() {
     let leader = env.wait_for_leader();
     env.call(leader, put("a", "1"));
     env.run_ms(300);
-    let [follower, faulty] = followers_of(leader);
+    let [follower, faulty] = follower_stores(leader);
     let mut store = env.node(follower).store.clone().expect("store is down");
     let bad = append_message((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
     let message = TestEnv::store_message(faulty, follower, 9, bad);

@@ -11,14 +11,14 @@ use types::{
     store::{AdminCommand, AdminRequest, PeerMeta},
 };
 
-use crate::harness::{R1, R2, TestEnv, b, config, put, request};
+use crate::harness::{R1, R2, TestEnv, config, put, request, to_bytes};
 
 /// Returns a cluster whose region has a single peer. The other store is unreachable.
 fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {
     let mut env = TestEnv::with_options(2, 1, config(1, 1, 1).options);
     env.isolated.insert(StoreId::new(2));
     env.settle();
-    env.rules = rules.map(|name| (RuleRegistry::new(rules_with_bug), name));
+    env.rules = rules.map(|name| (RuleRegistry::new(find_injected_bug), name));
     env.restart(1);
     env.wait_for_leader_of(R1);
     env
@@ -41,7 +41,7 @@ static REPLAYS_CONF_CHANGES: Rules = Rules {
     ..CORRECT
 };
 
-fn rules_with_bug(name: &str) -> Option<&'static Rules> {
+fn find_injected_bug(name: &str) -> Option<&'static Rules> {
     match name {
         "replays commands" => Some(&REPLAYS_COMMANDS),
         "replays changes" => Some(&REPLAYS_CONF_CHANGES),
@@ -76,7 +76,7 @@ fn run_until_write(env: &mut TestEnv, is_match: fn(&RowKey) -> bool) {
 /// value is flushed, so only its log entry is on disk.
 fn put_and_split(env: &mut TestEnv, value: &str) {
     let command = AdminCommand::Split {
-        key: b("m"),
+        key: to_bytes("m"),
         new_region: R2,
         new_peers: vec![PeerId::new(11)],
     };
@@ -123,7 +123,7 @@ fn read_child_after_restarts(rules: Option<&'static str>) -> Option<String> {
 }
 
 #[test]
-fn parent_replay_never_overwrites_child_data() {
+fn replaying_parent_log_never_overwrites_child_region_data() {
     assert_eq!(read_child_after_restarts(None).as_deref(), Some("new"));
     let buggy = read_child_after_restarts(Some("replays commands"));
     assert_eq!(buggy.as_deref(), Some("old"));

@@ -22,7 +22,7 @@ pub(crate) fn healthy_disks() -> Vec<(StoreId, DiskImage)> {
     env.disk_images()
 }
 
-fn boot(image: &DiskImage) -> Result<Store, Stop> {
+fn try_boot(image: &DiskImage) -> Result<Store, Stop> {
     let (now, event) = (StoreTime::new(7), EventId::default());
     Store::boot(&config(1, 3, 5), image, now, event, &mut Output::default())
 }
@@ -34,12 +34,12 @@ fn healthy_image() -> DiskImage {
 #[test]
 fn boot_rejects_any_corrupt_row() {
     let image = healthy_image();
-    assert!(boot(&image).is_ok());
+    assert!(try_boot(&image).is_ok());
     for at in 0..image.rows.len() {
         let mut bad = image.clone();
         bad.rows[at].value.crc ^= 1;
         let table = bad.rows[at].key.table();
-        assert!(matches!(boot(&bad), Err(Stop::CorruptRow { table: t, .. }) if t == table));
+        assert!(matches!(try_boot(&bad), Err(Stop::CorruptRow { table: t, .. }) if t == table));
     }
 }
 
@@ -50,7 +50,7 @@ fn boot_rejects_missing_non_data_row() {
         let mut bad = image.clone();
         let removed = bad.rows.remove(at);
         let is_data = removed.key.table() == Table::Data;
-        assert_eq!(boot(&bad).is_ok(), is_data, "{:?}", removed.key);
+        assert_eq!(try_boot(&bad).is_ok(), is_data, "{:?}", removed.key);
     }
 }
 
@@ -61,7 +61,7 @@ fn boot_rejects_disk_of_another_store() {
         found: StoreId::new(2),
         expected: StoreId::new(1),
     };
-    assert_eq!(boot(&images.swap_remove(1).1).err(), Some(foreign));
+    assert_eq!(try_boot(&images.swap_remove(1).1).err(), Some(foreign));
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn boot_rejects_newer_format() {
         found: DISK_VERSION + 1,
         known: DISK_VERSION,
     };
-    assert_eq!(boot(&image).err(), Some(newer));
+    assert_eq!(try_boot(&image).err(), Some(newer));
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn boot_rejects_log_end_mismatch() {
         state.last.index = state.last.index.next();
     });
     assert!(matches!(
-        boot(&image),
+        try_boot(&image),
         Err(Stop::InconsistentDisk { region: R1, .. })
     ));
 }
@@ -108,7 +108,7 @@ fn boot_rejects_applied_above_commit() {
         state.hard_state.commit = LogIndex::new(6);
     });
     assert!(matches!(
-        boot(&image),
+        try_boot(&image),
         Err(Stop::InconsistentDisk { region: R1, .. })
     ));
 }

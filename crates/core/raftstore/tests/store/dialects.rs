@@ -7,7 +7,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode, ReplyError, Request},
 };
 
-use crate::harness::{R1, TestEnv, b, config, put, request, unwrap_raft_mut};
+use crate::harness::{R1, TestEnv, config, put, request, to_bytes, unwrap_raft_mut};
 
 const R2: RegionId = RegionId::new(2);
 
@@ -76,7 +76,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
     }
     assert_eq!(env.wait_for_leader_of(R1), late);
     let (known, old) = (env.region_on(third, R1), env.region_on(late, R1));
-    assert_eq!((known.end, old.end.clone()), (b("m"), b("")));
+    assert_eq!((known.end, old.end.clone()), (to_bytes("m"), to_bytes("")));
     let write = Request {
         epoch: known.epoch,
         ..request(77, put("a", "2"))
@@ -85,7 +85,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
     env.run_ms(300);
     let refused = Err(ReplyError::EpochNotMatch { current: vec![old] });
     assert_eq!(env.replies_to(write.id)[0].result, refused);
-    assert_eq!(env.region_on(late, R1).end, b("m"));
+    assert_eq!(env.region_on(late, R1).end, to_bytes("m"));
     env.write(R1, "a", "2");
     env.assert_consistent();
 }

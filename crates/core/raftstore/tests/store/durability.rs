@@ -113,7 +113,7 @@ fn matched_indexes(output: &Output) -> Vec<u64> {
 }
 
 #[test]
-fn new_store_writes_identity_first() {
+fn first_write_of_new_store_has_identity_and_first_region() {
     let mut env = TestEnv::new(3);
     env.settle();
     let write = &env.node(2).writes[0];
@@ -335,7 +335,8 @@ fn medium_flush_is_written_after_log_write() {
 fn large_flush_is_batched_with_log_write() {
     let mut env = TestEnv::new(1);
     env.settle();
-    let puts = (0..raftstore::FLUSH_KEYS).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
+    let puts =
+        (0..raftstore::FORCED_FLUSH_KEYS).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
     env.deliver_all(1, puts.map(Input::Request).collect());
     env.submit(1, put("behind", "v"));
     env.complete_write(1);
@@ -343,7 +344,7 @@ fn large_flush_is_batched_with_log_write() {
     let keys = written_keys(env.node(1).writes.last().expect("expected a write"));
     assert!(matches!(keys[0], RowKey::RaftLog { .. }));
     let data = keys.iter().filter(|key| matches!(key, RowKey::Data { .. }));
-    assert_eq!(data.count() as u64, raftstore::FLUSH_KEYS);
+    assert_eq!(data.count() as u64, raftstore::FORCED_FLUSH_KEYS);
 }
 
 #[test]

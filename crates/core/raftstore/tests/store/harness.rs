@@ -37,7 +37,7 @@ pub(crate) const R1: RegionId = RegionId::new(1);
 pub(crate) const R2: RegionId = RegionId::new(2);
 pub(crate) const TICK_US: u64 = 50_000;
 
-pub(crate) fn b(text: &str) -> Bytes {
+pub(crate) fn to_bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
 }
 
@@ -84,16 +84,16 @@ pub(crate) fn config(store: u64, stores: u64, incarnation: u64) -> BootConfig {
 }
 
 pub(crate) fn put(key: &str, value: &str) -> Command {
-    Command::put(b(key), b(value))
+    Command::put(to_bytes(key), to_bytes(value))
 }
 
 /// Builds a (column family, key, value) tuple in the default column family, as in `PeerView::data`.
 pub(crate) fn pair(key: &str, value: &str) -> (ColumnFamily, Bytes, Bytes) {
-    (ColumnFamily::Default, b(key), b(value))
+    (ColumnFamily::Default, to_bytes(key), to_bytes(value))
 }
 
 pub(crate) fn get(key: &str) -> Command {
-    Command::get(b(key))
+    Command::get(to_bytes(key))
 }
 
 pub(crate) fn request(seq: u64, command: Command) -> Request {
@@ -109,7 +109,7 @@ pub(crate) fn request(seq: u64, command: Command) -> Request {
     }
 }
 
-/// A store, which may be down, and its disk.
+/// A test server: its disk and, unless the server is down, its running store.
 pub(crate) struct Node {
     pub(crate) id: StoreId,
     pub(crate) store: Option<Store>,
@@ -200,7 +200,7 @@ pub(crate) struct TestEnv {
     pub(crate) options: StoreOptions,
     /// The rule registry and the name of the bug to inject into stores that start from now on.
     pub(crate) rules: Option<(RuleRegistry, &'static str)>,
-    /// Receives every store event.
+    /// The callback that receives every store event.
     observer: Option<Observer>,
     /// The number of completed writes.
     pub(crate) writes_done: u64,
@@ -335,7 +335,8 @@ impl TestEnv {
         };
         let (rule_registry, image) = (rule_registry.unwrap_or_default(), node.disk.image());
         let mut output = Output::default();
-        let store = Store::boot_with(&config, rule_registry, &image, now, event, &mut output)?;
+        let store =
+            Store::boot_with_registry(&config, rule_registry, &image, now, event, &mut output)?;
         node.store = Some(store);
         self.handle_output(n, output);
         Ok(())

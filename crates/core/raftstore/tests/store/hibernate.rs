@@ -10,28 +10,29 @@ use types::{
     store::{AdminCommand, PeerMeta},
 };
 
-use crate::harness::{R1, TestEnv, b, config};
+use crate::harness::{R1, TestEnv, config, to_bytes};
 
 /// Options that enable hibernation on any store with more than one peer.
-fn options() -> StoreOptions {
+fn hibernation_options() -> StoreOptions {
     StoreOptions {
         hibernate_above: 1,
         ..config(1, 1, 1).options
     }
 }
 
-/// Builds a cluster of `regions` three-peer regions, each with one key and all led by one store.
+/// Builds a cluster with `regions` regions. Each has three peers and one key, and all leaders are
+/// on the same store.
 fn hibernating_cluster(regions: u64) -> (TestEnv, u64) {
     hibernating_cluster_with_stores(3, regions)
 }
 
 /// Like `hibernating_cluster`, but with `stores` stores, of which only the first three have peers.
 fn hibernating_cluster_with_stores(stores: u64, regions: u64) -> (TestEnv, u64) {
-    let mut env = TestEnv::with_options(stores, 3, options());
+    let mut env = TestEnv::with_options(stores, 3, hibernation_options());
     env.write(R1, "a", "1");
     for n in 1..regions {
         let command = AdminCommand::Split {
-            key: b(&key_in_region(n)),
+            key: to_bytes(&key_in_region(n)),
             new_region: RegionId::new(n + 1),
             new_peers: (1..=3).map(|store| PeerId::new(100 * n + store)).collect(),
         };
@@ -225,7 +226,7 @@ fn disabling_hibernation_wakes_all_regions() {
     for store in 1..=3 {
         let awake = StoreOptions {
             hibernate_above: 0,
-            ..options()
+            ..hibernation_options()
         };
         env.deliver(store, Input::Options(awake));
     }

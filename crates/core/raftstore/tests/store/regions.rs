@@ -14,13 +14,12 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, R2, TestEnv, b, config, get, peer, put, request, unwrap_raft};
+use crate::harness::{R1, R2, TestEnv, config, get, peer, put, request, to_bytes, unwrap_raft};
 
-fn options() -> StoreOptions {
+fn base_options() -> StoreOptions {
     config(1, 1, 1).options
 }
 
-/// Builds the metadata for peer `id` on `store`.
 fn peer_at(id: u64, store: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
@@ -28,13 +27,13 @@ fn peer_at(id: u64, store: u64) -> PeerMeta {
     }
 }
 
-fn four_store_env(replicas: u64) -> TestEnv {
-    TestEnv::with_options(4, replicas, options())
+fn four_store_cluster(replicas: u64) -> TestEnv {
+    TestEnv::with_options(4, replicas, base_options())
 }
 
 #[test]
 fn new_peer_gets_snapshot_and_joins_quorum() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.run_step(
         R1,
@@ -67,7 +66,7 @@ fn new_peer_gets_snapshot_and_joins_quorum() {
 
 #[test]
 fn repeated_scheduler_step_adds_no_entry() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.isolated.insert(StoreId::new(4));
     let leader = env.wait_for_leader_of(R1);
     env.run_step(
@@ -99,7 +98,7 @@ fn repeated_scheduler_step_adds_no_entry() {
 
 #[test]
 fn removed_peer_leaves_only_tombstone() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
@@ -130,7 +129,7 @@ fn removed_peer_leaves_only_tombstone() {
 
 #[test]
 fn partitioned_leader_detects_removal_on_heartbeat() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let old = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(old));
@@ -150,7 +149,7 @@ fn partitioned_leader_detects_removal_on_heartbeat() {
 
 #[test]
 fn partitioned_voter_detects_removal_on_campaign() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
@@ -169,7 +168,7 @@ fn partitioned_voter_detects_removal_on_campaign() {
 
 #[test]
 fn partitioned_learner_detects_removal() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.run_step(
         R1,
@@ -201,7 +200,7 @@ fn partitioned_learner_detects_removal() {
 
 #[test]
 fn uninitialized_peer_expires_and_can_be_recreated() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let heartbeat = env.first_heartbeat(peer_at(9, 4));
@@ -247,7 +246,7 @@ fn leader_of_two_peers_transfers_leadership_before_removal() {
 
 #[test]
 fn region_survives_leader_self_removal() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     env.run_step(R1, OperatorStep::RemovePeer { peer: peer(leader) });
@@ -259,8 +258,8 @@ fn region_survives_leader_self_removal() {
 }
 
 #[test]
-fn change_that_breaks_quorum_is_rejected() {
-    let mut env = four_store_env(3);
+fn conf_change_that_would_lose_quorum_is_rejected() {
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=3).filter(|n| *n != leader).collect();
@@ -274,7 +273,7 @@ fn change_that_breaks_quorum_is_rejected() {
         assert_eq!(peers.len(), 3, "removed S{target} while S{dead} is down");
     }
     let store = env.nodes[leader as usize - 1].store.as_ref();
-    let refused = store.expect("leader should exist").refused();
+    let refused = store.expect("leader should exist").refusal_counts();
     assert_eq!(refused.get(&Refused::UnsafeChange), Some(&2));
     env.run_step(R1, OperatorStep::RemovePeer { peer: peer(dead) });
     env.run_ms(1_000);
@@ -289,7 +288,7 @@ fn change_that_breaks_quorum_is_rejected() {
 
 #[test]
 fn joint_change_replaces_multiple_peers() {
-    let mut env = TestEnv::with_options(5, 3, options());
+    let mut env = TestEnv::with_options(5, 3, base_options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
@@ -325,7 +324,7 @@ fn joint_change_replaces_multiple_peers() {
 
 #[test]
 fn learner_replicates_and_can_be_promoted() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.run_step(
         R1,
@@ -356,7 +355,7 @@ fn learner_replicates_and_can_be_promoted() {
 fn lagging_store_gets_snapshot_after_compaction() {
     let options = StoreOptions {
         log_gc_entries: 10,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "k1", "v");
@@ -367,7 +366,7 @@ fn lagging_store_gets_snapshot_after_compaction() {
     for n in 100..130 {
         env.write(R1, &format!("k{n}"), "v");
     }
-    let deleted = env.call_in(R1, Command::delete(b("k2")));
+    let deleted = env.call_region(R1, Command::delete(to_bytes("k2")));
     assert_eq!(deleted, Ok(CommandResult::Delete));
     env.run_ms(500);
     let leader = env.wait_for_leader_of(R1);
@@ -386,7 +385,7 @@ fn lagging_store_gets_snapshot_after_compaction() {
 
 #[test]
 fn split_creates_independent_regions() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     for key in ["a", "b", "m", "x"] {
         env.write(R1, key, key);
     }
@@ -401,10 +400,10 @@ fn split_creates_independent_regions() {
         assert_eq!(env.keys_on(n, R1), ["a", "b"]);
         assert_eq!(env.keys_on(n, R2), ["m", "x"]);
         let (left, right) = (env.region_on(n, R1), env.region_on(n, R2));
-        assert_eq!((left.end, right.start), (b("m"), b("m")));
+        assert_eq!((left.end, right.start), (to_bytes("m"), to_bytes("m")));
         assert_eq!((left.epoch.version, right.epoch.version), (2, 2));
     }
-    let wrong = env.call_in(R1, get("x"));
+    let wrong = env.call_region(R1, get("x"));
     assert_eq!(wrong, Err(ReplyError::KeyNotInRegion { region: R1 }));
     for n in 1..=3 {
         env.restart(n);
@@ -418,7 +417,7 @@ fn split_creates_independent_regions() {
 
 #[test]
 fn heartbeat_reports_applied_split() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.run_ms(5_000);
     let versions = |env: &TestEnv| -> Vec<u64> {
@@ -446,12 +445,12 @@ fn heartbeat_reports_applied_split() {
 
 /// Writes a value to each key in every column family.
 fn put_in_all_cfs(keys: &[&str], value: &str) -> Command {
-    let families = |key| ColumnFamily::ALL.map(|cf| (cf, b(key)));
+    let families = |key| ColumnFamily::ALL.map(|cf| (cf, to_bytes(key)));
     let changes = keys.iter().flat_map(|key| families(*key));
     let put = |(cf, key)| Change {
         cf,
         key,
-        value: Some(b(&format!("{value} in {}", cf.name()))),
+        value: Some(to_bytes(&format!("{value} in {}", cf.name()))),
     };
     Command::Batch {
         changes: changes.map(put).collect(),
@@ -460,9 +459,9 @@ fn put_in_all_cfs(keys: &[&str], value: &str) -> Command {
 
 #[test]
 fn split_and_snapshot_keep_all_column_families() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     let batch = put_in_all_cfs(&["a", "x"], "1");
-    assert_eq!(env.call_in(R1, batch), Ok(CommandResult::Batch));
+    assert_eq!(env.call_region(R1, batch), Ok(CommandResult::Batch));
     env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
     env.run_admin(R2, AdminCommand::CompactLog { keep: 0 });
@@ -477,7 +476,8 @@ fn split_and_snapshot_keep_all_column_families() {
     env.run_ms(1_000);
     for (n, region, key) in [(1, R1, "a"), (2, R2, "x"), (4, R2, "x")] {
         let data = env.node(n).peer(region).expect("peer should exist").data;
-        let expected = ColumnFamily::ALL.map(|cf| (cf, b(key), b(&format!("1 in {}", cf.name()))));
+        let value = |cf: ColumnFamily| to_bytes(&format!("1 in {}", cf.name()));
+        let expected = ColumnFamily::ALL.map(|cf| (cf, to_bytes(key), value(cf)));
         assert_eq!(data, expected, "{region} on S{n}");
     }
     env.assert_consistent();
@@ -485,12 +485,12 @@ fn split_and_snapshot_keep_all_column_families() {
 
 #[test]
 fn cross_region_batch_is_rejected_before_proposal() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
     let leader = env.wait_for_leader_of(R1);
     let last = env.node(leader).peer(R1).expect("leader should exist").last;
-    let refused = env.call_in(R1, put_in_all_cfs(&["a", "x"], "1"));
+    let refused = env.call_region(R1, put_in_all_cfs(&["a", "x"], "1"));
     assert_eq!(refused, Err(ReplyError::KeyNotInRegion { region: R1 }));
     let view = env.node(leader).peer(R1).expect("leader should exist");
     assert_eq!((view.last, view.data_len), (last, 0));
@@ -498,7 +498,7 @@ fn cross_region_batch_is_rejected_before_proposal() {
 
 #[test]
 fn epoch_not_match_error_lists_region_containing_key() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.split_region("m", &[11, 12, 13]);
     let leader = env.wait_for_leader_of(R1);
@@ -518,7 +518,7 @@ fn epoch_not_match_error_lists_region_containing_key() {
 fn store_catches_up_after_missed_split() {
     let options = StoreOptions {
         log_gc_entries: 5,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
@@ -544,7 +544,7 @@ fn store_catches_up_after_missed_split() {
 /// The store buffers the request until the split, so the candidate does not need another term.
 #[test]
 fn early_vote_request_is_answered_after_split() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let [late, target] = [leader % 3 + 1, (leader + 1) % 3 + 1];
@@ -566,7 +566,7 @@ fn early_vote_request_is_answered_after_split() {
     env.split_region("m", &[11, 12, 13]);
     env.run_ms(200);
     let store = env.node(late).store.as_ref().expect("store should be up");
-    assert_eq!(store.refused().get(&Refused::Overlap), Some(&1));
+    assert_eq!(store.refusal_counts().get(&Refused::Overlap), Some(&1));
     assert_eq!(env.leader_of(R2), Some(leader));
     let child = env.node(leader).peer(R2).expect("leader should exist");
     assert_eq!(child.hard_state.term, FIRST_TERM);
@@ -577,7 +577,7 @@ fn region_requests_split_at_size_limit() {
     let options = StoreOptions {
         region_max_bytes: 800,
         region_split_bytes: 500,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     for n in 100..190 {
@@ -594,7 +594,7 @@ fn region_requests_split_at_size_limit() {
         .find_map(split_request)
         .expect("no AskSplit sent");
     // The size limit is 500 bytes and each pair has 12, so the 42nd pair exceeds it.
-    assert_eq!(key, b("k141"));
+    assert_eq!(key, to_bytes("k141"));
     let leader = env.wait_for_leader_of(R1);
     let message = FromScheduler::SplitIds {
         region: R1,
@@ -617,12 +617,12 @@ fn region_requests_split_at_size_limit() {
 fn session_dedup_survives_split_snapshot_and_restart() {
     let options = StoreOptions {
         log_gc_entries: 5,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     let append = || Command::Append {
-        key: b("x"),
-        value: b("once"),
+        key: to_bytes("x"),
+        value: to_bytes("once"),
     };
     let first = env.call_with_session(R1, append(), Some((5, 1)));
     assert_eq!(first, Ok(CommandResult::Append));
@@ -661,7 +661,7 @@ fn read_index_and_lease_reads_bypass_log() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
         let options = StoreOptions {
             read_mode,
-            ..options()
+            ..base_options()
         };
         let mut env = TestEnv::with_options(3, 3, options);
         env.wait_for_leader_of(R1);
@@ -684,13 +684,13 @@ fn read_index_and_lease_reads_bypass_log() {
 fn raft_facts_are_emitted_while_split_write_is_pending() {
     let options = StoreOptions {
         read_mode: ReadMode::Lease,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let command = AdminCommand::Split {
-        key: b("m"),
+        key: to_bytes("m"),
         new_region: R2,
         new_peers: [21, 22, 23].map(PeerId::new).into(),
     };
@@ -724,7 +724,7 @@ fn raft_state_size_limit_triggers_local_compaction() {
     let options = StoreOptions {
         max_raft_state_bytes: 1_000,
         dialect: types::raft::Preset::Mit6824.dialect(),
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, options);
     for n in 0..100 {
@@ -749,7 +749,7 @@ fn raft_state_size_limit_triggers_local_compaction() {
 /// When the store applies the split, the R2 peer listed in the split command is already stale.
 #[test]
 fn split_with_stale_child_peer_deletes_child_data() {
-    let mut env = four_store_env(3);
+    let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
     env.wait_for_leader_of(R1);
     let later = StoreMessage {
@@ -760,7 +760,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
         },
         from: peer_at(98, 3),
         to: peer_at(99, 4),
-        range: Some((b("m"), b(""))),
+        range: Some((to_bytes("m"), to_bytes(""))),
         body: PeerMessage::Raft(Message {
             from: PeerId::new(98),
             to: PeerId::new(99),
@@ -786,7 +786,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
     env.isolated.clear();
     env.run_ms(1_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
-    assert_eq!(env.region_on(4, R1).end, b("m"));
+    assert_eq!(env.region_on(4, R1).end, to_bytes("m"));
     let rows = env.node(4).disk.rows().keys();
     let data = rows.filter(|key| key.table() == types::disk::Table::Data);
     assert_eq!(data.count(), 1, "the child region's data should be deleted");

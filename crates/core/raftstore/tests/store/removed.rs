@@ -10,12 +10,12 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, TestEnv, b, config, peer, unwrap_raft};
+use crate::harness::{R1, TestEnv, config, peer, to_bytes, unwrap_raft};
 
 /// How long to wait so that every peer without a leader runs its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
 
-fn options() -> StoreOptions {
+fn base_options() -> StoreOptions {
     config(1, 1, 1).options
 }
 
@@ -59,7 +59,7 @@ impl TestEnv {
 
     fn stale_notice_count(&self, n: u64) -> u64 {
         let store = self.nodes[n as usize - 1].store.as_ref();
-        let refused = store.expect("store should be up").refused();
+        let refused = store.expect("store should be up").refusal_counts();
         refused
             .get(&Refused::StaleSchedulerMessage)
             .copied()
@@ -86,7 +86,7 @@ impl TestEnv {
 /// Partitions a follower, replaces the other two peers, and then removes the follower. Returns the
 /// cluster, the follower's store and the resulting region.
 fn cluster_with_orphaned_voter() -> (TestEnv, u64, Region) {
-    let mut env = TestEnv::with_options(5, 3, options());
+    let mut env = TestEnv::with_options(5, 3, base_options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let removed_id = if leader == 2 { 3 } else { 2 };
@@ -178,7 +178,7 @@ fn removal_notice_requires_newer_config_excluding_peer() {
 
 #[test]
 fn removed_peer_helps_elect_leader_before_it_is_destroyed() {
-    let mut env = TestEnv::with_options(4, 4, options());
+    let mut env = TestEnv::with_options(4, 4, base_options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
@@ -220,7 +220,7 @@ fn peer_with_leader_ignores_removal_notice() {
     // Use the etcd dialect so that the reconnecting peer does not depose the leader.
     let options = StoreOptions {
         dialect: Preset::Etcd.dialect(),
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(4, 3, options);
     env.write(R1, "a", "1");
@@ -257,7 +257,7 @@ fn peer_with_leader_ignores_removal_notice() {
 
 #[test]
 fn isolated_learner_is_destroyed_via_scheduler() {
-    let mut env = TestEnv::with_options(4, 3, options());
+    let mut env = TestEnv::with_options(4, 3, base_options());
     env.write(R1, "a", "1");
     env.run_step(
         R1,
@@ -285,7 +285,7 @@ fn isolated_learner_is_destroyed_via_scheduler() {
 
 #[test]
 fn removed_leader_is_destroyed_via_scheduler() {
-    let mut env = TestEnv::with_options(4, 3, options());
+    let mut env = TestEnv::with_options(4, 3, base_options());
     env.write(R1, "a", "1");
     let removed_id = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(removed_id));
@@ -316,7 +316,7 @@ fn removed_leader_is_destroyed_via_scheduler() {
 
 #[test]
 fn uninitialized_peer_ignores_stale_removal_notice() {
-    let mut env = TestEnv::with_options(4, 3, options());
+    let mut env = TestEnv::with_options(4, 3, base_options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let before = env.region_on(leader, R1);
@@ -351,7 +351,7 @@ fn raft_message(
     }
 }
 
-fn pre_vote() -> MessageBody {
+fn pre_vote_request() -> MessageBody {
     let position = LogPosition::default();
     MessageBody::PreVote {
         last: position,
@@ -361,7 +361,7 @@ fn pre_vote() -> MessageBody {
 
 #[test]
 fn destroyed_peer_sends_no_tombstone_to_current_members() {
-    let mut env = TestEnv::with_options(6, 4, options());
+    let mut env = TestEnv::with_options(6, 4, base_options());
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
@@ -383,7 +383,7 @@ fn destroyed_peer_sends_no_tombstone_to_current_members() {
     };
     // An uninitialized peer receives a tombstone message.
     let mut message = raft_message(peer(leader), empty, later(1), term, heartbeat);
-    message.range = Some((b(""), b("")));
+    message.range = Some((to_bytes(""), to_bytes("")));
     env.deliver(6, Input::Message(message.clone()));
     assert!(env.node(6).peer(R1).is_some());
     let committed = LogPosition::default();
@@ -398,7 +398,7 @@ fn destroyed_peer_sends_no_tombstone_to_current_members() {
     for to in [empty, old] {
         assert!(env.node(to.store.get()).peer(R1).is_none());
         for candidate in [member, newest] {
-            let request = raft_message(candidate, to, now, term + 1, pre_vote());
+            let request = raft_message(candidate, to, now, term + 1, pre_vote_request());
             env.deliver(to.store.get(), Input::Message(request));
             env.settle();
             let view = env.node(candidate.store.get()).peer(R1);
@@ -414,7 +414,7 @@ fn last_peer_gets_commit_index_from_removed_peer() {
         let dialect = preset.dialect();
         assert_last_peer_recovers(StoreOptions {
             dialect,
-            ..options()
+            ..base_options()
         });
     }
 }

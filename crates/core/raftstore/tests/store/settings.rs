@@ -9,7 +9,7 @@ use types::{
 
 use crate::harness::{R1, TestEnv, config, peer};
 
-fn options() -> StoreOptions {
+fn base_options() -> StoreOptions {
     config(1, 1, 1).options
 }
 
@@ -30,7 +30,7 @@ fn sample_timeouts(env: &mut TestEnv, n: u64) -> Vec<u32> {
 
 #[test]
 fn timeouts_and_tick_length_change_at_runtime() {
-    let mut env = TestEnv::with_options(3, 3, options());
+    let mut env = TestEnv::with_options(3, 3, base_options());
     env.write(R1, "a", "1");
     let before = env.node(1).view();
     assert!((10..20).contains(&before.election.1), "{before:?}");
@@ -38,7 +38,7 @@ fn timeouts_and_tick_length_change_at_runtime() {
         tick_us: 7_000,
         heartbeat_ticks: 3,
         election_ticks: 40,
-        ..options()
+        ..base_options()
     };
     set_options(&mut env, slow);
     let view = env.node(1).view();
@@ -67,7 +67,7 @@ fn timeouts_and_tick_length_change_at_runtime() {
 fn timing_changes_are_ignored_with_lease_reads() {
     let leased = StoreOptions {
         read_mode: ReadMode::Lease,
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(3, 3, leased);
     env.write(R1, "a", "1");
@@ -81,7 +81,7 @@ fn timing_changes_are_ignored_with_lease_reads() {
     };
     set_options(&mut env, other);
     let view = env.node(1).view();
-    assert_eq!(view.heartbeat.1, options().heartbeat_ticks);
+    assert_eq!(view.heartbeat.1, base_options().heartbeat_ticks);
     assert!((10..20).contains(&view.election.1), "{view:?}");
     // Reads still use the lease, so nothing is appended to the log.
     let last = env.node(1).view().last;
@@ -93,7 +93,7 @@ fn timing_changes_are_ignored_with_lease_reads() {
 fn fixed_membership_rejects_conf_changes() {
     let mit = StoreOptions {
         dialect: Preset::Mit6824.dialect(),
-        ..options()
+        ..base_options()
     };
     let mut env = TestEnv::with_options(4, 3, mit);
     env.write(R1, "a", "1");

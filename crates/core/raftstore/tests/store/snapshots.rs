@@ -23,9 +23,9 @@ mod crashes;
 mod generation;
 
 /// The partitioned store that needs a snapshot. One of the other two is the leader.
-const LAGGING: u64 = 3;
+const LAGGING_STORE: u64 = 3;
 
-fn options() -> StoreOptions {
+fn small_chunk_options() -> StoreOptions {
     StoreOptions {
         log_gc_entries: 10,
         snapshot_chunk_bytes: 100,
@@ -53,27 +53,27 @@ fn as_chunk(message: &StoreMessage) -> Option<(u32, &Bytes)> {
 }
 
 /// Partitions one of three replicas while `keys` keys are written and the log is compacted.
-fn lagging_cluster(keys: u64) -> TestEnv {
-    let mut env = TestEnv::with_options(4, 3, options());
+fn cluster_with_lagging_store(keys: u64) -> TestEnv {
+    let mut env = TestEnv::with_options(4, 3, small_chunk_options());
     make_store_lag(&mut env, keys);
     env
 }
 
 fn make_store_lag(env: &mut TestEnv, keys: u64) {
-    if env.wait_for_leader_of(R1) == LAGGING {
-        env.isolated.insert(StoreId::new(LAGGING));
+    if env.wait_for_leader_of(R1) == LAGGING_STORE {
+        env.isolated.insert(StoreId::new(LAGGING_STORE));
         env.run_ms(3_000);
         env.isolated.clear();
         env.run_ms(1_000);
     }
     env.write(R1, "k000", "first");
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     for n in 0..keys {
         env.write(R1, &format!("k{n:03}"), "a value of some bytes");
     }
     let leader = env.wait_for_leader_of(R1);
-    assert_ne!(leader, LAGGING);
-    assert!(env.node(leader).view().truncated.index > env.node(LAGGING).view().last.index);
+    assert_ne!(leader, LAGGING_STORE);
+    assert!(env.node(leader).view().truncated.index > env.node(LAGGING_STORE).view().last.index);
 }
 
 impl TestEnv {
@@ -110,7 +110,7 @@ impl TestEnv {
 
     fn refused_count(&self, n: u64, refused: Refused) -> u64 {
         let store = self.nodes[n as usize - 1].store.as_ref();
-        let counts = store.expect("store should be up").refused();
+        let counts = store.expect("store should be up").refusal_counts();
         counts.get(&refused).copied().unwrap_or_default()
     }
 
@@ -120,13 +120,13 @@ impl TestEnv {
         self.isolated.clear();
         for _ in 0..100 {
             self.run_ms(50);
-            if let SnapshotState::Receiving { last, got, of } = self.snapshot_state(LAGGING)
+            if let SnapshotState::Receiving { last, got, of } = self.snapshot_state(LAGGING_STORE)
                 && got == chunks
             {
                 return (last, of);
             }
         }
-        panic!("{:?}", self.snapshot_state(LAGGING));
+        panic!("{:?}", self.snapshot_state(LAGGING_STORE));
     }
 
     /// Reconnects the lagging store and waits until it has the same keys as the leader.
@@ -135,14 +135,14 @@ impl TestEnv {
         for _ in 0..100 {
             self.run_ms(200);
             let leader = self.wait_for_leader_of(R1);
-            if self.keys_on(LAGGING, R1) == self.keys_on(leader, R1) {
+            if self.keys_on(LAGGING_STORE, R1) == self.keys_on(leader, R1) {
                 self.run_ms(500);
                 return;
             }
         }
         panic!(
-            "S{LAGGING} did not catch up: {:?}",
-            self.snapshot_state(LAGGING)
+            "S{LAGGING_STORE} did not catch up: {:?}",
+            self.snapshot_state(LAGGING_STORE)
         );
     }
 
@@ -152,19 +152,19 @@ impl TestEnv {
             let row = self.node(n).region_state(R1).expect("peer should exist");
             assert_eq!(row.state, PeerState::Normal, "S{n}");
         }
-        assert_eq!(self.snapshot_state(LAGGING), SnapshotState::Idle);
+        assert_eq!(self.snapshot_state(LAGGING_STORE), SnapshotState::Idle);
         self.assert_consistent();
     }
 }
 
 #[test]
 fn chunks_are_persisted_until_installed() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let seen = env.count_chunks(|before, _| before < 3);
     let (last, of) = env.receive_chunks(3);
     assert!(of > 10, "{of} chunks");
     assert_eq!(
-        env.snapshot_row_count(LAGGING),
+        env.snapshot_row_count(LAGGING_STORE),
         4,
         "expected header + 3 chunks"
     );
@@ -175,7 +175,11 @@ fn chunks_are_persisted_until_installed() {
         receivers: 1,
     };
     assert_eq!(env.snapshot_state(leader), sending);
-    assert_eq!(env.keys_on(LAGGING, R1), ["k000"], "old data should remain");
+    assert_eq!(
+        env.keys_on(LAGGING_STORE, R1),
+        ["k000"],
+        "old data should remain"
+    );
     env.intercept = None;
     env.reconnect_and_catch_up();
     assert!(seen.borrow().chunks.keys().all(|nth| *nth <= 3));
@@ -184,25 +188,25 @@ fn chunks_are_persisted_until_installed() {
 
 #[test]
 fn snapshot_stays_in_applying_state_until_last_batch() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let mut states = Vec::new();
-    env.node(LAGGING).disk_stalls = true;
+    env.node(LAGGING_STORE).disk_stalls = true;
     env.isolated.clear();
     for _ in 0..400 {
         env.run_ms(10);
-        env.complete_write(LAGGING);
+        env.complete_write(LAGGING_STORE);
         let state = env
-            .node(LAGGING)
+            .node(LAGGING_STORE)
             .region_state(R1)
             .expect("peer should exist")
             .state;
-        let moved = match env.snapshot_state(LAGGING) {
+        let moved = match env.snapshot_state(LAGGING_STORE) {
             SnapshotState::Applying { moved, .. } => Some(moved),
             _ => None,
         };
         states.push((state, moved));
     }
-    env.node(LAGGING).disk_stalls = false;
+    env.node(LAGGING_STORE).disk_stalls = false;
     let applying = |(state, _): &&(PeerState, Option<u64>)| *state == PeerState::Applying;
     let moved: Vec<u64> = states
         .iter()
@@ -217,10 +221,10 @@ fn snapshot_stays_in_applying_state_until_last_batch() {
 
 #[test]
 fn small_snapshot_is_sent_inline() {
-    let mut env = lagging_cluster(20);
+    let mut env = cluster_with_lagging_store(20);
     let unchunked = StoreOptions {
         snapshot_chunk_bytes: 1 << 20,
-        ..options()
+        ..small_chunk_options()
     };
     let leader = env.wait_for_leader_of(R1);
     env.deliver(leader, Input::Options(unchunked));
@@ -232,7 +236,7 @@ fn small_snapshot_is_sent_inline() {
 
 #[test]
 fn ten_percent_chunk_loss_adds_at_most_25_percent_traffic() {
-    let mut env = lagging_cluster(300);
+    let mut env = cluster_with_lagging_store(300);
     let seen = env.count_chunks(|before, _| before % 10 != 7);
     env.reconnect_and_catch_up();
     let sent = seen.borrow();
@@ -246,7 +250,7 @@ fn ten_percent_chunk_loss_adds_at_most_25_percent_traffic() {
 
 #[test]
 fn in_flight_chunk_is_not_resent() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let sent = Rc::new(RefCell::new(0));
     let inner = Rc::clone(&sent);
     // Simulate a link so slow that neither the chunk nor anything after it arrives.
@@ -274,8 +278,8 @@ fn in_flight_chunk_is_not_resent() {
 }
 
 #[test]
-fn unstarted_transfer_switches_to_newer_snapshot() {
-    let mut env = lagging_cluster(40);
+fn transfer_switches_to_newer_snapshot_if_first_chunk_is_lost() {
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before == 1);
     let (first, _) = env.receive_chunks(0);
     env.write(R1, "later", "v");
@@ -288,11 +292,11 @@ fn unstarted_transfer_switches_to_newer_snapshot() {
 
 #[test]
 fn receiver_resumes_after_restart() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let seen = env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
-    env.restart(LAGGING);
-    let state = env.snapshot_state(LAGGING);
+    env.restart(LAGGING_STORE);
+    let state = env.snapshot_state(LAGGING_STORE);
     assert!(
         matches!(state, SnapshotState::Receiving { got: 5, .. }),
         "{state:?}"
@@ -306,7 +310,7 @@ fn receiver_resumes_after_restart() {
 
 #[test]
 fn corrupt_chunk_is_rejected_and_refetched() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, message| {
         if let PeerMessage::Transfer {
             message: TransferMessage::Chunk { bytes, .. },
@@ -319,7 +323,7 @@ fn corrupt_chunk_is_rejected_and_refetched() {
         true
     });
     env.reconnect_and_catch_up();
-    assert_eq!(env.refused_count(LAGGING, Refused::BadChunk), 1);
+    assert_eq!(env.refused_count(LAGGING_STORE, Refused::BadChunk), 1);
     env.assert_snapshot_installed();
 }
 
@@ -331,7 +335,7 @@ fn flip_bit(bytes: &Bytes) -> Bytes {
 
 #[test]
 fn payload_checksum_detects_corrupt_chunk_with_valid_crc() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, message| {
         if let PeerMessage::Transfer {
             message: TransferMessage::Chunk { bytes, crc, .. },
@@ -345,13 +349,13 @@ fn payload_checksum_detects_corrupt_chunk_with_valid_crc() {
         true
     });
     env.reconnect_and_catch_up();
-    assert_eq!(env.refused_count(LAGGING, Refused::BadSnapshot), 1);
+    assert_eq!(env.refused_count(LAGGING_STORE, Refused::BadSnapshot), 1);
     env.assert_snapshot_installed();
 }
 
 #[test]
 fn log_is_retained_only_during_active_transfer() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
     let leader = env.wait_for_leader_of(R1);
@@ -362,7 +366,7 @@ fn log_is_retained_only_during_active_transfer() {
     }
     let truncated = env.node(leader).view().truncated;
     assert_eq!(truncated, last, "compaction should stop at the snapshot");
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     env.run_ms(6_000);
     assert!(env.node(leader).view().truncated > last);
     assert_eq!(env.snapshot_state(leader), SnapshotState::Idle);
@@ -373,10 +377,10 @@ fn log_is_retained_only_during_active_transfer() {
 
 #[test]
 fn former_leader_compacts_after_transfer_expires() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     let former = env.wait_for_leader_of(R1);
     let leader = 3 - former;
     let to = PeerId::new(leader);
@@ -406,7 +410,7 @@ fn former_leader_compacts_after_transfer_expires() {
 
 #[test]
 fn compaction_ignores_receiver_that_never_fetches() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Transfer { .. })
     }));
@@ -423,11 +427,11 @@ fn compaction_ignores_receiver_that_never_fetches() {
 
 #[test]
 fn receiver_discards_chunks_when_snapshot_is_gone() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
     let leader = env.wait_for_leader_of(R1);
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     env.restart(leader);
     env.isolated.clear();
     let gone = Rc::new(RefCell::new(0));
@@ -449,11 +453,11 @@ fn receiver_discards_chunks_when_snapshot_is_gone() {
 
 #[test]
 fn unrelated_transfer_messages_are_ignored() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
     let leader = env.wait_for_leader_of(R1);
-    let state = env.snapshot_state(LAGGING);
+    let state = env.snapshot_state(LAGGING_STORE);
     let other = LogPosition {
         index: last.index.next(),
         term: last.term,
@@ -472,13 +476,13 @@ fn unrelated_transfer_messages_are_ignored() {
         (other, TransferMessage::Gone),
         (last, TransferMessage::Want { nth: 0, lost: 0 }),
     ] {
-        let mut message = TestEnv::store_message(leader, LAGGING, 6, MessageBody::TimeoutNow);
+        let mut message = TestEnv::store_message(leader, LAGGING_STORE, 6, MessageBody::TimeoutNow);
         message.body = PeerMessage::Transfer {
             last,
             message: body,
         };
-        env.deliver(LAGGING, Input::Message(message));
-        assert_eq!(env.snapshot_state(LAGGING), state);
+        env.deliver(LAGGING_STORE, Input::Message(message));
+        assert_eq!(env.snapshot_state(LAGGING_STORE), state);
     }
     env.intercept = None;
     env.reconnect_and_catch_up();
@@ -487,7 +491,7 @@ fn unrelated_transfer_messages_are_ignored() {
 
 #[test]
 fn new_leader_sends_snapshot_after_sender_crash() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
     let dead = env.wait_for_leader_of(R1);
@@ -496,12 +500,12 @@ fn new_leader_sends_snapshot_after_sender_crash() {
     for _ in 0..50 {
         env.run_ms(200);
         if env.leader_of(R1).is_some_and(|leader| leader != dead)
-            && env.keys_on(LAGGING, R1).len() == 40
+            && env.keys_on(LAGGING_STORE, R1).len() == 40
         {
             break;
         }
     }
-    assert_eq!(env.keys_on(LAGGING, R1).len(), 40);
+    assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 40);
     env.start(dead);
     env.reconnect_and_catch_up();
     env.assert_snapshot_installed();
@@ -509,7 +513,7 @@ fn new_leader_sends_snapshot_after_sender_crash() {
 
 #[test]
 fn reelected_leader_resumes_same_snapshot() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let seen = env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
     let leader = env.wait_for_leader_of(R1);
@@ -545,14 +549,14 @@ fn reelected_leader_resumes_same_snapshot() {
 
 #[test]
 fn completed_snapshot_from_stale_term_is_dropped() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 5);
     env.receive_chunks(5);
     let leader = env.wait_for_leader_of(R1);
     let term = env.node(leader).view().hard_state.term;
     let later = TestEnv::store_message(
         3 - leader,
-        LAGGING,
+        LAGGING_STORE,
         term.get() + 9,
         MessageBody::Heartbeat {
             commit: types::raft::LogIndex::ZERO,
@@ -563,13 +567,13 @@ fn completed_snapshot_from_stale_term_is_dropped() {
     env.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Raft(_))
     }));
-    env.deliver(LAGGING, Input::Message(later));
+    env.deliver(LAGGING_STORE, Input::Message(later));
     env.run_ms(1_500);
-    assert_eq!(env.snapshot_state(LAGGING), SnapshotState::Idle);
+    assert_eq!(env.snapshot_state(LAGGING_STORE), SnapshotState::Idle);
     assert_eq!(
         (
-            env.snapshot_row_count(LAGGING),
-            env.keys_on(LAGGING, R1).len()
+            env.snapshot_row_count(LAGGING_STORE),
+            env.keys_on(LAGGING_STORE, R1).len()
         ),
         (0, 1)
     );
@@ -579,8 +583,8 @@ fn completed_snapshot_from_stale_term_is_dropped() {
 }
 
 #[test]
-fn post_split_snapshot_replaces_partial_one() {
-    let mut env = lagging_cluster(40);
+fn post_split_snapshot_replaces_partially_received_snapshot() {
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 5);
     let (first, _) = env.receive_chunks(5);
     // All transfer messages are dropped, so the leader abandons the snapshot.
@@ -589,26 +593,26 @@ fn post_split_snapshot_replaces_partial_one() {
     }));
     env.split_region("k020", &[11, 12, 13]);
     env.run_ms(4_500);
-    let second = match env.snapshot_state(LAGGING) {
+    let second = match env.snapshot_state(LAGGING_STORE) {
         SnapshotState::Receiving { last, .. } => last,
         other => panic!("{other:?}"),
     };
     assert!(second.index > first.index);
     assert!(
-        env.snapshot_row_count(LAGGING) <= 6,
+        env.snapshot_row_count(LAGGING_STORE) <= 6,
         "the first snapshot's rows should be deleted"
     );
     env.intercept = None;
     env.reconnect_and_catch_up();
     env.run_ms(3_000);
-    assert_eq!(env.keys_on(LAGGING, R1).len(), 20);
-    assert_eq!(env.keys_on(LAGGING, R2).len(), 20);
+    assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 20);
+    assert_eq!(env.keys_on(LAGGING_STORE, R2).len(), 20);
     env.assert_snapshot_installed();
 }
 
 #[test]
 fn two_stores_fetch_same_snapshot_concurrently() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     let new_peer = PeerMeta {
         id: PeerId::new(7),
         store: StoreId::new(4),
@@ -633,7 +637,7 @@ fn two_stores_fetch_same_snapshot_concurrently() {
 
 #[test]
 fn delayed_parent_snapshot_keeps_child_range_intact() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.split_region("k020", &[11, 12, 13]);
     // Hold back the parent region's snapshot after two chunks, so that the child region's snapshot
     // arrives first.
@@ -644,20 +648,20 @@ fn delayed_parent_snapshot_keeps_child_range_intact() {
     env.isolated.clear();
     env.run_ms(3_000);
     assert!(matches!(
-        env.snapshot_state(LAGGING),
+        env.snapshot_state(LAGGING_STORE),
         SnapshotState::Receiving { got: 2, .. }
     ));
     env.intercept = None;
     env.reconnect_and_catch_up();
     env.run_ms(2_000);
-    assert_eq!(env.keys_on(LAGGING, R1).len(), 20);
-    assert_eq!(env.keys_on(LAGGING, R2).len(), 20);
+    assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 20);
+    assert_eq!(env.keys_on(LAGGING_STORE, R2).len(), 20);
     env.assert_snapshot_installed();
 }
 
 #[test]
 fn overlapping_stale_snapshot_is_rejected_and_resent() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.reconnect_and_catch_up();
     let new_peer = PeerMeta {
         id: PeerId::new(7),
@@ -697,7 +701,7 @@ fn overlapping_stale_snapshot_is_rejected_and_resent() {
 
 #[test]
 fn manual_snapshot_is_installed_on_up_to_date_follower() {
-    let mut env = lagging_cluster(12);
+    let mut env = cluster_with_lagging_store(12);
     env.reconnect_and_catch_up();
     let leader = env.wait_for_leader_of(R1);
     let peers = env.region_on(leader, R1).peers;
@@ -718,24 +722,24 @@ fn manual_snapshot_is_installed_on_up_to_date_follower() {
 
 #[test]
 fn audit_detects_corrupt_snapshot_row() {
-    let mut env = lagging_cluster(40);
+    let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
     let key = RowKey::Snapshot {
         region: R1,
         part: 2,
     };
-    let mut image = env.node(LAGGING).disk.image();
+    let mut image = env.node(LAGGING_STORE).disk.image();
     let row = image.rows.iter_mut().find(|row| row.key == key);
     let row = row.expect("second chunk should be on disk");
     row.value.bytes = flip_bit(&row.value.bytes);
-    let report = raftstore::audit::check(&[(StoreId::new(LAGGING), image)]);
+    let report = raftstore::audit::check(&[(StoreId::new(LAGGING_STORE), image)]);
     assert!(!report.is_clean());
 }
 
 #[test]
 fn raft_message_carries_only_snapshot_header() {
-    let mut env = lagging_cluster(300);
+    let mut env = cluster_with_lagging_store(300);
     let sizes = Rc::new(RefCell::new(Vec::new()));
     let inner = Rc::clone(&sizes);
     env.intercept = Some(Box::new(move |message| {

@@ -45,12 +45,12 @@ impl MockCluster {
             sizes: BTreeMap::new(),
         };
         for (id, size) in (1..).zip(sizes) {
-            mock.set_store(id, *size);
+            mock.put_store_with_size(id, *size);
         }
         mock
     }
 
-    fn set_store(&mut self, id: u64, size: u64) {
+    fn put_store_with_size(&mut self, id: u64, size: u64) {
         self.sizes.insert(id, size);
         let status = StoreStatus {
             region_size: size,
@@ -63,7 +63,7 @@ impl MockCluster {
         });
     }
 
-    fn change_store(&mut self, id: u64, change: impl Fn(&mut StoreInfo)) {
+    fn update_store(&mut self, id: u64, change: impl Fn(&mut StoreInfo)) {
         let mut info = self
             .cluster
             .stores()
@@ -75,7 +75,7 @@ impl MockCluster {
     }
 
     fn set_store_down(&mut self, id: u64) {
-        self.change_store(id, |it| it.last_seen_at = StoreTime::ZERO);
+        self.update_store(id, |it| it.last_seen_at = StoreTime::ZERO);
     }
 
     /// Adds a 10-byte region on the given stores, led by the first. Its heartbeat overwrites the
@@ -102,7 +102,7 @@ impl MockCluster {
 
     /// Runs the region balancer and checks its steps. Returns the region, the source store and the
     /// target store. The result must not depend on the RNG seed.
-    fn schedule(&self) -> Option<(u64, u64, u64)> {
+    fn run_balancer(&self) -> Option<(u64, u64, u64)> {
         let ctx = PlanContext {
             cluster: &self.cluster,
             options: &self.options,
@@ -148,50 +148,50 @@ impl MockCluster {
 pub(crate) fn replicas1(variant: Variant) {
     let mut mock = MockCluster::new(variant, 1, &[60, 80, 80, 160]);
     mock.put_region(1, &[4], None);
-    assert_eq!(mock.schedule(), Some((1, 4, 1)));
+    assert_eq!(mock.run_balancer(), Some((1, 4, 1)));
     // An offline store receives no replicas.
-    mock.change_store(1, |it| it.state = StoreState::Offline);
-    mock.set_store(2, 60);
-    assert_eq!(mock.schedule(), Some((1, 4, 2)));
+    mock.update_store(1, |it| it.state = StoreState::Offline);
+    mock.put_store_with_size(2, 60);
+    assert_eq!(mock.run_balancer(), Some((1, 4, 2)));
     // The balancer skips under-replicated regions, because replica repair handles them.
     mock.options.max_replicas = 3;
-    assert_eq!(mock.schedule(), None);
+    assert_eq!(mock.run_balancer(), None);
     mock.options.max_replicas = 1;
-    assert!(mock.schedule().is_some());
+    assert!(mock.run_balancer().is_some());
 }
 
 pub(crate) fn replicas3(variant: Variant) {
     let mut mock = MockCluster::new(variant, 3, &[160, 150, 140]);
     mock.put_region(1, &[1, 2, 3], None);
-    assert_eq!(mock.schedule(), None);
-    mock.set_store(4, 20);
-    assert_eq!(mock.schedule(), Some((1, 1, 4)));
-    mock.set_store(5, 10);
-    assert_eq!(mock.schedule(), Some((1, 1, 5)));
-    mock.set_store(6, 0);
-    assert_eq!(mock.schedule(), Some((1, 1, 6)));
+    assert_eq!(mock.run_balancer(), None);
+    mock.put_store_with_size(4, 20);
+    assert_eq!(mock.run_balancer(), Some((1, 1, 4)));
+    mock.put_store_with_size(5, 10);
+    assert_eq!(mock.run_balancer(), Some((1, 1, 5)));
+    mock.put_store_with_size(6, 0);
+    assert_eq!(mock.run_balancer(), Some((1, 1, 6)));
     mock.set_store_down(6);
-    assert_eq!(mock.schedule(), Some((1, 1, 5)));
+    assert_eq!(mock.run_balancer(), Some((1, 1, 5)));
     mock.set_store_down(4);
     mock.set_store_down(5);
-    mock.set_store(7, 200);
-    assert_eq!(mock.schedule(), None);
+    mock.put_store_with_size(7, 200);
+    assert_eq!(mock.run_balancer(), None);
 }
 
 pub(crate) fn replicas5(variant: Variant) {
     let mut mock = MockCluster::new(variant, 5, &[40, 50, 60, 70, 280]);
     mock.put_region(1, &[1, 2, 3, 4, 5], None);
-    mock.set_store(6, 10);
-    assert_eq!(mock.schedule(), Some((1, 5, 6)));
-    mock.set_store(7, 50);
-    assert_eq!(mock.schedule(), Some((1, 5, 6)));
+    mock.put_store_with_size(6, 10);
+    assert_eq!(mock.run_balancer(), Some((1, 5, 6)));
+    mock.put_store_with_size(7, 50);
+    assert_eq!(mock.run_balancer(), Some((1, 5, 6)));
     mock.put_region(1, &[2, 3, 4, 5, 6], None);
-    assert_eq!(mock.schedule(), Some((1, 5, 1)));
-    mock.set_store(11, 290);
-    mock.set_store(12, 80);
-    mock.set_store(13, 70);
+    assert_eq!(mock.run_balancer(), Some((1, 5, 1)));
+    mock.put_store_with_size(11, 290);
+    mock.put_store_with_size(12, 80);
+    mock.put_store_with_size(13, 70);
     mock.put_region(1, &[2, 3, 11, 12, 13], None);
-    assert_eq!(mock.schedule(), Some((1, 11, 6)));
+    assert_eq!(mock.run_balancer(), Some((1, 11, 6)));
 }
 
 pub(crate) fn replace_pending_region(variant: Variant) {
@@ -199,5 +199,5 @@ pub(crate) fn replace_pending_region(variant: Variant) {
     mock.put_region(1, &[1, 2, 3], None);
     mock.put_region(2, &[2, 1, 3], None);
     mock.put_region(3, &[2, 1, 3], Some(1));
-    assert_eq!(mock.schedule(), Some((3, 1, 4)));
+    assert_eq!(mock.run_balancer(), Some((3, 1, 4)));
 }

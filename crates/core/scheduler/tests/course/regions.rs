@@ -45,7 +45,7 @@ struct StoreTotals {
     status: StoreStatus,
 }
 
-fn count_by_store(regions: &[RegionInfo]) -> BTreeMap<StoreId, StoreTotals> {
+fn totals_by_store(regions: &[RegionInfo]) -> BTreeMap<StoreId, StoreTotals> {
     let mut totals: BTreeMap<StoreId, StoreTotals> = BTreeMap::new();
     for info in regions {
         for peer in &info.region.peers {
@@ -76,7 +76,7 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
         assert_eq!(cluster.map().get(info.id()), Some(info));
         assert_eq!(cluster.map().find(&info.region.start), Some(info));
     }
-    let mut totals = count_by_store(regions);
+    let mut totals = totals_by_store(regions);
     for known in cluster.stores().iter() {
         let expected = totals.remove(&known.id).unwrap_or_default();
         let store_regions = cluster.map().regions_on(known.id);
@@ -87,7 +87,7 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
             status: known.status,
         });
         assert_eq!(found, expected, "{}", known.id);
-        assert_eq!(known.status, cluster.map().status_of(known.id));
+        assert_eq!(known.status, cluster.map().store_status(known.id));
     }
     assert!(totals.is_empty(), "unknown stores: {totals:?}");
 }
@@ -244,16 +244,16 @@ pub(crate) fn region_counts(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, |_| {});
     assert_eq!(cluster.map().len(), 3);
     for id in 1..=3 {
-        let status = cluster.map().status_of(store(id));
+        let status = cluster.map().store_status(store(id));
         assert_eq!((status.regions, status.leaders, status.pending), (3, 1, 0));
     }
-    assert_eq!(cluster.map().status_of(store(4)), StoreStatus::default());
+    assert_eq!(cluster.map().store_status(store(4)), StoreStatus::default());
 }
 
 pub(crate) fn region_get_regions(variant: Variant) {
     let (cluster, regions) = assert_each_accepted(variant, |_| {});
     assert!(cluster.map().iter().eq(&regions));
-    assert!(cluster.map().in_key_order().eq(&regions));
+    assert!(cluster.map().iter_in_key_order().eq(&regions));
     assert_eq!(
         cluster.map().find(b"15").map(RegionInfo::id),
         Some(regions[1].id())
@@ -463,14 +463,17 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
         size = size % 97 + 1;
     }
     assert!(
-        rig.scheduler.refused().is_empty(),
+        rig.scheduler.refusal_counts().is_empty(),
         "{:?}",
-        rig.scheduler.refused()
+        rig.scheduler.refusal_counts()
     );
     let map = rig.scheduler.cluster().map();
     assert_eq!(map.len() as u64, COUNT);
-    let ids: Vec<u64> = map.in_key_order().map(|info| info.id().get()).collect();
+    let ids: Vec<u64> = map
+        .iter_in_key_order()
+        .map(|info| info.id().get())
+        .collect();
     assert!(ids.into_iter().eq(10_000..10_000 + COUNT));
-    let regions = |id| map.status_of(store(id)).regions;
+    let regions = |id| map.store_status(store(id)).regions;
     assert_eq!(regions(1) + regions(2) + regions(3), COUNT);
 }

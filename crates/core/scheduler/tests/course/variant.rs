@@ -134,8 +134,8 @@ bugs! {
             scheduler::rules::check_heartbeat(check)
         }
     });
-    "every move is allowed" = with_rule!(is_worth_moving: |_| MoveVerdict::Worth);
-    "a move must even out ten times its size" = with_rule!(is_worth_moving: |check| {
+    "every move is allowed" = with_rule!(check_replica_move: |_| MoveVerdict::Worth);
+    "a move must even out ten times its size" = with_rule!(check_replica_move: |check| {
         let difference = check.source.saturating_sub(check.target);
         if difference > 10 * check.region {
             MoveVerdict::Worth
@@ -143,7 +143,7 @@ bugs! {
             MoveVerdict::TooClose { difference }
         }
     });
-    "replicas go to fuller stores" = with_rule!(is_worth_moving: |check| {
+    "replicas go to fuller stores" = with_rule!(check_replica_move: |check| {
         if check.source < check.target {
             MoveVerdict::Worth
         } else {

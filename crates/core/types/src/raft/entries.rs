@@ -53,9 +53,9 @@ impl Entries {
 }
 
 impl Entries {
-    /// All entries except the first `count`.
+    /// Returns the entries that remain after skipping the first `count`.
     #[must_use]
-    pub fn without_first(self, count: usize) -> Self {
+    pub fn skip_first(self, count: usize) -> Self {
         if count == 0 {
             self
         } else {

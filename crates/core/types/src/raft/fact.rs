@@ -132,7 +132,8 @@ pub enum RaftFact {
         /// The origin of the read request: the leader itself, or the follower that forwarded it.
         from: PeerId,
         id: ReadId,
-        /// The commit index when the read arrived. The read must reflect at least this index.
+        /// The commit index when the read arrived. The result of the read must include all entries
+        /// up to this index.
         commit: LogIndex,
     },
     /// The leader confirmed that it is still the leader, so a read request can be served.
@@ -231,7 +232,7 @@ pub enum RoleReason {
     LeaderTransfer,
     /// No quorum responded to the leader within an election timeout.
     QuorumLost,
-    /// A leader or candidate is no longer a voter.
+    /// The leader or candidate stepped down because it is no longer a voter.
     Removed,
     /// The candidate stepped down because it learned of a committed membership change that it has
     /// not applied yet.

@@ -61,8 +61,8 @@ pub enum MessageBody {
     RequestVote {
         /// The candidate's last entry.
         last: LogPosition,
-        /// Whether the election is part of a leadership transfer, in which case the receiver
-        /// ignores the leader's lease (thesis, section 4.2.3).
+        /// Whether the election is part of a leadership transfer. If so, the receiver may vote even
+        /// though the current leader's lease is still valid (thesis, section 4.2.3).
         transfer: bool,
         /// The sender's last committed entry, as in [`MessageBody::PreVote`].
         commit: LogPosition,
@@ -117,7 +117,8 @@ pub enum MessageBody {
     /// Asks the leader for a read index: the index that the sender must apply before it serves a
     /// linearizable read (thesis, section 6.4).
     ReadIndex { id: ReadId },
-    /// The response to [`MessageBody::ReadIndex`]. The reader must apply `index` before reading.
+    /// The response to [`MessageBody::ReadIndex`]. The requesting peer must apply the log up to
+    /// `index` before it serves the read.
     ReadIndexResponse { id: ReadId, index: LogIndex },
 }
 

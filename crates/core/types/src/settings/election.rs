@@ -12,7 +12,7 @@ const MESSAGE_BYTES: u64 = 64;
 /// The maximum extra delay of a reordered message, as a multiple of the maximum latency.
 const REORDER_FACTOR: u64 = 6;
 /// A probability of 1, in parts per million (ppm). All probabilities in this module are in ppm.
-const PPM_ONE: u64 = 1_000_000;
+const PPM_SCALE: u64 = 1_000_000;
 /// The highest probability of missing [`ELECTION_DEADLINE_MS`] that does not cause a warning, in
 /// parts per million.
 const MAX_FAILURE_PPM: u64 = 50;
@@ -28,13 +28,13 @@ pub enum ElectionWarning {
         /// The minimum election timeout, in milliseconds.
         timeout_ms: u64,
     },
-    /// Too many votes are lost.
+    /// The network drops too many vote requests and responses.
     #[error("{loss_permille} in 1000 messages are lost, so candidates rarely get enough votes")]
     TooLossy {
         /// The message loss rate, in thousandths.
         loss_permille: u64,
     },
-    /// The election timeout is so long that too few elections take place.
+    /// The election timeout is so long that too few elections can be attempted in the first minute.
     #[error("the first election can take {timeout_ms} ms to begin")]
     TimeoutTooLong {
         /// The maximum election timeout, in milliseconds.
@@ -71,20 +71,20 @@ impl Settings {
         }
         let others = self.stores.min(self.replicas).saturating_sub(1);
         // The probability that no other store becomes a candidate before the vote request arrives.
-        let uncontested = probability_pow(PPM_ONE - request_ms * PPM_ONE / timeout_ms, others);
-        let round_trip_ok = probability_pow(PPM_ONE - self.loss_permille * 1_000, 2);
+        let uncontested = probability_pow(PPM_SCALE - request_ms * PPM_SCALE / timeout_ms, others);
+        let round_trip_ok = probability_pow(PPM_SCALE - self.loss_permille * 1_000, 2);
         let quorum_responds = probability_pow(
             binomial_tail_probability(others.div_ceil(2), others, round_trip_ok),
             rounds.into(),
         );
         let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
-        let fails = |p_win: u64| probability_pow(PPM_ONE - p_win, attempts) > MAX_FAILURE_PPM;
-        if fails(PPM_ONE * 9 / 10) {
+        let fails = |p_win: u64| probability_pow(PPM_SCALE - p_win, attempts) > MAX_FAILURE_PPM;
+        if fails(PPM_SCALE * 9 / 10) {
             let timeout_ms = 2 * timeout_ms;
             Some(ElectionWarning::TimeoutTooLong { timeout_ms })
         } else if fails(uncontested) {
             Some(too_slow)
-        } else if fails(uncontested * quorum_responds / PPM_ONE) {
+        } else if fails(uncontested * quorum_responds / PPM_SCALE) {
             let loss_permille = self.loss_permille;
             Some(ElectionWarning::TooLossy { loss_permille })
         } else {
@@ -96,9 +96,9 @@ impl Settings {
 /// Raises `probability` to the power of `exponent`. Both `probability` and the result are in parts
 /// per million.
 fn probability_pow(probability: u64, exponent: u64) -> u64 {
-    let mut power = PPM_ONE;
+    let mut power = PPM_SCALE;
     for _ in 0..exponent {
-        power = power * probability / PPM_ONE;
+        power = power * probability / PPM_SCALE;
         if power == 0 {
             break;
         }
@@ -115,17 +115,17 @@ fn binomial_tail_probability(needed: u64, count: u64, each: u64) -> u64 {
         });
         combinations
             * (probability_pow(each, successes)
-                * probability_pow(PPM_ONE - each, count - successes)
-                / PPM_ONE)
+                * probability_pow(PPM_SCALE - each, count - successes)
+                / PPM_SCALE)
     };
-    (needed..=count).map(exactly).sum::<u64>().min(PPM_ONE)
+    (needed..=count).map(exactly).sum::<u64>().min(PPM_SCALE)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn warning_for(overrides: &[(&str, &str)]) -> Option<ElectionWarning> {
+    fn election_warning_with_overrides(overrides: &[(&str, &str)]) -> Option<ElectionWarning> {
         let mut settings = Settings::default();
         for (name, value) in overrides {
             settings.set(name, value).expect("invalid setting");
@@ -145,33 +145,38 @@ mod tests {
             &[("bytes_per_ms", "10")],
             &[("tick_ms", "200")],
         ] {
-            assert_eq!(warning_for(overrides), None, "{overrides:?}");
+            assert_eq!(
+                election_warning_with_overrides(overrides),
+                None,
+                "{overrides:?}"
+            );
         }
     }
 
     #[test]
-    fn warning_names_the_cause_of_slow_elections() {
+    fn election_warning_identifies_the_cause() {
         use ElectionWarning::{TimeoutTooLong, TooLossy, TooSlow};
         assert!(matches!(
-            warning_for(&[("tick_ms", "1")]),
+            election_warning_with_overrides(&[("tick_ms", "1")]),
             Some(TooSlow { .. })
         ));
         for name in ["latency_ms_max", "disk_ms_max"] {
             assert!(matches!(
-                warning_for(&[(name, "600")]),
+                election_warning_with_overrides(&[(name, "600")]),
                 Some(TooSlow { .. })
             ));
         }
-        let link = warning_for(&[("bytes_per_ms", "1")]);
+        let link = election_warning_with_overrides(&[("bytes_per_ms", "1")]);
         assert!(matches!(link, Some(TooSlow { .. })));
-        let lossy = warning_for(&[("loss_permille", "1000")]);
+        let lossy = election_warning_with_overrides(&[("loss_permille", "1000")]);
         assert_eq!(
             lossy,
             Some(TooLossy {
                 loss_permille: 1_000
             })
         );
-        let long_timeout = warning_for(&[("tick_ms", "1000"), ("election_ticks", "60")]);
+        let long_timeout =
+            election_warning_with_overrides(&[("tick_ms", "1000"), ("election_ticks", "60")]);
         assert_eq!(
             long_timeout,
             Some(TimeoutTooLong {

@@ -45,7 +45,7 @@ pub(super) fn run(seed: u64) -> SeedReport {
         seed,
         profile: Profile::Page,
         what: error.to_string(),
-        trace: session.trace(),
+        trace: session.describe_run(),
     }));
     report
 }
@@ -59,8 +59,8 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.heal_faults();
     checks::check_no_pending_requests(session)?;
     checks::check_regions_recover(session)?;
-    // Skip the last phase after data loss, because even a valid request could then cost a region
-    // its quorum.
+    // Skip the last phase after data loss, because even a valid request could then make a region
+    // lose its quorum.
     if checks::has_lost_data(session) {
         return Ok(());
     }

@@ -8,7 +8,7 @@ use std::thread;
 
 use simulator::soak::{self, Profile, SeedReport, Totals};
 
-use super::{Soak, injected_bug, page, shrink};
+use super::{Soak, build_injected_bug, page, shrink};
 use crate::progress::Progress;
 
 /// Runs every seed and returns the totals. Failures are printed as they occur, in seed order.
@@ -54,7 +54,7 @@ pub(super) fn run_seeds(options: &Soak) -> Totals {
                         progress.println(&format!("    {step}"));
                     }
                     if options.shrink {
-                        let bug = options.rule.map(injected_bug);
+                        let bug = options.rule.map(build_injected_bug);
                         progress.println(&shrink::shrink_and_describe(failure, bug));
                     }
                 }
@@ -77,7 +77,7 @@ pub(super) fn run_seeds(options: &Soak) -> Totals {
 fn run_seed(options: &Soak, seed: u64) -> SeedReport {
     let run = AssertUnwindSafe(|| match options.profile {
         Profile::Page => page::run(seed),
-        profile => soak::run(seed, profile, options.rule.map(injected_bug)),
+        profile => soak::run(seed, profile, options.rule.map(build_injected_bug)),
     });
     panic::catch_unwind(run).unwrap_or_else(|payload| {
         let message = payload.downcast_ref::<String>().map(String::as_str);

@@ -2,9 +2,9 @@ use super::*;
 
 #[test]
 fn seed_range_must_be_valid_and_nonempty() {
-    assert_eq!(parse_range("7..9").expect("range should parse"), 7..9);
+    assert_eq!(parse_seed_range("7..9").expect("range should parse"), 7..9);
     for bad in ["7", "7..", "..9", "9..9", "9..7", "a..b", "-1..3"] {
-        assert!(parse_range(bad).is_err(), "{bad}");
+        assert!(parse_seed_range(bad).is_err(), "{bad}");
     }
 }
 
@@ -50,7 +50,7 @@ fn injected_bug_requires_compatible_profile() {
         ("keys_not_checked_again", "store, multiraft, all"),
         ("any_heartbeat_is_believed", "multiraft, all"),
     ] {
-        let bug = injected_bug(find_rule(name).expect("bug should be registered"));
+        let bug = build_injected_bug(parse_bug_name(name).expect("bug should be registered"));
         let supported: Vec<&str> = supported.split(", ").collect();
         for &profile in Profile::VARIANTS {
             let result = ensure_profile_supports(profile, &bug);
@@ -67,7 +67,7 @@ fn injected_bug_requires_compatible_profile() {
             }
         }
     }
-    let error = find_rule("no_such_rule").expect_err("must fail");
+    let error = parse_bug_name("no_such_rule").expect_err("must fail");
     assert!(
         error.to_string().contains("docs/reference/pitfalls.md"),
         "{error}"

@@ -84,7 +84,7 @@ impl Program {
             }
             let module = PACKAGE.replace('-', "_");
             let dir = target.join("bench-programs").join(step.replace(' ', "-"));
-            let mut bindgen = exec::command(tools.program("wasm-bindgen")?);
+            let mut bindgen = exec::command(tools.program_path("wasm-bindgen")?);
             bindgen.args(["--target", "nodejs", "--no-typescript", "--out-dir"]);
             bindgen.arg(&dir);
             bindgen.arg(

@@ -22,7 +22,7 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     let staging = exec::report_dir("book-sources")?;
     exec::remove_dir(&staging)?;
     sources.write(&staging)?;
-    let mut mdbook = exec::command(tools::prepare(&[MDBOOK], steps)?.program("mdbook")?);
+    let mut mdbook = exec::command(tools::prepare(&[MDBOOK], steps)?.program_path("mdbook")?);
     mdbook.arg("build").arg(staging);
     steps.run_command("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
 

@@ -1,5 +1,5 @@
-//! The engine version of a built page. It is stored as an attribute in `index.html`, where the
-//! scripts of every release read it (`www/versions.js`).
+//! The engine version of a built page. It is stored as an attribute in `index.html`, so that
+//! `www/versions.js` of any release can read it.
 
 use anyhow::{Context, Result};
 
@@ -41,7 +41,7 @@ mod tests {
     #[test]
     fn page_engine_version_matches_golden_hashes() {
         let mut page = Files::default();
-        page.add_by_base_name(&exec::root().join(INDEX_HTML))
+        page.add_file_by_base_name(&exec::root().join(INDEX_HTML))
             .expect("failed to read index.html");
         let golden = exec::root().join("tests/golden/run-hashes.txt");
         let golden = std::fs::read_to_string(golden).expect("failed to read the golden hashes");

@@ -56,7 +56,7 @@ impl Files {
 }
 
 /// Whether `text` ends in a separator followed by a hash.
-fn ends_in_hash(text: &[u8]) -> bool {
+fn has_hash_suffix(text: &[u8]) -> bool {
     let Some((rest, hash)) = text.split_last_chunk::<HASH_LEN>() else {
         return false;
     };
@@ -70,7 +70,7 @@ fn find_hashed_names(script: &[u8]) -> BTreeSet<Vec<u8>> {
     let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$');
     let words = script.split(|byte| !is_name_byte(byte));
     let to_hash = |word: &[u8]| {
-        let end = (HASH_LEN..=word.len()).find(|end| ends_in_hash(&word[..*end]))?;
+        let end = (HASH_LEN..=word.len()).find(|end| has_hash_suffix(&word[..*end]))?;
         Some(word[..end].to_vec())
     };
     words.filter_map(to_hash).collect()
@@ -84,7 +84,7 @@ fn replace_hashes(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     let mut shared = hex_digest(&all);
     shared.truncate(HASH_LEN - COUNTER_LEN);
     for end in HASH_LEN..=bytes.len() {
-        if !ends_in_hash(&bytes[..end]) {
+        if !has_hash_suffix(&bytes[..end]) {
             continue;
         }
         let Some(name) = names.iter().find(|name| bytes[..end].ends_with(name)) else {

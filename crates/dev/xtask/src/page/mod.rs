@@ -35,7 +35,7 @@ pub(crate) enum Profile {
     Release,
 }
 
-/// Trunk, with the tools that it would otherwise download from GitHub.
+/// An installation of Trunk and its helper tools, which Trunk would otherwise download from GitHub.
 pub(crate) struct Trunk {
     tools: InstalledTools,
     profile: Profile,
@@ -60,7 +60,7 @@ impl Trunk {
 
     /// Creates a `trunk build` or `trunk serve` command.
     pub(crate) fn command(&self, subcommand: &str) -> Result<Command> {
-        let mut command = exec::command(self.tools.program("trunk")?);
+        let mut command = exec::command(self.tools.program_path("trunk")?);
         command.arg(subcommand).env("PATH", self.search_path()?);
         command.args((self.profile == Profile::Release).then_some("--release"));
         command.env("TRUNK_SKIP_VERSION_CHECK", "true");
@@ -83,7 +83,7 @@ impl Trunk {
 
     /// Builds a page whose engine version is one higher than the current one, so that the release
     /// tests can simulate an upgrade.
-    pub(crate) fn build_next_engine_page(&self, steps: &mut Steps) -> Result<Files> {
+    pub(crate) fn build_page_with_next_engine_version(&self, steps: &mut Steps) -> Result<Files> {
         let dir = exec::report_dir("page/next-engine")?;
         let mut command = self.command("build")?;
         command.args(["--features", "next-engine", "--dist"]);
@@ -108,7 +108,7 @@ impl Trunk {
         let module = exec::target_dir()
             .join(WASM_TARGET)
             .join("quick/hooks.wasm");
-        let mut bindgen = exec::command(self.tools.program("wasm-bindgen")?);
+        let mut bindgen = exec::command(self.tools.program_path("wasm-bindgen")?);
         bindgen.args(["--target", "web", "--no-typescript", "--out-dir"]);
         steps.run_command("bind-hooks", bindgen.arg(dir).arg(module))
     }
@@ -146,7 +146,7 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
 }
 
 /// Trunk's `post_build` hook. Post-processes the page in Trunk's staging directory.
-pub(crate) fn post_process() -> Result<()> {
+pub(crate) fn post_process_page() -> Result<()> {
     let dir = std::env::var_os("TRUNK_STAGING_DIR").context("this command must be run by Trunk")?;
     let dir = PathBuf::from(dir);
     let mut files = Files::from_dir(&dir)?;

@@ -79,8 +79,8 @@ fn write_release(site: &Files, dir: &Path) -> Result<()> {
     exec::remove_dir(dir)?;
     site.write(&dir.join(PACKAGE_NAME))?;
     let mut packed = Files::default();
-    packed.add_by_base_name(&archive::pack(dir)?)?;
-    packed.add_by_base_name(&archive::pack_for_npm(dir)?)?;
+    packed.add_file_by_base_name(&archive::pack(dir)?)?;
+    packed.add_file_by_base_name(&archive::pack_for_npm(dir)?)?;
     std::fs::write(dir.join(checksums::FILE_NAME), checksums::generate(&packed))
         .context("cannot write the checksums")
 }
@@ -89,7 +89,7 @@ fn write_release(site: &Files, dir: &Path) -> Result<()> {
 /// `newest/` contains only the next engine version. The site in `both/` also contains the engine
 /// version of `page`.
 pub(crate) fn build_test_sites(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
-    let next = trunk.build_next_engine_page(steps)?;
+    let next = trunk.build_page_with_next_engine_version(steps)?;
     let dir = exec::report_dir("releases")?;
     steps.run("releases", |_| {
         exec::remove_dir(&dir)?;

@@ -9,7 +9,7 @@ use super::{PACKAGE_NAME, VERSION, checksums};
 use crate::exec;
 use crate::files::Files;
 
-/// The first engine version with its own directory. No URL refers to an older one.
+/// The first engine version with its own directory. No published URL refers to an older version.
 const FIRST_ENGINE_VERSION: u32 = 13;
 /// Files of the newest engine that are also copied to the site root.
 const SHARED_FILES: [&str; 8] = [
@@ -73,13 +73,16 @@ impl Site {
         {
             for name in self.html_pages() {
                 let name = format!("e{missing}/{name}");
-                let page =
-                    self.render_front_page(&template, &name, &format!("data-gone=\"{missing}\""));
+                let page = self.render_redirect_page(
+                    &template,
+                    &name,
+                    &format!("data-gone=\"{missing}\""),
+                );
                 files.add(&name, page);
             }
             files.add(
                 &format!("e{missing}/embed.js"),
-                self.read_from_newest("embed.js")?,
+                self.read_newest_engine_file("embed.js")?,
             );
         }
         files.add("package.json", package_json().into_bytes());
@@ -96,16 +99,16 @@ impl Site {
         for name in self.html_pages() {
             let target = name.strip_suffix("index.html").unwrap_or(name);
             let page =
-                self.render_front_page(template, name, &format!("data-forward=\"{target}\""));
+                self.render_redirect_page(template, name, &format!("data-forward=\"{target}\""));
             files.add(name, page);
         }
-        let list = self.render_front_page(template, "versions.html", "");
+        let list = self.render_redirect_page(template, "versions.html", "");
         files.add("versions.html", list);
         let engines: Vec<u32> = self.engine_versions().collect();
         let versions = json!({ "release": VERSION, "newest": self.newest, "engines": engines });
         files.add("versions.json", format!("{versions}\n").into_bytes());
         for name in SHARED_FILES {
-            files.add(name, self.read_from_newest(name)?);
+            files.add(name, self.read_newest_engine_file(name)?);
         }
         for (name, path) in REPOSITORY_FILES {
             files.add_from_disk(name, &exec::root().join(path))?;
@@ -116,7 +119,7 @@ impl Site {
 
     /// Renders the template for page `name`. `purpose` is the HTML attribute that selects what
     /// `front.js` does: `data-forward` redirects, and `data-gone` reports a missing engine version.
-    fn render_front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
+    fn render_redirect_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
         let engines: Vec<String> = self
             .engine_versions()
             .rev()
@@ -136,7 +139,7 @@ impl Site {
         names.filter(|name| name.ends_with(".html"))
     }
 
-    fn read_from_newest(&self, name: &str) -> Result<Vec<u8>> {
+    fn read_newest_engine_file(&self, name: &str) -> Result<Vec<u8>> {
         let bytes = self.pages[&self.newest].get(name).map(<[u8]>::to_vec);
         bytes.with_context(|| format!("the page has no {name}: build it again"))
     }

@@ -22,7 +22,7 @@ fn read_text<'a>(site: &'a Files, name: &str) -> &'a str {
     str::from_utf8(site.get(name).expect(name)).expect(name)
 }
 
-fn fresh_test_dir(test: &str) -> PathBuf {
+fn create_empty_test_dir(test: &str) -> PathBuf {
     let dir = exec::report_dir("release-tests").expect("failed to create directory");
     exec::remove_dir(&dir.join(test)).expect("failed to remove directory");
     dir.join(test)
@@ -47,7 +47,7 @@ fn site_keeps_old_engines_and_redirects_to_newest() {
 }
 
 #[test]
-fn missing_engine_has_placeholder_until_restored() {
+fn placeholder_is_used_only_for_missing_engine_version() {
     let without = build_site(fake_page(15, ""), &[build_site(fake_page(14, ""), &[])]);
     assert!(read_text(&without, "e13/index.html").contains(r#"data-gone="13""#));
     assert!(without.get("e13/embed.js").is_some());
@@ -67,7 +67,10 @@ fn rejects_engine_downgrade() {
 
 #[test]
 fn archive_and_npm_package_have_same_files() {
-    let (site, dir) = (build_site(fake_page(14, ""), &[]), fresh_test_dir("same"));
+    let (site, dir) = (
+        build_site(fake_page(14, ""), &[]),
+        create_empty_test_dir("same"),
+    );
     write_release(&site, &dir).expect("failed to write release");
     let packed = checksums::read_verified(&dir).expect("checksums should match");
     assert_eq!(packed.names().count(), 2);
@@ -83,7 +86,7 @@ fn archive_and_npm_package_have_same_files() {
 }
 
 #[test]
-fn corrupt_archive_error_names_the_file() {
+fn corrupt_archive_error_includes_file_name() {
     let outside = format!("{}  ../Cargo.toml\n", "0".repeat(64));
     for (name, content, reason) in [
         ("e13/embed.js", "changed", "e13/embed.js does not match"),
@@ -91,7 +94,7 @@ fn corrupt_archive_error_names_the_file() {
     ] {
         let (mut site, dir) = (
             build_site(fake_page(13, ""), &[]),
-            fresh_test_dir("damaged"),
+            create_empty_test_dir("damaged"),
         );
         site.add(name, content.into());
         site.write(&dir.join(PACKAGE_NAME))

@@ -12,10 +12,10 @@ mod trace;
 
 /// Starts the kind of worker that the web worker's name specifies.
 pub fn start() {
-    match port::role().as_str() {
+    match port::worker_role().as_str() {
         "runner" => runner::run(),
         "trace" => trace::run(),
         "reader" => reader::run(),
-        role => port::fail(&format!("unknown role {role:?}")),
+        role => port::report_failure(&format!("unknown role {role:?}")),
     }
 }

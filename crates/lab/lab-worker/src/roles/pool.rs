@@ -72,7 +72,7 @@ struct Worker {
 struct Running {
     request: ToRunner,
     started_ms: f64,
-    /// Number of checks since the worker's last message.
+    /// Number of watchdog checks since the worker's last message.
     missed_checks: u32,
     virtual_ms: u64,
 }
@@ -119,7 +119,7 @@ impl Pool {
         state.program.take().zip(state.search.take())
     }
 
-    /// A snapshot of the search.
+    /// Returns the current status and results of the bug search.
     pub(super) fn search_status(&self) -> crate::Search {
         let state = self.0.state.borrow();
         let progress = state.search.as_ref().map(Search::progress);
@@ -160,20 +160,20 @@ impl Pool {
                 search.extend(more);
             }
         }
-        self.0.dispatch();
+        self.0.dispatch_runs();
     }
 
     /// Reruns a schedule for display. The result arrives as [`Event::Shown`].
     pub(super) fn rerun_schedule(&self, schedule: Schedule) {
         self.0.state.borrow_mut().wanted = Some(schedule);
-        self.0.dispatch();
+        self.0.dispatch_runs();
     }
 }
 
 impl Inner {
     /// Starts up to one worker per core, leaving one core free, and assigns work to idle workers.
-    fn dispatch(self: &Rc<Self>) {
-        let cores = port::scope().navigator().hardware_concurrency();
+    fn dispatch_runs(self: &Rc<Self>) {
+        let cores = port::global_scope().navigator().hardware_concurrency();
         let wanted = (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS);
         while self.state.borrow().workers.len() < wanted && self.add_worker() {}
         let idle: Vec<u32> = {
@@ -228,7 +228,7 @@ impl Inner {
 
     fn on_message(self: &Rc<Self>, id: u32, message: Result<FromRunner, port::Error>) {
         match message {
-            Ok(FromRunner::Opened(Ok(program))) => self.on_opened(id, program),
+            Ok(FromRunner::Opened(Ok(program))) => self.on_program_opened(id, program),
             Ok(FromRunner::Opened(Err(refusal))) => {
                 self.state.borrow_mut().workers.clear();
                 (self.emit)(Event::Refused(refusal));
@@ -240,13 +240,13 @@ impl Inner {
                     (run.missed_checks, run.virtual_ms) = (0, virtual_ms);
                 }
             }
-            Ok(FromRunner::Done(result)) => self.on_done(id, *result),
+            Ok(FromRunner::Done(result)) => self.on_run_finished(id, *result),
             Err(port::Error::Crashed(_)) => self.on_worker_crashed(id),
             Err(error) => (self.emit)(Event::NoWorker(error.to_string())),
         }
     }
 
-    fn on_opened(self: &Rc<Self>, id: u32, program: Program) {
+    fn on_program_opened(self: &Rc<Self>, id: u32, program: Program) {
         let mut state = self.state.borrow_mut();
         let Some(module) = state.module.clone().filter(|_| state.program.is_none()) else {
             drop(state);
@@ -259,7 +259,7 @@ impl Inner {
         let program = Rc::clone(state.program.insert(Rc::new(program)));
         drop(state);
         (self.emit)(Event::Opened(program, module));
-        self.dispatch();
+        self.dispatch_runs();
     }
 
     /// Assigns the next run to an idle worker.
@@ -296,7 +296,7 @@ impl Inner {
         });
     }
 
-    fn on_done(self: &Rc<Self>, id: u32, result: RunResult) {
+    fn on_run_finished(self: &Rc<Self>, id: u32, result: RunResult) {
         let event = {
             let state = &mut *self.state.borrow_mut();
             let worker = state.workers.iter_mut().find(|worker| worker.id == id);
@@ -320,7 +320,7 @@ impl Inner {
             .as_mut()
             .map(Search::plan_shorter_runs);
         match search {
-            Some(true) => self.dispatch(),
+            Some(true) => self.dispatch_runs(),
             _ => self.assign_run(id),
         }
         (self.emit)(event);
@@ -388,6 +388,6 @@ impl Inner {
             }
         }
         (self.emit)(Event::Progress);
-        self.dispatch();
+        self.dispatch_runs();
     }
 }

@@ -29,7 +29,7 @@ pub(crate) fn run() {
             let request = PARENT_PORT.decode(data)?;
             match &mut opened {
                 Some(opened) => PARENT_PORT.send(&FromRunner::Done(Box::new(opened.run(request)))),
-                None => port::fail("no program is open"),
+                None => port::report_failure("no program is open"),
             }
         }
         Ok(())

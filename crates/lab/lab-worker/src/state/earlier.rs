@@ -18,7 +18,7 @@ pub(crate) struct PreviousBuild {
 pub(crate) struct OldBug<'a> {
     /// The bug as originally reported.
     pub bug: &'a Bug,
-    /// Number of the bug's failing runs that are rerun with the current build.
+    /// Number of schedules that reproduced the bug and are rerun with the current build.
     pub runs: usize,
     /// The status of the bug in the current build.
     pub status: BugStatus,
@@ -39,7 +39,7 @@ pub(crate) enum BugStatus {
 
 impl Build {
     /// The bugs of the previous build, except those whose tests no longer exist.
-    pub(crate) fn old_bugs(&self) -> Vec<OldBug<'_>> {
+    pub(crate) fn previous_build_bugs(&self) -> Vec<OldBug<'_>> {
         let Some(earlier) = &self.earlier else {
             return Vec::new();
         };

@@ -38,14 +38,14 @@ fn part_name(test: &str) -> &str {
 }
 
 /// The name of a test without its part: `ReElection` for `TestReElection3A`.
-pub(crate) fn short_name(test: &str) -> &str {
+pub(crate) fn short_test_name(test: &str) -> &str {
     let name = test.strip_suffix(part_suffix(test)).unwrap_or(test);
     let name = name.strip_prefix("Test").unwrap_or(name);
     if name.is_empty() { test } else { name }
 }
 
 /// The parts of the lab, ordered by their first test. Tests without a part come last.
-pub(crate) fn parts(program: &Program) -> Vec<Part> {
+pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
     let tests = &program.tests;
     let added = program.kit_test_index().map(usize::from);
     let is_raft = tests.iter().any(|test| test.starts_with(FIRST_RAFT_TEST));
@@ -109,11 +109,11 @@ fn project_title_key(name: &str) -> Option<&'static str> {
 mod tests {
     use super::*;
 
-    fn parts_for(tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
-        course_parts_for("", tests)
+    fn group_test_names(tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
+        group_test_names_for_course("", tests)
     }
 
-    fn course_parts_for(
+    fn group_test_names_for_course(
         course: &str,
         tests: &[&str],
     ) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
@@ -123,12 +123,15 @@ mod tests {
             ..Program::default()
         };
         let part = |part: Part| (part.name, part.title, part.tests);
-        parts(&program).into_iter().map(part).collect()
+        group_tests_by_part(&program)
+            .into_iter()
+            .map(part)
+            .collect()
     }
 
     #[test]
     fn tests_are_grouped_by_part_suffix() {
-        let found = parts_for(&[
+        let found = group_test_names(&[
             "TestInitialElection3A",
             "TestMine",
             "TestBackup3B",
@@ -144,7 +147,7 @@ mod tests {
 
     #[test]
     fn unknown_lab_parts_have_no_title() {
-        let found = parts_for(&["TestBasic4A", "TestSpeed4A"]);
+        let found = group_test_names(&["TestBasic4A", "TestSpeed4A"]);
         assert_eq!(found, [("4A".to_owned(), None, vec![0, 1])]);
     }
 
@@ -163,7 +166,7 @@ mod tests {
             (String::new(), Some("part-other"), vec![1]),
             ("+".to_owned(), Some("part-beyond"), vec![0]),
         ];
-        assert_eq!(course_parts_for("tinykv", &tests), expected);
+        assert_eq!(group_test_names_for_course("tinykv", &tests), expected);
     }
 
     #[test]
@@ -180,12 +183,12 @@ mod tests {
                 (first.to_owned(), Some("part-service"), vec![0, 1]),
                 (second.to_owned(), Some("part-snapshots"), vec![2, 3]),
             ];
-            assert_eq!(parts_for(&tests), expected);
+            assert_eq!(group_test_names(&tests), expected);
         }
     }
 
     #[test]
-    fn short_name_strips_prefix_and_part() {
+    fn short_test_name_strips_prefix_and_part() {
         for (test, short) in [
             ("TestFigure8Unreliable3C", "Figure8Unreliable"),
             ("TestFigure8", "Figure8"),
@@ -193,7 +196,7 @@ mod tests {
             ("Test", "Test"),
             ("Test选举", "选举"),
         ] {
-            assert_eq!(short_name(test), short);
+            assert_eq!(short_test_name(test), short);
         }
     }
 }

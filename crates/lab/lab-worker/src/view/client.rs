@@ -2,7 +2,7 @@
 
 use i18n::{
     Arg,
-    format::{clip, display_bytes, seconds},
+    format::{display_bytes, format_seconds, truncate},
 };
 use lab::{DiskRow, MAX_COMMAND_LEN, Operation, OperationEnd, Outcome, Program};
 use lab_protocol::view::{self, Client, Panel, Text};
@@ -51,7 +51,7 @@ fn operation_view(op: &Operation, now: u64) -> view::Operation {
         Some(Outcome::Unknown) => ("unknown", "stores-unknown"),
         Some(_) => ("failed", "stores-failed"),
     };
-    let mut details: Vec<Text> = vec![format!("{} s", seconds(op.started_us)).into()];
+    let mut details: Vec<Text> = vec![format!("{} s", format_seconds(op.started_us)).into()];
     let sent = op.attempts.partition_point(|(us, _)| *us <= now);
     if let Some((_, store)) = op.attempts[..sent].last() {
         let store = server_name(*store).into();
@@ -81,7 +81,7 @@ fn format_result(action: &Action, end: &OperationEnd) -> Option<Text> {
         Action::Submit { command, .. } => Some(command),
         _ => None,
     };
-    let clipped = |text: &str| Text::from(clip(text, MAX_RESULT_CHARS));
+    let clipped = |text: &str| Text::from(truncate(text, MAX_RESULT_CHARS));
     let rows = |show: fn(&DiskRow) -> String| match end.rows.is_empty() {
         true => t("stores-no-value"),
         false => clipped(&end.rows.iter().map(show).collect::<Vec<_>>().join(", ")),

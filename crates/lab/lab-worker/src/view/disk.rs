@@ -1,6 +1,6 @@
 //! The panel that shows the database rows of the selected TinyKV store.
 
-use i18n::format::seconds;
+use i18n::format::format_seconds;
 use lab::DiskRow;
 use lab_protocol::view::{self, Disk, MAX_DISK_ROWS, Panel};
 
@@ -18,7 +18,7 @@ pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     let rows = shown.disks.rows_at(store, now)?;
     let title = [
         ("store", server_name(store).into()),
-        ("time", seconds(now).into()),
+        ("time", format_seconds(now).into()),
     ];
     let first = (shown.first_row as usize).min(rows.len().saturating_sub(MAX_DISK_ROWS));
     Some(Panel::Disk(Disk {

@@ -1,7 +1,7 @@
 //! Builds the evidence shown for an explanation step: what a server received, changed, persisted
 //! and sent.
 
-use i18n::{Arg, format::seconds};
+use i18n::{Arg, format::format_seconds};
 use lab_protocol::view::{self, Fact, Span, Text};
 use log_check::trace::{
     Applied, Change, Effect, Evidence, SavedDifference, Subject, TermRuns, TracedMessage,
@@ -9,8 +9,8 @@ use log_check::trace::{
 
 use super::{server_name, t, tr};
 
-/// Maximum number of terms whose entries are shown for a server's log. The limit is one higher for
-/// the entries in a message.
+/// A server's log is shown as its entries from at most this many recent terms. The entries in a
+/// message are shown with one more term.
 const MAX_TERMS_SHOWN: usize = 2;
 /// If a request was sent at least this many microseconds ago, the view also shows its send time.
 const LATE_MESSAGE_US: u64 = 100_000;
@@ -20,7 +20,7 @@ pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
         role: evidence
             .role
             .map(|(term, leads)| (term, leads.map(role_label))),
-        label: subject_label(evidence),
+        label: main_fact_label(evidence),
         facts: build_facts(evidence, us),
     }
 }
@@ -64,7 +64,9 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     add("fact-saved", &[], persisted.collect());
     let subjects = [Subject::Effect];
     match &evidence.effect {
-        Some(Effect::Applies(all, nth)) => add("fact-applies", &subjects, applied_spans(all, *nth)),
+        Some(Effect::Applies(all, nth)) => {
+            add("fact-applies", &subjects, apply_msg_spans(all, *nth))
+        }
         Some(item) => add(
             "fact-does",
             &subjects,
@@ -82,13 +84,13 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     facts
 }
 
-/// Prefixes `text` with the localized message `key`.
-fn with_prefix(key: &'static str, text: Text) -> Text {
+/// Prefixes `text` with the label that has the locale key `key`.
+fn with_label_prefix(key: &'static str, text: Text) -> Text {
     Arg::join("pair-space", [t(key), text])
 }
 
 /// Returns a short summary of the step's main fact.
-fn subject_label(evidence: &Evidence) -> Option<Text> {
+fn main_fact_label(evidence: &Evidence) -> Option<Text> {
     let name = |message: &TracedMessage| match message.is_response {
         true => t("fact-answer"),
         false => message.call.as_str().into(),
@@ -108,10 +110,10 @@ fn subject_label(evidence: &Evidence) -> Option<Text> {
                 Some(old) => format!("{} → {last}", old.last()),
                 None => last.to_string(),
             };
-            with_prefix("fact-last", text.into())
+            with_label_prefix("fact-last", text.into())
         }
-        Subject::Received => with_prefix("fact-gets", name(evidence.received.as_ref()?)),
-        Subject::Sent => with_prefix("fact-sends", name(evidence.sent.as_ref()?)),
+        Subject::Received => with_label_prefix("fact-gets", name(evidence.received.as_ref()?)),
+        Subject::Sent => with_label_prefix("fact-sends", name(evidence.sent.as_ref()?)),
         Subject::Effect => effect_label(evidence.effect.as_ref()?),
     })
 }
@@ -151,12 +153,12 @@ fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) 
     let server = server_name(message.other).into();
     let heading = tr(direction, [("message", name), ("server", server)]);
     let mut spans = vec![Span::Strong(heading)];
-    let time = |key, us| Span::Plain(tr(key, [("time", seconds(us).into())]));
+    let time = |key, us| Span::Plain(tr(key, [("time", format_seconds(us).into())]));
     if now_us.saturating_sub(message.requested_us) >= LATE_MESSAGE_US {
         spans.push(time("fact-asked", message.requested_us));
     }
     let responded = message.responded_us;
-    let responded = responded.filter(|us| seconds(*us) != seconds(now_us));
+    let responded = responded.filter(|us| format_seconds(*us) != format_seconds(now_us));
     spans.extend(responded.map(|us| time("fact-left", us)));
     let fields = message.fields.iter();
     spans.extend(fields.map(|(name, value)| field_span(name, None, value, false)));
@@ -191,7 +193,7 @@ fn snapshot_label(index: Option<u64>) -> Text {
     tr("fact-snapshot", [("index", index)])
 }
 
-fn applied_label(message: Option<&Applied>) -> Text {
+fn apply_msg_label(message: Option<&Applied>) -> Text {
     match message {
         Some(Applied::Command { index, .. }) => {
             tr("fact-entry", [("index", index.to_string().into())])
@@ -202,14 +204,14 @@ fn applied_label(message: Option<&Applied>) -> Text {
 }
 
 /// Builds the spans for the `ApplyMsg` at `all[now]`, and for the messages before and after it.
-fn applied_spans(all: &[Applied], now: usize) -> Vec<Span> {
+fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, some: Option<&[Applied]>| {
         let names = some.filter(|some| !some.is_empty())?.iter();
-        let names = Arg::join("pair-comma", names.map(Some).map(applied_label));
+        let names = Arg::join("pair-comma", names.map(Some).map(apply_msg_label));
         Some(Span::Plain(tr(key, [("messages", names)])))
     };
     let spans = [
-        Some(Span::Strong(applied_label(all.get(now)))),
+        Some(Span::Strong(apply_msg_label(all.get(now)))),
         group("fact-earlier", all.get(..now)),
         group("fact-next", all.get(now + 1..)),
     ];
@@ -229,7 +231,9 @@ fn effect_label(effect: &Effect) -> Text {
                 [("server", server), ("index", number(index))],
             )
         }
-        Effect::Applies(all, nth) => with_prefix("fact-applies", applied_label(all.get(*nth))),
+        Effect::Applies(all, nth) => {
+            with_label_prefix("fact-applies", apply_msg_label(all.get(*nth)))
+        }
         Effect::Writes(Some(index), rows) => tr(
             "fact-writes",
             [("index", number(index)), ("rows", number(rows))],

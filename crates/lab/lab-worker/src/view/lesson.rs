@@ -6,7 +6,7 @@ use lab_protocol::{
     view::{self, Listing, Panel},
 };
 
-use super::{button, status, t};
+use super::{new_button, new_status, t};
 use crate::lesson::{self, Guess, Lesson};
 
 /// After this many wrong guesses, the page offers the answer.
@@ -32,12 +32,12 @@ fn guess_feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Gue
         Guess::Missed => (("missed", "info"), "find-missed", "find-missed-more"),
     };
     let is_found = guess == Guess::Found;
-    let done = || button("own-lesson-done", "play", t("start-title"), Command::Back);
-    let reveal = |line| button("own-answer", "help", t("find-answer"), Command::Guess(line));
+    let done = || new_button("own-lesson-done", "play", t("start-title"), Command::Back);
+    let reveal = |line| new_button("own-answer", "help", t("find-answer"), Command::Guess(line));
     let answer =
         lesson::buggy_line(program).filter(|_| lesson.guesses.len() >= GUESSES_BEFORE_REVEAL);
     view::Guess {
-        status: status(style, t(title), t(more)),
+        status: new_status(style, t(title), t(more)),
         correction: is_found.then(|| lesson::CORRECTED_LINE.to_owned()),
         button: is_found.then(done).or_else(|| answer.map(reveal)),
     }

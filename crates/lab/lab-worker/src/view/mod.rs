@@ -26,7 +26,7 @@ pub(crate) fn view(state: &State) -> View {
     let page = match (&state.build, state.shown.as_ref(), &state.servers) {
         (_, Some(shown), _) => Page::Run(Box::new(run::run_view(state, shown))),
         (Some(build), None, Some(servers)) => {
-            Page::Run(Box::new(run::servers_view(build, servers)))
+            Page::Run(Box::new(run::interactive_session_view(build, servers)))
         }
         (Some(build), None, None) => Page::Tests(Box::new(search::tests_view(state, build))),
         (None, None, _) => Page::Start,
@@ -65,16 +65,18 @@ fn failure_status(failure: &Failure) -> FileStatus {
     FileStatus::Failed(title, advice)
 }
 
+/// Returns the translatable text with the locale key `key`.
 fn t(key: &'static str) -> Text {
     Message::new(key).into()
 }
 
+/// Returns the translatable text with the locale key `key` and the named arguments `args`.
 fn tr<const N: usize>(key: &'static str, args: [(&'static str, Arg); N]) -> Text {
     let with = |message: Message, (name, value)| message.with(name, value);
     args.into_iter().fold(Message::new(key), with).into()
 }
 
-fn count(count: u32) -> Arg {
+fn count_arg(count: u32) -> Arg {
     Arg::Count(count.into())
 }
 
@@ -82,7 +84,7 @@ fn server_name(server: u32) -> String {
     format!("S{server}")
 }
 
-fn button(id: &'static str, icon: &'static str, label: Text, command: Command) -> Button {
+fn new_button(id: &'static str, icon: &'static str, label: Text, command: Command) -> Button {
     Button {
         id: id.into(),
         icon: icon.into(),
@@ -91,7 +93,7 @@ fn button(id: &'static str, icon: &'static str, label: Text, command: Command) -
     }
 }
 
-fn status((state, icon): (&'static str, &'static str), name: Text, summary: Text) -> Status {
+fn new_status((state, icon): (&'static str, &'static str), name: Text, summary: Text) -> Status {
     Status {
         state: state.into(),
         icon: icon.into(),
@@ -118,7 +120,7 @@ fn format_location(code: &Code) -> String {
 }
 
 /// Quotes the source line at `code`, with `around` lines of context on each side.
-fn quote(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
+fn quote_source(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
     Quote {
         location: (code.line > 0).then(|| format_location(code)),
         label: label.into(),

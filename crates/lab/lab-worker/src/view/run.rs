@@ -10,8 +10,9 @@ use log_check::{LoggedMoment, LoggedRun};
 use trace::{Code, MAX_STORES};
 
 use super::{
-    button, client::client_panel, count, disk::disk_panel, evidence, faults::faults_panel,
-    lesson::source_listing_panel, new_step, quote, search, server, server_name, t, tr,
+    client::client_panel, count_arg, disk::disk_panel, evidence, faults::faults_panel,
+    lesson::source_listing_panel, new_button, new_step, quote_source, search, server, server_name,
+    t, tr,
 };
 use crate::{
     lesson::Lesson,
@@ -53,7 +54,7 @@ fn new_card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Car
     }
 }
 
-fn base_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Panel>>) -> Run {
+fn base_run_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Panel>>) -> Run {
     let unsaved = |server| {
         let values = shown.fields.saved_differences_at(server, shown.stage_us?);
         (!values.is_empty()).then(|| {
@@ -79,7 +80,7 @@ fn search_status_texts(build: &Build) -> Vec<Text> {
     let search = &build.search;
     vec![
         search::search_title(search).into(),
-        search::time_left(search),
+        search::describe_remaining_time(search),
     ]
 }
 
@@ -103,7 +104,7 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
     let build = state.build.as_ref().filter(|_| is_own);
     Run {
         search: build.map(search_status_texts).unwrap_or_default(),
-        ..base_view(RunKind::Test, shown, card, panels)
+        ..base_run_view(RunKind::Test, shown, card, panels)
     }
 }
 
@@ -129,7 +130,7 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         Some(cause) => Some(cause.detail().into()),
     };
     Card {
-        ending: ending_remark(state, shown, last_us),
+        ending: describe_test_outcome(state, shown, last_us),
         can_play: is_staged && last_us.is_some(),
         buttons: run_navigation_buttons(state),
         is_taken_over: shown.is_taken_over,
@@ -147,11 +148,11 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
     let Some(cause) = &shown.cause else {
         return Vec::new();
     };
-    let steps = steps::steps(cause);
+    let steps = steps::build_steps(cause);
     let selected = match shown.stage_us {
         // No step is selected if the playback time does not match any step.
         Some(now) => steps.iter().rposition(|step| step.us == Some(now)),
-        None => steps::initial_step(&steps, cause),
+        None => steps::initial_step_index(&steps, cause),
     };
     let step = |(nth, step): (usize, steps::Step)| {
         let is_selected = Some(nth) == selected;
@@ -165,7 +166,8 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
             is_proof: step.is_proof,
             is_selected,
             evidence: facts.map(|facts| evidence::evidence_view(facts, step.us.unwrap_or(0))),
-            quote: code.map(|(program, code)| quote(program, code, function_label(code), around)),
+            quote: code
+                .map(|(program, code)| quote_source(program, code, function_label(code), around)),
             ..new_step(step.title, step.us, step.server)
         }
     };
@@ -185,19 +187,19 @@ fn run_navigation_buttons(state: &State) -> Vec<Button> {
     let shorter = state.shorter_run().map(|(length, schedule)| {
         let length = [
             ("time", format_short_duration(length.ms).into()),
-            ("count", count(length.faults)),
+            ("count", count_arg(length.faults)),
         ];
         let show = Command::Show(schedule_id(schedule));
-        button("own-shorter", "earlier", tr("run-shorter", length), show)
+        new_button("own-shorter", "earlier", tr("run-shorter", length), show)
     });
-    let next = state.next_failure();
-    let next = next.map(|_| button("own-next", "chevron", t("run-next"), Command::Next));
+    let next = state.next_failed_run();
+    let next = next.map(|_| new_button("own-next", "chevron", t("run-next"), Command::Next));
     shorter.into_iter().chain(next).collect()
 }
 
 /// Describes how the test ended. For a failed test, this includes the time between the last
 /// explanation step (`last_us`) and the failure.
-fn ending_remark(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
+fn describe_test_outcome(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
     let (text, output) = match &shown.result {
         // Until the rerun finishes, use the message that the search stored for the bug's first run.
         None => {
@@ -237,7 +239,7 @@ fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
 }
 
 /// Builds the view of an interactive session without a test.
-pub(super) fn servers_view(build: &Build, shown: &ShownRun) -> Run {
+pub(super) fn interactive_session_view(build: &Build, shown: &ShownRun) -> Run {
     let (title, more) = match build.program.is_tinykv() {
         true => ("stores-title", "stores-title-more"),
         false => ("hand-title", "hand-title-more"),
@@ -258,11 +260,12 @@ pub(super) fn servers_view(build: &Build, shown: &ShownRun) -> Run {
     ];
     Run {
         search: search_status_texts(build),
-        ..base_view(RunKind::Servers, shown, card, panels)
+        ..base_run_view(RunKind::Servers, shown, card, panels)
     }
 }
 
-/// Builds the view of the lesson *Find the line*. It omits quotes that would reveal the answer.
+/// Builds the view of the lesson *Find the line*. It omits the source excerpts that would reveal
+/// the answer.
 fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
     let title = shown.cause.as_ref().map(|cause| cause.title().into());
     let title = title.unwrap_or_else(|| t("run-plain"));
@@ -277,7 +280,7 @@ fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
         Some(source_listing_panel(program, lesson)),
         faults_panel(shown, program),
     ];
-    base_view(RunKind::Lesson, shown, card, panels)
+    base_run_view(RunKind::Lesson, shown, card, panels)
 }
 
 /// Builds the view of a run that was reconstructed from a log.
@@ -314,5 +317,5 @@ fn logged_run_view(shown: &ShownRun, log: &LoggedRun) -> Run {
         notes: notes.into_iter().flatten().collect(),
         ..new_card(tone, Some(t("logged-label")), log.title.clone().into())
     };
-    base_view(RunKind::Log, shown, card, vec![server::fields_panel(shown)])
+    base_run_view(RunKind::Log, shown, card, vec![server::fields_panel(shown)])
 }

@@ -7,9 +7,12 @@ use lab_protocol::{
     view::{self, Button, Remark, Status, Tests, Text},
 };
 
-use super::{button, count, quote, status, t, tr};
+use super::{count_arg, new_button, new_status, quote_source, t, tr};
 use crate::{
-    state::{BugStatus, Build, OldBug, Part, Search, State, parts, schedule_id, short_name},
+    state::{
+        BugStatus, Build, OldBug, Part, Search, State, group_tests_by_part, schedule_id,
+        short_test_name,
+    },
     update::EXTRA_RUNS,
 };
 
@@ -41,14 +44,18 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
             )
         }),
         progress: (progress.runs, progress.planned),
-        time_left: time_left(search),
+        time_left: describe_remaining_time(search),
         control: search_control_button(search),
         is_memory_full: search.is_memory_full,
-        earlier: build.old_bugs().iter().map(old_bug_status).collect(),
+        earlier: build
+            .previous_build_bugs()
+            .iter()
+            .map(old_bug_status)
+            .collect(),
         bugs: bugs.collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
         notes: notes.into_iter().flatten().collect(),
-        parts: parts(program)
+        parts: group_tests_by_part(program)
             .iter()
             .map(|one| part_view(build, one))
             .collect(),
@@ -89,7 +96,7 @@ pub(crate) fn search_title(search: &Search) -> Message {
 }
 
 /// Describes the remaining time, or says that the search is stopped. Empty before the first result.
-pub(super) fn time_left(search: &Search) -> Text {
+pub(super) fn describe_remaining_time(search: &Search) -> Text {
     match search.remaining_ms() {
         _ if search.is_done() => "".into(),
         _ if !search.is_running => t("tests-stopped"),
@@ -101,12 +108,12 @@ pub(super) fn time_left(search: &Search) -> Text {
 
 fn search_control_button(search: &Search) -> Button {
     if search.is_running {
-        button("own-stop", "pause", t("tests-stop"), Command::Stop)
+        new_button("own-stop", "pause", t("tests-stop"), Command::Stop)
     } else if search.is_done() {
-        let label = tr("tests-more", [("count", count(EXTRA_RUNS))]);
-        button("own-more", "play", label, Command::More)
+        let label = tr("tests-more", [("count", count_arg(EXTRA_RUNS))]);
+        new_button("own-more", "play", label, Command::More)
     } else {
-        button("own-go-on", "play", t("tests-go-on"), Command::Resume)
+        new_button("own-go-on", "play", t("tests-go-on"), Command::Resume)
     }
 }
 
@@ -121,7 +128,7 @@ fn old_bug_status(old: &OldBug<'_>) -> Status {
         ),
         BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
     };
-    status(style, old.bug.cause.kind().into(), summary)
+    new_status(style, old.bug.cause.kind().into(), summary)
 }
 
 /// Returns the visible items of a collapsible list, and a button to expand it if any are hidden.
@@ -134,17 +141,17 @@ fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], 
         return (items, None);
     }
     let label = tr(key, [("count", (items.len() - limit).into())]);
-    let more = button("own-unfold", "", label, Command::Unfold(fold));
+    let more = new_button("own-unfold", "", label, Command::Unfold(fold));
     (&items[..limit], Some(more))
 }
 
 fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (cause, program) = (&bug.cause, &build.program);
     let line = cause.code();
-    let line = line.map(|code| quote(program, code, code.function.as_str(), 0));
+    let line = line.map(|code| quote_source(program, code, code.function.as_str(), 0));
     let (quotes, detail) = match cause {
         Cause::Crash(Crash::Timeout(waiting)) if !waiting.is_empty() => {
-            let waits = |one: &Waiting| quote(program, &one.code, one.title(), 0);
+            let waits = |one: &Waiting| quote_source(program, &one.code, one.title(), 0);
             (
                 waiting
                     .iter()
@@ -154,7 +161,8 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
                 None,
             )
         }
-        // Omit the detail, because the failure message from the test or from Go is shown.
+        // Omit the cause's detail text, because the view already shows the failure message from the
+        // test or the Go runtime.
         Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => (Vec::from_iter(line), None),
         _ => (Vec::from_iter(line), Some(cause.detail().into())),
     };
@@ -180,7 +188,7 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     }
 }
 
-fn test_count(build: &Build, test: usize) -> TestCount {
+fn run_counts_for_test(build: &Build, test: usize) -> TestCount {
     let counts = &build.search.progress.tests;
     counts.get(test).copied().unwrap_or_default()
 }
@@ -196,9 +204,9 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
         (failed, _) => ("bug-both", failed),
     };
     let counts = [
-        ("count", count(runs)),
-        ("all", count(test_count(build, index).runs())),
-        ("passed", count(bug_test.passed)),
+        ("count", count_arg(runs)),
+        ("all", count_arg(run_counts_for_test(build, index).runs())),
+        ("passed", count_arg(bug_test.passed)),
     ];
     let fold = Fold::Schedules(schedule_id(bug.first), bug_test.test);
     let (schedules, more) = visible_items(state, fold, &bug_test.schedules);
@@ -212,7 +220,11 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
 }
 
 fn part_view(build: &Build, part: &Part) -> view::Part {
-    let counts = || part.tests.iter().map(|test| test_count(build, *test));
+    let counts = || {
+        part.tests
+            .iter()
+            .map(|test| run_counts_for_test(build, *test))
+    };
     let verdict = Verdict::combine(counts().map(TestCount::verdict));
     let key = match verdict {
         Verdict::Passed => "part-passes",
@@ -228,7 +240,7 @@ fn part_view(build: &Build, part: &Part) -> view::Part {
         .zip(counts())
         .map(|(name, runs)| test_view(name, runs));
     view::Part {
-        status: status(verdict_style(verdict), part.name.as_str().into(), summary),
+        status: new_status(verdict_style(verdict), part.name.as_str().into(), summary),
         title: part.title.map(t),
         needs_attention: verdict >= Verdict::Inconclusive,
         tests: tests.collect(),
@@ -246,7 +258,7 @@ const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
 }
 
 fn test_view(name: &str, runs: TestCount) -> view::Test {
-    let counted = |key, runs| tr(key, [("count", count(runs))]);
+    let counted = |key, runs| tr(key, [("count", count_arg(runs))]);
     let verdict = runs.verdict();
     let summary = match verdict {
         Verdict::NotRun => t("test-waits"),
@@ -259,7 +271,11 @@ fn test_view(name: &str, runs: TestCount) -> view::Test {
         Verdict::Failed => counted("test-fails", runs.failed),
     };
     view::Test {
-        status: status(verdict_style(verdict), short_name(name).into(), summary),
+        status: new_status(
+            verdict_style(verdict),
+            short_test_name(name).into(),
+            summary,
+        ),
         icon_suffices: verdict == Verdict::Passed && runs.inconclusive == 0,
         passed: runs.passed,
     }

@@ -5,7 +5,7 @@ use lab::Program;
 use lab_protocol::view::{Answer, Field, Fields, Panel, Step};
 use log_check::trace::{LogEntry, ServerField, why::Reason};
 
-use super::{format_location, new_step, quote};
+use super::{format_location, new_step, quote_source};
 use crate::state::ShownRun;
 
 /// Maximum number of log entries shown.
@@ -40,7 +40,7 @@ pub(super) fn answer_panel(shown: &ShownRun, program: &Program) -> Option<Panel>
         let (title, code) = (reason.sentence.clone().into(), reason.code.as_ref());
         Step {
             is_selected: Some(reason.us) == shown.stage_us,
-            quote: code.map(|code| quote(program, code, code.function.as_str(), 0)),
+            quote: code.map(|code| quote_source(program, code, code.function.as_str(), 0)),
             lines: reason.evidence.clone(),
             ..new_step(title, Some(reason.us), Some(reason.store))
         }

@@ -57,7 +57,7 @@ pub enum MessageOrder {
     Delay(u32),
 }
 
-/// Why an order was rejected.
+/// Why a control command ([`Order`]) was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum OrderError {
     /// The test still controls the servers, because the run has not reached the takeover time.
@@ -93,7 +93,7 @@ pub enum OrderError {
 }
 
 impl Order {
-    /// Builds the order for a TinyKV client command or region operation.
+    /// Builds the control command for a TinyKV client command or region operation.
     ///
     /// # Errors
     ///
@@ -102,7 +102,7 @@ impl Order {
         operation::encode(action).map(Self::Operation)
     }
 
-    /// Validates the order. `is_up` indicates which servers are running.
+    /// Validates this control command. `is_up` indicates which servers are running.
     pub(super) fn validate(&self, is_up: &[bool]) -> Result<(), OrderError> {
         let is_running = |server: u32| {
             let known = usize::try_from(server).ok().and_then(|nth| is_up.get(nth));
@@ -137,7 +137,7 @@ impl Order {
         }
     }
 
-    /// Encodes the order for the kit. `servers` is the cluster size.
+    /// Encodes this control command as text lines for raftkit. `servers` is the cluster size.
     pub(super) fn encode(&self, servers: usize) -> String {
         match self {
             Self::Cut(links) => {
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn invalid_orders_are_rejected() {
+    fn invalid_control_commands_are_rejected() {
         let is_up = [true, false, true];
         let command = |server, text: &str| Order::Command {
             server,
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn cut_restores_unlisted_links() {
+    fn cutting_links_restores_unlisted_links() {
         let lines = Order::Cut(vec![(1, 0)]).encode(2);
         assert_eq!(lines, "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n");
     }

@@ -75,7 +75,7 @@ fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
 }
 
 #[test]
-fn rewind_replays_orders_and_discards_later_ones() {
+fn rewind_replays_earlier_commands_and_discards_later_ones() {
     let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
     let mut before = run_until(&mut live, 5_000);
     assert_eq!(live.submit_order(Order::Crash(0)), Ok(()));
@@ -135,7 +135,7 @@ fn first_violation_stops_run() {
     };
     let mut live = Live::new(machine, Program::default(), SERVERS);
     let lines = run_until(&mut live, 20_000);
-    let Some(Stopped::Broken { line, rule }) = live.stopped().cloned() else {
+    let Some(Stopped::Broken { line, rule }) = live.stop_reason().cloned() else {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
@@ -144,16 +144,16 @@ fn first_violation_stops_run() {
     assert_eq!(lines.lines().count(), line);
     live.ignore_violation();
     run_until(&mut live, 20_000);
-    assert_eq!(live.stopped(), None);
+    assert_eq!(live.stop_reason(), None);
 }
 
 #[test]
-fn exited_program_rejects_orders() {
+fn exited_program_rejects_commands() {
     let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
     run_until(&mut live, 2_000);
     assert_eq!(live.submit_order(Order::Crash(2)), Ok(()));
     let cause = Box::new(Cause::MemoryLimit);
-    assert_eq!(live.stopped(), Some(&Stopped::Ended(cause)));
+    assert_eq!(live.stop_reason(), Some(&Stopped::Ended(cause)));
     assert_eq!(live.submit_order(Order::Crash(1)), Err(OrderError::Ended));
 }
 
@@ -176,13 +176,13 @@ fn stale_read_stops_run() {
     };
     let mut live = Live::new(machine, Program::default(), SERVERS);
     run_until(&mut live, 5_000);
-    assert_eq!(live.stopped(), None);
+    assert_eq!(live.stop_reason(), None);
     assert_eq!(
         live.submit_order(Order::Start(4)),
         Err(OrderError::AlreadyRunning(4))
     );
     run_until(&mut live, 9_000);
-    let Some(Stopped::Broken { rule, .. }) = live.stopped() else {
+    let Some(Stopped::Broken { rule, .. }) = live.stop_reason() else {
         panic!("expected the run to stop at a violation");
     };
     assert_eq!(rule.rule, types::verdict::Invariant::Linearizable);

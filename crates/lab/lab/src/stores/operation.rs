@@ -1,6 +1,6 @@
-//! Encodes UI actions for the kit as `VERB REGION STORE OTHER FAMILY KEY VALUE`.
+//! Encodes UI actions for raftkit as `VERB REGION STORE OTHER FAMILY KEY VALUE`.
 //!
-//! The kit echoes this text in the trace, so it can be decoded again.
+//! The trace repeats this text, so the action can be decoded from the trace.
 
 use std::fmt::Write as _;
 
@@ -56,7 +56,11 @@ pub(crate) fn encode(action: &Action) -> Result<String, OrderError> {
         return Err(OrderError::BadCommand { bytes });
     }
     let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
-    let (cf, key, value) = (fields.cf.name(), hex(fields.key), hex(fields.value));
+    let (cf, key, value) = (
+        fields.cf.name(),
+        encode_hex(fields.key),
+        encode_hex(fields.value),
+    );
     Ok(format!(
         "{verb} {region} {store} {other} {cf} {key} {value}"
     ))
@@ -111,7 +115,7 @@ fn region_fields(verb: &str, region: RegionId, store: StoreId) -> Fields<'_> {
     }
 }
 
-fn hex(bytes: &[u8]) -> String {
+fn encode_hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::new(), |mut digits, byte| {
         // Writing to a `String` cannot fail.
         let _ = write!(digits, "{byte:02x}");

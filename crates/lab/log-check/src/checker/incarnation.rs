@@ -24,12 +24,16 @@ impl OldIncarnation {
         &self.name
     }
 
-    /// Records a line from this incarnation, and returns whether the line shows that it still
-    /// receives messages. Tests disconnect stopped servers, so such a line must come from a
-    /// different server that has the same name in another group.
+    /// Records a log line from this old incarnation. Returns `true` if the line shows that the
+    /// incarnation still receives messages. Tests disconnect stopped servers, so in that case the
+    /// line really comes from a server with the same name in another group.
     ///
     /// `is_other` is true if the line reports a vote for another server.
-    pub(crate) fn detect_activity(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
+    pub(crate) fn record_line_and_detect_activity(
+        &mut self,
+        claim: &Claim<'_>,
+        is_other: bool,
+    ) -> bool {
         let is_more = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new > old);
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
         let leads = claim.term.filter(|_| claim.leads == Some(true));
@@ -85,7 +89,7 @@ impl Group {
         }
         if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
-            if self.servers[id].old[nth].detect_activity(claim, is_other) {
+            if self.servers[id].old[nth].record_line_and_detect_activity(claim, is_other) {
                 self.ambiguity
                     .get_or_insert(Ambiguity::SameName { server: id });
             }

@@ -29,8 +29,8 @@ pub(super) struct Committed {
     line_term: u64,
 }
 
-/// The commit index that a leader reached in its term. In `leader_commits`, both the terms and the
-/// commit indexes are increasing.
+/// The commit index that a leader reached in its term. `Group::leader_commits` holds these in
+/// increasing order of both term and commit index.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LeaderCommit {
     term: u64,
@@ -59,7 +59,7 @@ impl Group {
                 self.check_term_start(span, line);
             }
             for span in claim.log.spans(claim.commit.unwrap_or(0)) {
-                self.check_committed(span, line, term);
+                self.check_committed_unchanged(span, line, term);
             }
         }
         if claim.leads == Some(true) {
@@ -109,7 +109,7 @@ impl Group {
     }
 
     /// Checks that committed entries never change on any server (R7).
-    fn check_committed(&mut self, span: TermSpan, line: LogLine, line_term: u64) {
+    fn check_committed_unchanged(&mut self, span: TermSpan, line: LogLine, line_term: u64) {
         let mut at = self.committed.partition_point(|known| known.to < span.from);
         let mut next = span.from;
         while next <= span.to {
@@ -139,7 +139,8 @@ impl Group {
                 last.to + 1 == next && last.term == span.term && last.from >= span.from
             });
             if let Some(last) = grows {
-                // Extend the previous range and cite this line, which covers all of it.
+                // Extend the previous committed range. Use this log line as its evidence, because
+                // the line covers the whole range.
                 (last.to, last.line, last.line_term) = (to, line, line_term);
             } else {
                 let (from, term) = (next, span.term);

@@ -26,7 +26,8 @@ use self::timeline::{ServerInfo, Timeline};
 
 /// Maximum servers per group. Lines from additional servers are not checked.
 const MAX_SERVERS: usize = 64;
-/// Maximum findings kept per kind. More than one is kept, because some are filtered out later.
+/// Maximum number of findings kept per kind of violation. One would not be enough, because
+/// unreliable findings are filtered out later.
 const MAX_FINDINGS: usize = 16;
 /// Maximum number of terms for which a server's votes are kept.
 const MAX_VOTES: usize = 4_096;
@@ -143,7 +144,7 @@ impl Group {
 
     /// Checks the server state that one log line reports. Returns `false` if all servers have
     /// restarted with empty state, in which case the line belongs to a new run.
-    pub(crate) fn process(&mut self, claim: &Claim<'_>, place: Place) -> bool {
+    pub(crate) fn record_claim(&mut self, claim: &Claim<'_>, place: Place) -> bool {
         let Some(id) = self.find_or_add_server(claim.server) else {
             self.has_too_many_servers = true;
             return true;
@@ -161,8 +162,8 @@ impl Group {
             place,
             grade: Grade::Definite,
         };
-        self.progress.process(id, claim, place);
-        // A trace can be played back directly and needs no timeline.
+        self.progress.record_claim(id, claim, place);
+        // A raftkit trace can be played back directly, so record state changes only for other logs.
         if !self.is_traced {
             let author = ServerInfo {
                 server: id,
@@ -170,7 +171,8 @@ impl Group {
                 vote: claim.vote.and_then(|name| self.find_or_add_server(name)),
             };
             let has_finding = !self.findings.is_empty();
-            self.timeline.process(author, claim, place, has_finding);
+            self.timeline
+                .record_claim(author, claim, place, has_finding);
         }
         if let Some(term) = claim.term {
             self.enter_term(term, claim.source, line);
@@ -276,7 +278,8 @@ impl Group {
         };
         let name = &self.servers[to].name;
         let is_named = match source {
-            // A state line may use any number for "no vote".
+            // In a JSON state line, any number may stand for "no vote", so the vote does not prove
+            // that such a server exists.
             Source::State => false,
             // Raft libraries log 0 for "no vote". Some tools truncate long names with dots.
             Source::Core => **name != *b"0" && !name.contains(&b'.'),
@@ -375,20 +378,20 @@ impl Group {
     /// Returns the proven violations, ordered by their second line. `is_single_group` is true if
     /// the test is known to have a single group.
     pub(crate) fn findings(&self, is_single_group: bool) -> Vec<Finding> {
-        self.contradictions(|finding| is_single_group || self.is_within_one_group(finding))
+        self.filter_findings(|finding| is_single_group || self.is_within_one_group(finding))
     }
 
     /// Returns the first contradiction between two lines that may come from different Raft groups,
     /// and that therefore proves nothing.
     pub(crate) fn ambiguous_finding(&self, is_single_group: bool) -> Option<Finding> {
         let open =
-            self.contradictions(|finding| !is_single_group && !self.is_within_one_group(finding));
+            self.filter_findings(|finding| !is_single_group && !self.is_within_one_group(finding));
         open.first().copied()
     }
 
     /// Returns the findings for which `counts` returns true, ordered by their second line. Omits
     /// findings that are unreliable because the group is ambiguous or renumbers its entries.
-    fn contradictions(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
+    fn filter_findings(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
         let counts = |finding: &&Finding| {
             let uses_indexes = finding.anomaly.depends_on_indexes();
             self.ambiguity.is_none() && !(uses_indexes && self.is_renumbered) && counts(finding)

@@ -56,7 +56,8 @@ impl Group {
             return;
         }
         if self.is_traced {
-            // Skip this if the log became shorter, because another check reports lost entries.
+            // Do not report a violation if the log became shorter, because another check reports
+            // the lost entries.
             if before.is_some_and(|state| state.commit <= state.last && state.last <= Some(last)) {
                 self.report_transition(anomaly, line);
             }

@@ -37,7 +37,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    pub(super) fn process(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
+    pub(super) fn record_claim(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
         let now = LineStamp {
             us: claim.us,
             place,

@@ -49,7 +49,7 @@ pub(super) struct ServerInfo {
 impl Timeline {
     /// Records the state change in `claim`, if any. If `has_finding` is true, old changes are not
     /// evicted, so that the events leading up to the violation are kept.
-    pub(super) fn process(
+    pub(super) fn record_claim(
         &mut self,
         by: ServerInfo,
         claim: &Claim<'_>,
@@ -111,7 +111,7 @@ impl Timeline {
 
     /// Returns how to order the changes: by timestamp if every line has one, otherwise by line
     /// number. Returns `None` if timestamps are missing and the lines come from several files.
-    pub(crate) const fn axis(&self) -> Option<Axis> {
+    pub(crate) const fn time_axis(&self) -> Option<Axis> {
         match (self.lacks_time, self.has_multiple_files) {
             (false, _) => Some(Axis::Time),
             (true, false) => Some(Axis::Lines),
@@ -120,8 +120,9 @@ impl Timeline {
     }
 }
 
-/// Merges a claim into the last known state and returns whether the state changed. etcd and TiKV
-/// lines report only some fields, so the vote and the role are kept within a term.
+/// Merges a claim into the last known state and returns whether the state changed. Lines from etcd
+/// and TiKV report only some fields, so an omitted vote or role keeps its previous value until the
+/// term changes.
 fn merge_claim(known: &mut ServerState, term: u64, vote: Option<usize>, claim: &Claim<'_>) -> bool {
     let mut state = claim.state(term);
     let is_same_term = known.term == term;
@@ -190,7 +191,7 @@ mod tests {
             };
             // The second server logs only once.
             let server = usize::from(number == 2);
-            timeline.process(server_info(server), &claim, place_at(number), has_finding);
+            timeline.record_claim(server_info(server), &claim, place_at(number), has_finding);
         }
         timeline
     }
@@ -221,10 +222,10 @@ mod tests {
                 leads,
                 ..Claim::default()
             };
-            timeline.process(server_info(0), &claim, Place::default(), false);
+            timeline.record_claim(server_info(0), &claim, Place::default(), false);
         }
         let roles = timeline.changes.iter().map(|one| one.state.is_leader());
         assert_eq!(roles.collect::<Vec<_>>(), [false, true]);
-        assert_eq!(timeline.axis(), Some(Axis::Lines));
+        assert_eq!(timeline.time_axis(), Some(Axis::Lines));
     }
 }

@@ -40,7 +40,7 @@ enum Flaw {
     RefusedPut,
     /// Two puts succeed with the same expected version.
     TwoPuts,
-    /// A put is rejected even though its version matches.
+    /// A put is rejected even though its expected version matches the version of the key.
     PutFits,
     /// The history is not linearizable, but no small set of requests explains why.
     NoOrder,
@@ -85,7 +85,7 @@ pub(super) fn explain_invalid_response<'a>(
     let mut add = |request: &ClientRequest, is_response: bool| {
         let at = if is_response { request.completed } else { None };
         let at = at.unwrap_or(request.invoked);
-        moments.push((at.line, client_moment(request, at.us, is_response)));
+        moments.push((at.line, build_client_moment(request, at.us, is_response)));
     };
     if let Some(proof) = proof {
         add(proof, proof.completed.is_some());
@@ -110,7 +110,7 @@ pub(super) fn explain_invalid_response<'a>(
 
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
-/// Returns the most recent request, which makes the clearest evidence.
+/// Returns the most recent of the given requests, because it is the clearest evidence to show.
 fn most_recent_request<'a>(
     requests: impl Iterator<Item = &'a &'a ClientRequest>,
 ) -> Option<&'a ClientRequest> {
@@ -125,8 +125,8 @@ fn explain_unversioned_read<'a>(
 ) -> Proof<'a> {
     let writes = || others.iter().filter(|req| req.can_write());
     let appends = || writes().filter(|req| req.call == Call::Append);
-    // Whether every put or delete other than `since` completed before it, so that only appends can
-    // have changed the key afterward.
+    // Whether all other puts and deletes completed before the request `since` started, so that only
+    // appends can have changed the key afterward.
     let is_last_put = |since: &ClientRequest| {
         let mut puts = writes().filter(|req| req.call != Call::Append && req.id != since.id);
         puts.all(|put| put.is_before(since))
@@ -282,7 +282,7 @@ fn count_occurrences(text: &[u8], part: &[u8]) -> usize {
     count
 }
 
-fn client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment {
+fn build_client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment {
     let state = match request.outcome {
         Outcome::Rejected if is_response => Phase::Refused,
         _ if is_response => Phase::Done,

@@ -202,7 +202,7 @@ impl Cluster {
             .current()
             .and_then(|now| now.log.term(applied));
         if let Some(term) = term
-            && self.minority_replica_count(id, applied, term).is_some()
+            && self.replica_count_if_minority(id, applied, term).is_some()
         {
             let anomaly = Anomaly::AppliedBeyondCommit { applied, commit };
             self.report_violation(anomaly, steps, (id, id));

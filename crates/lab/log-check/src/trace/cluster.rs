@@ -37,7 +37,7 @@ pub(super) struct Violation {
 pub(super) struct Cluster {
     pub(super) size: usize,
     rules: Group,
-    /// Number of findings from `rules` that have been processed.
+    /// Number of findings from the state checker (`rules`) that have already been processed.
     processed: usize,
     pub(super) servers: Vec<Server>,
     /// Whether any server is ignored because its ID is at least `MAX_SERVERS`. Such a server may be
@@ -123,7 +123,7 @@ impl Cluster {
 
     /// Returns the index of server `id` in `servers`, adding the server if necessary. Returns
     /// `None` if `id` is not below `MAX_SERVERS`.
-    pub(super) fn server_index(&mut self, id: u32) -> Option<usize> {
+    pub(super) fn get_or_insert_server(&mut self, id: u32) -> Option<usize> {
         let id = usize::try_from(id).ok().filter(|id| *id < MAX_SERVERS);
         self.has_unchecked |= id.is_none();
         let id = id?;
@@ -134,8 +134,10 @@ impl Cluster {
     /// Returns the index of server `id`, or `None` if `incarnation` is not the server's current,
     /// running incarnation.
     fn running_server_index(&mut self, id: u32, incarnation: u64) -> Option<usize> {
-        let id = self.server_index(id)?;
-        self.servers[id].sync_incarnation(incarnation).then_some(id)
+        let id = self.get_or_insert_server(id)?;
+        self.servers[id]
+            .observe_incarnation(incarnation)
+            .then_some(id)
     }
 
     /// Returns the number of distinct terms seen.
@@ -158,19 +160,19 @@ impl Cluster {
             }
             Line::Request(ref request) => {
                 let ends = (
-                    self.server_index(request.from)?,
-                    self.server_index(request.to)?,
+                    self.get_or_insert_server(request.from)?,
+                    self.get_or_insert_server(request.to)?,
                 );
                 self.on_request(ends, request, text);
             }
-            Line::Progress { rpc, ref step } => self.on_progress(rpc, step, text),
+            Line::Progress { rpc, ref step } => self.on_rpc_progress(rpc, step, text),
             Line::Start {
                 server,
                 incarnation,
                 size,
                 ..
             } => {
-                let id = self.server_index(server)?;
+                let id = self.get_or_insert_server(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
                 self.on_start(id, incarnation, text);
                 self.servers[id].is_uninitialized = size == 0;
@@ -180,11 +182,11 @@ impl Cluster {
                 incarnation,
                 ..
             } => {
-                let id = self.server_index(server)?;
+                let id = self.get_or_insert_server(server)?;
                 if self.servers[id].incarnation == incarnation {
                     self.check_state(id);
                     self.servers[id].is_up = false;
-                    self.drop_requests(id);
+                    self.drop_in_flight_requests(id);
                     self.progress.on_stop(id, self.now);
                 }
             }
@@ -194,7 +196,7 @@ impl Cluster {
                 term,
                 ..
             } => {
-                let id = self.server_index(server)?;
+                let id = self.get_or_insert_server(server)?;
                 self.on_proposal(id, (index, term));
             }
             Line::Applied {
@@ -211,19 +213,19 @@ impl Cluster {
                 disk,
             } => {
                 let id = self.running_server_index(server, incarnation)?;
-                self.on_saved(id, disk);
+                self.on_state_persisted(id, disk);
             }
-            _ => return self.handle_rare_event(line, text),
+            _ => return self.apply_other_event(line, text),
         }
         Some(())
     }
 
-    /// Handles the infrequent events that `apply_event` does not cover, such as snapshots, timer
-    /// resets and link changes.
-    fn handle_rare_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
+    /// Handles the events that `apply_event` does not cover, such as snapshots, timer resets and
+    /// link changes.
+    fn apply_other_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::Snapshot { server, index } => {
-                let id = self.server_index(server)?;
+                let id = self.get_or_insert_server(server)?;
                 let service = &mut self.servers[id].service;
                 service.snapshot = service.snapshot.max(index);
                 service.newest_snapshot = service.newest_snapshot.max(index);
@@ -237,13 +239,16 @@ impl Cluster {
                 index,
                 ..
             } => {
-                let (id, follower) = (self.server_index(server)?, self.server_index(follower)?);
+                let (id, follower) = (
+                    self.get_or_insert_server(server)?,
+                    self.get_or_insert_server(follower)?,
+                );
                 // Entries in a snapshot are already committed, so a stale match index within the
                 // snapshot is harmless.
                 let snapshot = self.servers[id]
                     .current()
                     .map_or(0, Observation::snapshot_index);
-                if self.servers[id].sync_incarnation(incarnation)
+                if self.servers[id].observe_incarnation(incarnation)
                     && !(1..=snapshot).contains(&index)
                 {
                     self.on_stale_match((id, follower), (term, request_term), text);
@@ -262,16 +267,19 @@ impl Cluster {
                 saved: Saved::Region { is_removed, .. },
                 ..
             }) if is_removed => {
-                let id = self.server_index(server)?;
+                let id = self.get_or_insert_server(server)?;
                 self.servers[id].is_removed = true;
                 self.progress.on_stop(id, self.now);
             }
             Line::Kit(ref names) => self.has_commit_field = names.get(Field::Commit).is_some(),
-            Line::Shift { .. } => self.reset_indexes(),
+            Line::Shift { .. } => self.discard_index_state(),
             Line::Link {
                 from, to, is_up, ..
             } => {
-                let link = (self.server_index(from)?, self.server_index(to)?);
+                let link = (
+                    self.get_or_insert_server(from)?,
+                    self.get_or_insert_server(to)?,
+                );
                 if is_up {
                     self.cut.remove(&link);
                 } else {
@@ -289,7 +297,7 @@ impl Cluster {
         self.grow_to(self.size);
         if incarnation > self.servers[id].incarnation {
             self.check_state(id);
-            self.drop_requests(id);
+            self.drop_in_flight_requests(id);
             self.servers[id].start(incarnation);
             self.progress.on_start(id, self.now);
             // Store the start line so that explanations can show the restart.
@@ -299,7 +307,7 @@ impl Cluster {
 
     /// Records the state that a server has persisted, and marks the requests that it is handling as
     /// safe to acknowledge.
-    fn on_saved(&mut self, id: usize, disk: Disk) {
+    fn on_state_persisted(&mut self, id: usize, disk: Disk) {
         self.servers[id].disk = Some(disk);
         for rpc in &self.servers[id].open {
             if let Some(message) = self.messages.get_mut(rpc) {
@@ -313,8 +321,8 @@ impl Cluster {
         self.advance_clock(self.now.saturating_add(1));
     }
 
-    /// Advances the clock to `us` and checks the pending states. Once time has advanced, those
-    /// states cannot be partial updates.
+    /// Advances the clock to `us` and checks the pending states. The check waits for the clock to
+    /// advance because a state may be only partially updated until then.
     fn advance_clock(&mut self, us: u64) {
         if us > self.now {
             self.now = us;
@@ -326,7 +334,7 @@ impl Cluster {
     }
 
     fn on_state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
-        let handled = self.handled_request(id, state.causes.function);
+        let handled = self.request_being_handled(id, state.causes.function);
         let before = self.servers[id].current().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, id), before, handled, text);
         let mut now = Observation::new(state, step, self.now);
@@ -334,7 +342,7 @@ impl Cluster {
             now.state.clear_log();
         }
         let old = self.servers[id].current().cloned();
-        self.check_commit_field(id, old.as_ref(), &now, handled);
+        self.validate_commit_field(id, old.as_ref(), &now, handled);
         if now.members.is_some() {
             // TinyKV reports its log indexes directly.
             self.is_confirmed = [true; 2];
@@ -384,7 +392,7 @@ impl Cluster {
     /// Disables the commit checks if the traced commit field does not hold an absolute commit
     /// index. Some implementations store it relative to the snapshot, or store the index of the
     /// next entry.
-    fn check_commit_field(
+    fn validate_commit_field(
         &mut self,
         id: usize,
         old: Option<&Observation>,
@@ -398,7 +406,8 @@ impl Cluster {
         server.has_lost_committed = is_beyond(now) && (truncates || server.has_lost_committed);
         let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_lost_committed;
         let starts_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
-        // Ignore a decrease inside a request handler, because a stale snapshot may have caused it.
+        // Ignore a commit index decrease inside a request handler, because a stale snapshot may
+        // have caused it.
         let decreases =
             by.is_none() && old.is_some_and(|old| now.is_commit_relative_to_snapshot(old));
         if leads_beyond || starts_beyond || decreases {
@@ -472,28 +481,28 @@ impl Cluster {
             ..Claim::default()
         };
         let place = step_to_place(now.step);
-        if !self.rules.process(&claim, place) {
+        if !self.rules.record_claim(&claim, place) {
             // All servers have restarted with empty state.
             self.rules = Group::for_trace(self.servers.len());
             self.processed = 0;
-            self.rules.process(&claim, place);
+            self.rules.record_claim(&claim, place);
         }
-        self.collect_findings();
+        self.report_new_findings();
     }
 
     /// Records that server `id` voted for server `to` in `term`. `step` identifies the trace line
     /// that shows the vote, or is 0 if there is none.
-    pub(super) fn record_grant(&mut self, id: usize, term: u64, to: usize, step: u32) {
+    pub(super) fn record_granted_vote(&mut self, id: usize, term: u64, to: usize, step: u32) {
         self.check_state(id);
         if step > 0 {
             self.rules.record_grant(id, term, to, step_to_place(step));
-            self.collect_findings();
+            self.report_new_findings();
         }
     }
 
     /// Reports the findings that the state checker (`rules`) has added since the last call, except
     /// for known false positives.
-    fn collect_findings(&mut self) {
+    fn report_new_findings(&mut self) {
         let found = self.rules.all_findings();
         let new: Vec<_> = found[self.processed.min(found.len())..].to_vec();
         self.processed = found.len();
@@ -637,7 +646,7 @@ impl Cluster {
 
     /// Discards all state that depends on log indexes. Called when the traced indexes prove to be
     /// wrong.
-    fn reset_indexes(&mut self) {
+    fn discard_index_state(&mut self) {
         self.rules.reset_indexes();
         self.is_confirmed = [false; 2];
         self.violations
@@ -699,7 +708,7 @@ impl Cluster {
         if !is_new {
             return;
         }
-        if let Some(holders) = self.minority_replica_count(id, index, term) {
+        if let Some(holders) = self.replica_count_if_minority(id, index, term) {
             let size = self.group_size(id) as u64;
             let (anomaly, first) = match self.find_stale_response(id, index, term) {
                 Some(StaleResponse { of, step, .. }) => {
@@ -747,7 +756,12 @@ impl Cluster {
 
     /// Returns the number of servers that have the entry with this `index` and `term`. Returns
     /// `None` unless they are definitely not a majority of the members known to server `id`.
-    pub(super) fn minority_replica_count(&self, id: usize, index: u64, term: u64) -> Option<u64> {
+    pub(super) fn replica_count_if_minority(
+        &self,
+        id: usize,
+        index: u64,
+        term: u64,
+    ) -> Option<u64> {
         let size = self.group_size(id);
         let lacks = |server: &&Server| {
             let state = server.state.as_ref();
@@ -765,7 +779,8 @@ impl Cluster {
     }
 }
 
-/// Converts a step number to the position that `Group` uses to identify a line.
+/// Converts a step number (the number of a buffered trace line) to the [`Place`] by which the state
+/// checker identifies that line.
 fn step_to_place(step: u32) -> Place {
     Place {
         line: step,

@@ -180,7 +180,10 @@ impl StallKind {
                 ref state,
                 ref calls,
                 ..
-            } => message!(blocked_worker_key(state, calls), state = state.as_str()),
+            } => message!(
+                blocked_worker_message_key(state, calls),
+                state = state.as_str()
+            ),
             Self::WinnerInactive { candidate, term } => {
                 message!(
                     "stall-sends-nothing",
@@ -200,7 +203,7 @@ impl StallKind {
 
 /// Returns the message key that describes a blocked worker, based on its goroutine state and the
 /// TinyKV function that it called.
-fn blocked_worker_key(state: &str, calls: &str) -> &'static str {
+fn blocked_worker_message_key(state: &str, calls: &str) -> &'static str {
     match (calls, state) {
         ("Done", "chan send") => "stall-done-twice",
         (_, "chan send") => "stall-channel-send",

@@ -44,7 +44,7 @@ pub struct Evidence {
     pub entry: Option<u64>,
 }
 
-/// The part of an [`Evidence`] that is highlighted, because it shows the event itself.
+/// The part of an [`Evidence`] that the UI highlights as the event being explained.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Subject {
     /// One of the field changes.
@@ -134,8 +134,8 @@ pub enum Effect {
     SavesRegion(u64, u64),
 }
 
-/// Returns the evidence for each moment. An item is `None` if the moment belongs to a client or its
-/// line is not in `trace`.
+/// Extracts the evidence for each event in `moments` from `trace`. An item is `None` for a client
+/// event, or if the event's line is not in `trace`.
 #[must_use]
 pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     if moments.is_empty() {
@@ -150,7 +150,7 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
         let mut evidence = reader.read_evidence(&moment.event);
-        // If two moments were triggered by the same message, show that message only once.
+        // If two events were triggered by the same message, show that message only once.
         evidence
             .received
             .take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
@@ -240,10 +240,10 @@ struct Reader<'a> {
     lines: &'a Lines<'a>,
     names: &'a FieldNames,
     server: u32,
-    /// The position of the moment's line.
+    /// The index of the trace line that records the event.
     place: LineIndex,
     source: Source,
-    /// The line at which the received message arrived.
+    /// The index of the trace line that records the arrival of the triggering message, if any.
     arrival: Option<LineIndex>,
 }
 
@@ -288,7 +288,7 @@ impl<'a> Reader<'a> {
         match (self.source, lines.line(place)) {
             (Source::State(field), _) => self.current_state_line().is_some_and(|state| {
                 let before = lines.state_before(place, self.server);
-                before.is_none_or(|before| field_differs(field, &before, &state))
+                before.is_none_or(|before| has_field_changed(field, &before, &state))
             }),
             (Source::SentResponse, Some(Line::Progress { rpc, step })) => {
                 let request = lines.find_request(place, rpc);
@@ -350,14 +350,14 @@ impl<'a> Reader<'a> {
         };
         match lines.line(self.place) {
             Some(Line::Request(request)) => {
-                let sent = request_message(lines.time_us(self.place), &request, request.to);
+                let sent = build_traced_request(lines.time_us(self.place), &request, request.to);
                 let runs = sent.entries.iter().flat_map(|entries| &entries.runs);
                 let newest = runs.rev().max_by_key(|(.., term)| *term);
                 evidence.entry = newest.map(|(first, ..)| *first);
                 (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
             }
             Some(Line::Progress { rpc, .. }) if self.source == Source::SentResponse => {
-                // Use the server's state at the time the response was sent.
+                // Use the state that the server had when it sent the response.
                 self.place = lines
                     .find_response_sent(self.place, rpc)
                     .unwrap_or(self.place);
@@ -463,8 +463,8 @@ impl<'a> Reader<'a> {
         };
         let (us, request) = self.lines.find_request(place, rpc)?;
         Some(match step {
-            Step::Returned(reply) => response_message(us, &request, request.to, Some(&reply)),
-            _ => request_message(us, &request, request.from),
+            Step::Returned(reply) => build_traced_response(us, &request, request.to, Some(&reply)),
+            _ => build_traced_request(us, &request, request.from),
         })
     }
 
@@ -473,11 +473,16 @@ impl<'a> Reader<'a> {
     fn response_to(&self, rpc: u64) -> Option<TracedMessage> {
         let (us, request) = self.lines.find_request(self.place, rpc)?;
         let reply = self.lines.find_reply(self.place, rpc);
-        Some(response_message(us, &request, request.from, reply.as_ref()))
+        Some(build_traced_response(
+            us,
+            &request,
+            request.from,
+            reply.as_ref(),
+        ))
     }
 }
 
-fn field_differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
+fn has_field_changed(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
     match field {
         Field::Leads => one.leads != other.leads,
         Field::Log => one.known_log() != other.known_log(),
@@ -485,7 +490,8 @@ fn field_differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bo
     }
 }
 
-/// Formats a field's new value. An ellipsis marks an intermediate value set under the same lock.
+/// Formats a field's new value. An ellipsis stands for an intermediate value that the field had
+/// within the same critical section.
 fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
     let between = match field {
         Field::Vote => state.causes.assignment(Field::Clear),
@@ -509,7 +515,7 @@ fn log_to_term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
     Some(TermRuns { snapshot, runs })
 }
 
-fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
+fn build_traced_request(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
     let fields = &request.fields;
     let has_entries = fields
         .iter()
@@ -529,11 +535,11 @@ fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage 
     TracedMessage {
         is_response: false,
         entries,
-        ..response_message(us, request, other, Some(fields))
+        ..build_traced_response(us, request, other, Some(fields))
     }
 }
 
-fn response_message(
+fn build_traced_response(
     us: u64,
     request: &Request<'_>,
     other: u32,

@@ -13,7 +13,7 @@ use super::stores::StoreViolation;
 /// Maximum state lines between an applied index update and the entry's delivery to the service.
 const MAX_NEARBY_STATES: usize = 50;
 
-/// An explanation under construction: its moments and the likely cause.
+/// Collects the events that led to a violation, and tracks which of them is the likely cause.
 struct ExplanationBuilder<'a> {
     cluster: &'a Cluster,
     moments: Vec<(u32, Moment)>,
@@ -35,7 +35,8 @@ fn rpc_to_cause(handled: Option<HandledRpc>) -> Option<Cause> {
 }
 
 impl Cluster {
-    /// Builds the moment for step `number`, with the source location that changed `field`.
+    /// Builds a [`Moment`] for `event` at step `number`. Its source location is the code that
+    /// changed `field`.
     pub(super) fn build_moment(
         &self,
         number: u32,
@@ -77,7 +78,7 @@ impl Cluster {
 
     /// Walks back through the server's state lines before step `number` while `holds` returns true.
     /// Returns the earliest matching step, or `number` if there is none.
-    fn earliest_state(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
+    fn first_step_where(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
         let states = self.steps.states_before(number);
         let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
         held.last().unwrap_or(number)
@@ -85,7 +86,7 @@ impl Cluster {
 
     /// Returns the step number of a server's latest state line before step `end`, or 0 if there is
     /// none. Also searches earlier incarnations.
-    fn latest_state(&self, server: usize, end: u32) -> u32 {
+    fn latest_state_step(&self, server: usize, end: u32) -> u32 {
         let earlier = (0..end).rev();
         let mut earlier = earlier.map_while(|number| Some((number, self.steps.get(number)?)));
         let found = earlier.find(|(_, step)| step.server == server && step.state().is_some());
@@ -128,7 +129,7 @@ impl ExplanationBuilder<'_> {
         self.moments.push((number, moment));
     }
 
-    fn add_proof(&mut self, number: u32, event: Event, field: Field) {
+    fn add_proof_moment(&mut self, number: u32, event: Event, field: Field) {
         self.add_moment(number, event, field, true);
     }
 
@@ -150,11 +151,11 @@ impl ExplanationBuilder<'_> {
                     true => (second, first),
                     false => (first, second),
                 };
-                self.add_proof(voted, Event::Votes { to: to_id(to) }, Field::Vote);
+                self.add_proof_moment(voted, Event::Votes { to: to_id(to) }, Field::Vote);
                 self.add_leader_moment(led, term);
             }
             Anomaly::LeadsWithoutRegion { term } => {
-                self.add_proof(first, Event::LogEndsAt { last: 0 }, Field::Log);
+                self.add_proof_moment(first, Event::LogEndsAt { last: 0 }, Field::Log);
                 self.add_leader_moment(second, term);
             }
             Anomaly::TwoLeaders { term } => {
@@ -162,9 +163,9 @@ impl ExplanationBuilder<'_> {
                 self.add_leader_moment(second, term);
             }
             Anomaly::StaysLeader { from, term } => {
-                self.add_leader_moment(self.prev_state(first), from);
+                self.add_leader_moment(self.prev_state_step(first), from);
                 let by = self.triggering_message(first);
-                self.add_proof(first, Event::StaysLeader { term, by }, Field::Term);
+                self.add_proof_moment(first, Event::StaysLeader { term, by }, Field::Term);
                 self.blamed = first;
             }
             Anomaly::LeadsWithoutVotes { term, .. } => {
@@ -179,13 +180,13 @@ impl ExplanationBuilder<'_> {
             }
             Anomaly::VotedForOlderLog { candidate, .. } => {
                 let (of, index) = candidate;
-                self.add_proof(first, Event::LogEnds { term: of, index }, Field::Term);
+                self.add_proof_moment(first, Event::LogEnds { term: of, index }, Field::Term);
                 let to = to_id(violation.servers.1);
-                self.add_proof(second, Event::Votes { to }, Field::Vote);
+                self.add_proof_moment(second, Event::Votes { to }, Field::Vote);
             }
             Anomaly::SendsWithoutLeading { term } => {
                 self.add_non_leader_moment(first, term);
-                self.add_proof(second, Event::Sends { term }, Field::Term);
+                self.add_proof_moment(second, Event::Sends { term }, Field::Term);
             }
             Anomaly::SentNewerEntry { term, of } => {
                 let has = |state: &StateLine<'_>| state.log.terms.iter().any(|(_, has)| *has == of);
@@ -193,31 +194,32 @@ impl ExplanationBuilder<'_> {
                 // entry and send the request without releasing its lock.
                 let reported = self.cluster.steps.get(first).and_then(Step::state);
                 if reported.is_some_and(|state| has(&state)) {
-                    let had = self.cluster.earliest_state(first, has);
-                    self.add_proof(had, Event::HasTerm { term: of }, Field::Log);
+                    let had = self.cluster.first_step_where(first, has);
+                    self.add_proof_moment(had, Event::HasTerm { term: of }, Field::Log);
                 }
-                self.add_proof(second, Event::Sends { term }, Field::Term);
+                self.add_proof_moment(second, Event::Sends { term }, Field::Term);
             }
             _ => self.explain_log_violation(violation),
         }
     }
 
-    /// Adds the moment that shows that the server is not leader. This is when it stepped down, or
-    /// when it entered `term` if it was not leader before.
+    /// Adds the event that shows that the server is not leader. If the server was leader before,
+    /// this is the event in which it stepped down. Otherwise it is the event in which it entered
+    /// `term`.
     fn add_non_leader_moment(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
-        let deposed = cluster.earliest_state(number, |state| state.leads == Some(false));
+        let deposed = cluster.first_step_where(number, |state| state.leads == Some(false));
         let before = cluster
             .steps
-            .get(self.prev_state(deposed))
+            .get(self.prev_state_step(deposed))
             .and_then(Step::state);
         if before.is_some_and(|state| state.is_leader()) {
             let by = self.triggering_message(deposed);
-            self.add_proof(deposed, Event::StepsDown { by }, Field::Leads);
+            self.add_proof_moment(deposed, Event::StepsDown { by }, Field::Leads);
         } else {
-            let entered = cluster.earliest_state(number, |state| state.term == term);
+            let entered = cluster.first_step_where(number, |state| state.term == term);
             let by = self.triggering_message(entered);
-            self.add_proof(entered, Event::EntersTerm { term, by }, Field::Term);
+            self.add_proof_moment(entered, Event::EntersTerm { term, by }, Field::Term);
         }
     }
 
@@ -230,12 +232,12 @@ impl ExplanationBuilder<'_> {
             | Anomaly::CommittedReplaced { index, .. } => {
                 self.add_commit_moment(first, index);
                 let by = self.triggering_message(second);
-                self.add_proof(second, Event::Loses { index, by }, Field::Truncate);
+                self.add_proof_moment(second, Event::Loses { index, by }, Field::Truncate);
             }
             Anomaly::LeaderChangedLog { index, term } => {
                 self.add_leader_moment(first, term);
                 let by = self.triggering_message(second);
-                self.add_proof(second, Event::Loses { index, by }, Field::Truncate);
+                self.add_proof_moment(second, Event::Loses { index, by }, Field::Truncate);
             }
             Anomaly::CommittedTwice { index, .. } => {
                 self.add_commit_moment(first, index);
@@ -253,29 +255,29 @@ impl ExplanationBuilder<'_> {
             }
             Anomaly::CommittedByFew { index, .. } => {
                 self.add_entry_loss_moments(violation, index);
-                self.add_proof(second, Event::Commits { index }, Field::Commit);
+                self.add_proof_moment(second, Event::Commits { index }, Field::Commit);
             }
             Anomaly::TermBeginsTwice { term, at } => {
                 self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
                     let has = |state: &StateLine<'_>| state.log.terms.contains(&(index, term));
-                    let number = self.cluster.earliest_state(number, has);
-                    self.add_proof(number, Event::HasEntry { index, term }, Field::Log);
+                    let number = self.cluster.first_step_where(number, has);
+                    self.add_proof_moment(number, Event::HasEntry { index, term }, Field::Log);
                     self.blamed = self.blamed.max(number);
                 }
             }
             Anomaly::CommitBeyondLog { commit, last } => {
                 let ends = |state: &StateLine<'_>| state.last == Some(last);
-                let ended = self.cluster.earliest_state(second, ends);
-                self.add_proof(ended, Event::LogEndsAt { last }, Field::Log);
+                let ended = self.cluster.first_step_where(second, ends);
+                self.add_proof_moment(ended, Event::LogEndsAt { last }, Field::Log);
                 let index = commit;
-                self.add_proof(second, Event::Commits { index }, Field::Commit);
+                self.add_proof_moment(second, Event::Commits { index }, Field::Commit);
             }
             Anomaly::TermDecreased { from, to } => {
-                self.add_proof(first, Event::HasOwnTerm { term: from }, Field::Term);
-                let decreased = self.cluster.earliest_state(second, |it| it.term == to);
+                self.add_proof_moment(first, Event::HasOwnTerm { term: from }, Field::Term);
+                let decreased = self.cluster.first_step_where(second, |it| it.term == to);
                 let by = self.triggering_message(decreased);
-                self.add_proof(decreased, Event::EntersTerm { term: to, by }, Field::Term);
+                self.add_proof_moment(decreased, Event::EntersTerm { term: to, by }, Field::Term);
                 self.blamed = decreased;
             }
             Anomaly::OldSnapshot { index, commit } if !self.is_state_line(second) => {
@@ -288,7 +290,7 @@ impl ExplanationBuilder<'_> {
                 index: to,
             } => {
                 self.add_commit_moment(first, from);
-                self.add_proof(second, Event::LowersCommit { to }, Field::Commit);
+                self.add_proof_moment(second, Event::LowersCommit { to }, Field::Commit);
             }
             _ => self.explain_response_violation(violation),
         }
@@ -300,7 +302,7 @@ impl ExplanationBuilder<'_> {
         match violation.anomaly {
             Anomaly::CommittedAfterOldAnswer { index, .. } => {
                 self.add_response_arrival(first, true);
-                self.add_proof(second, Event::Commits { index }, Field::Commit);
+                self.add_proof_moment(second, Event::Commits { index }, Field::Commit);
                 // Blame the calling function, which decides to advance the commit index.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::into_caller);
@@ -317,13 +319,13 @@ impl ExplanationBuilder<'_> {
                     ..
                 }) = counted
                 {
-                    self.add_proof(second, Event::SetsMatchIndex { of, index }, Field::Log);
+                    self.add_proof_moment(second, Event::SetsMatchIndex { of, index }, Field::Log);
                 }
             }
             Anomaly::TimerRestarted { .. } => {
-                self.add_proof(first, Event::RestartsTimer, Field::Term);
+                self.add_proof_moment(first, Event::RestartsTimer, Field::Term);
                 let to = to_id(violation.servers.1);
-                self.add_proof(second, Event::RefusesVote { to }, Field::Term);
+                self.add_proof_moment(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
             _ => self.explain_restart_or_apply_violation(violation),
@@ -335,36 +337,36 @@ impl ExplanationBuilder<'_> {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VoteNotSaved { term, to } | Anomaly::VoteNotRestored { term, to } => {
-                self.add_proof(first, Event::Votes { to: to_id(to) }, Field::Vote);
-                self.add_restart(second);
-                self.add_proof(second, Event::LostVote { term }, Field::Vote);
+                self.add_proof_moment(first, Event::Votes { to: to_id(to) }, Field::Vote);
+                self.add_restart_moment(second);
+                self.add_proof_moment(second, Event::LostVote { term }, Field::Vote);
                 if matches!(violation.anomaly, Anomaly::VoteNotSaved { .. }) {
                     self.blamed = first;
                 }
             }
             Anomaly::VoteUnsaved { to, .. } => {
-                self.add_proof(first, Event::Votes { to: to_id(to) }, Field::Vote);
+                self.add_proof_moment(first, Event::Votes { to: to_id(to) }, Field::Vote);
                 self.add_success_response(second);
                 self.blamed = first;
             }
             Anomaly::EntryUnsaved { index, term } => {
-                self.add_proof(first, Event::HasEntry { index, term }, Field::Log);
+                self.add_proof_moment(first, Event::HasEntry { index, term }, Field::Log);
                 self.add_success_response(second);
                 self.blamed = first;
             }
             Anomaly::TermNotSaved { from, to } | Anomaly::TermNotRestored { from, to } => {
                 let by = self.triggering_message(first);
-                self.add_proof(first, Event::EntersTerm { term: from, by }, Field::Term);
-                self.add_restart(second);
-                self.add_proof(second, Event::Rejoins { term: to }, Field::Term);
+                self.add_proof_moment(first, Event::EntersTerm { term: from, by }, Field::Term);
+                self.add_restart_moment(second);
+                self.add_proof_moment(second, Event::Rejoins { term: to }, Field::Term);
                 if matches!(violation.anomaly, Anomaly::TermNotSaved { .. }) {
                     self.blamed = first;
                 }
             }
             Anomaly::EntryNotSaved { index, term } => {
-                self.add_proof(first, Event::HasEntry { index, term }, Field::Log);
-                self.add_restart(second);
-                self.add_proof(second, Event::Loses { index, by: None }, Field::Log);
+                self.add_proof_moment(first, Event::HasEntry { index, term }, Field::Log);
+                self.add_restart_moment(second);
+                self.add_proof_moment(second, Event::Loses { index, by: None }, Field::Log);
                 self.blamed = first;
             }
             Anomaly::AppliedBeyondCommit { applied, .. } => {
@@ -402,11 +404,11 @@ impl ExplanationBuilder<'_> {
         }
     }
 
-    /// Adds the moments that prove a violation of a TinyKV store invariant.
+    /// Adds the events that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
-            self.add_proof(
+            self.add_proof_moment(
                 first,
                 Event::Saves {
                     violation,
@@ -416,10 +418,10 @@ impl ExplanationBuilder<'_> {
             );
         }
         if matches!(violation, StoreViolation::AppliedAgain { .. }) {
-            self.blamed = self.add_restart(second).unwrap_or(second);
+            self.blamed = self.add_restart_moment(second).unwrap_or(second);
         }
         let is_first = false;
-        self.add_proof(
+        self.add_proof_moment(
             second,
             Event::Saves {
                 violation,
@@ -448,7 +450,7 @@ impl ExplanationBuilder<'_> {
             Some(_) => Field::Applied,
             None => Field::Log,
         };
-        self.add_proof(taken, event, field);
+        self.add_proof_moment(taken, event, field);
         self.add_apply_moment(second, Event::Applies { index });
         self.blamed = taken;
     }
@@ -472,7 +474,7 @@ impl ExplanationBuilder<'_> {
             let state = step.state();
             state.is_some_and(|state| Observation::new(&state, 0, 0).snapshot_index() >= snapshot)
         };
-        let taken = match steps.get(self.prev_state(number)).is_some_and(has) {
+        let taken = match steps.get(self.prev_state_step(number)).is_some_and(has) {
             true => Some(self.find_snapshot_install(number, snapshot)),
             false => steps
                 .state_after(number)
@@ -488,7 +490,7 @@ impl ExplanationBuilder<'_> {
             );
             self.blamed = taken;
         }
-        self.add_proof(
+        self.add_proof_moment(
             number,
             Event::AppliesSnapshot { index: snapshot },
             Field::Applied,
@@ -503,7 +505,7 @@ impl ExplanationBuilder<'_> {
 
     /// Returns the step number of the state line that precedes step `number` on the same server, or
     /// `number` if there is none.
-    fn prev_state(&self, number: u32) -> u32 {
+    fn prev_state_step(&self, number: u32) -> u32 {
         let step = self.cluster.steps.get(number);
         step.map_or(
             number,
@@ -513,17 +515,17 @@ impl ExplanationBuilder<'_> {
 
     fn add_leader_moment(&mut self, number: u32, term: u64) {
         let leads = |state: &StateLine<'_>| state.is_leader() && state.term == term;
-        let start = self.cluster.earliest_state(number, leads);
+        let start = self.cluster.first_step_where(number, leads);
         if self.blamed == number {
             self.blamed = start;
         }
-        self.add_proof(start, Event::Leads { term }, Field::Leads);
+        self.add_proof_moment(start, Event::Leads { term }, Field::Leads);
     }
 
     fn add_commit_moment(&mut self, number: u32, index: u64) {
         let has = |state: &StateLine<'_>| state.commit >= Some(index);
-        let start = self.cluster.earliest_state(number, has);
-        self.add_proof(start, Event::Commits { index }, Field::Commit);
+        let start = self.cluster.first_step_where(number, has);
+        self.add_proof_moment(start, Event::Commits { index }, Field::Commit);
     }
 
     /// Adds the arrival of the response recorded at step `number`.
@@ -542,7 +544,8 @@ impl ExplanationBuilder<'_> {
     fn find_snapshot_install(&self, number: u32, snapshot: u64) -> u32 {
         let has =
             |state: &StateLine<'_>| Observation::new(state, 0, 0).snapshot_index() >= snapshot;
-        self.cluster.earliest_state(self.prev_state(number), has)
+        self.cluster
+            .first_step_where(self.prev_state_step(number), has)
     }
 
     fn explain_double_vote(
@@ -551,7 +554,7 @@ impl ExplanationBuilder<'_> {
         (term, to, then): (u64, usize, usize),
     ) {
         let (first, second) = violation.steps;
-        self.add_proof(first, Event::Votes { to: to_id(to) }, Field::Vote);
+        self.add_proof_moment(first, Event::Votes { to: to_id(to) }, Field::Vote);
         // Look for a state between the two votes in which the vote was cleared or overwritten.
         let voted = self.cluster.steps.get(first).and_then(Step::state);
         let vote = voted.and_then(|state| state.vote);
@@ -567,24 +570,24 @@ impl ExplanationBuilder<'_> {
             let by = self.triggering_message(number);
             self.add_moment(number, Event::ClearsVote { by }, Field::Vote, false);
             self.blamed = number;
-        } else if let Some((number, code)) = self.find_clear_under_lock(first, second) {
+        } else if let Some((number, code)) = self.find_vote_reset_under_lock(first, second) {
             let by = self.triggering_message(number);
             self.add_moment(first, Event::ClearsVote { by }, Field::Vote, false);
             if let Some((_, moment)) = self.moments.last_mut() {
                 moment.code = Some(code);
             }
             self.blamed = first;
-        } else if self.has_clear_assignment(second) {
+        } else if self.has_vote_reset_under_lock(second) {
             let by = self.triggering_message(second);
             let event = Event::ClearsVote { by };
             let moment = self
                 .cluster
                 .build_moment(second, event, Field::Clear, false);
-            // Sort this moment between the two votes.
+            // Place this event between the two votes in the explanation.
             self.moments.push((first, moment));
             self.blamed = first;
         }
-        self.add_proof(second, Event::Votes { to: to_id(then) }, Field::Vote);
+        self.add_proof_moment(second, Event::Votes { to: to_id(then) }, Field::Vote);
     }
 
     /// Whether the vote field changes at `step` for any reason other than granting a vote request.
@@ -597,8 +600,9 @@ impl ExplanationBuilder<'_> {
         before != vote(step) && !is_granted
     }
 
-    /// Whether a state line shows that the vote was cleared and granted again under one lock.
-    fn has_clear_assignment(&self, number: u32) -> bool {
+    /// Whether a state line shows that the vote was cleared and granted again within one critical
+    /// section.
+    fn has_vote_reset_under_lock(&self, number: u32) -> bool {
         let state = self.cluster.steps.get(number).and_then(Step::state);
         state.is_some_and(|state| state.causes.assignment(Field::Clear).is_some())
     }
@@ -606,7 +610,7 @@ impl ExplanationBuilder<'_> {
     /// Finds the step and source location at which a server cleared a vote that it had just
     /// granted, without releasing its lock. No state line shows such a vote: it only appears in the
     /// response at step `first`. `second` is the step of the next vote.
-    fn find_clear_under_lock(&self, first: u32, second: u32) -> Option<(u32, Code)> {
+    fn find_vote_reset_under_lock(&self, first: u32, second: u32) -> Option<(u32, Code)> {
         let steps = &self.cluster.steps;
         let response = steps.get(first).filter(|step| step.state().is_none())?;
         let reported = steps.get(response.before)?;
@@ -624,11 +628,11 @@ impl ExplanationBuilder<'_> {
     fn add_success_response(&mut self, number: u32) {
         let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
         let to = to_id(handled.map_or(0, |handled| handled.from));
-        self.add_proof(number, Event::Acknowledges { to }, Field::Term);
+        self.add_proof_moment(number, Event::Acknowledges { to }, Field::Term);
     }
 
     /// Adds the server start that precedes step `number`, and returns its step.
-    fn add_restart(&mut self, number: u32) -> Option<u32> {
+    fn add_restart_moment(&mut self, number: u32) -> Option<u32> {
         let steps = &self.cluster.steps;
         let server = steps.get(number).map(|step| step.server);
         let is_start = |number: &u32| {
@@ -643,7 +647,7 @@ impl ExplanationBuilder<'_> {
         Some(start)
     }
 
-    /// Adds a moment for each follower that had the entry at `index` but lost it before the leader
+    /// Adds an event for each follower that had the entry at `index` but lost it before the leader
     /// committed it.
     fn add_entry_loss_moments(&mut self, violation: &Violation, index: u64) {
         let (commit, leader) = (violation.steps.1, violation.servers.0);
@@ -651,14 +655,14 @@ impl ExplanationBuilder<'_> {
         let term = leads.map_or(0, |state| state.term);
         let has = |state: &StateLine<'_>| Observation::new(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
-            let newest = self.cluster.latest_state(server, commit);
+            let newest = self.cluster.latest_state_step(server, commit);
             let lacks = |state: &StateLine<'_>| state.last.is_some() && !has(state);
-            let cut = self.cluster.earliest_state(newest, lacks);
+            let cut = self.cluster.first_step_where(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);
-            let had = state(self.prev_state(cut)).is_some_and(|state| has(&state));
+            let had = state(self.prev_state_step(cut)).is_some_and(|state| has(&state));
             if cut < commit && had && state(newest).is_some_and(|state| lacks(&state)) {
                 let by = self.triggering_message(cut);
-                self.add_proof(cut, Event::Loses { index, by }, Field::Truncate);
+                self.add_proof_moment(cut, Event::Loses { index, by }, Field::Truncate);
                 self.blamed = cut;
             }
         }
@@ -694,7 +698,7 @@ impl ExplanationBuilder<'_> {
             }
             self.blamed = state;
         } else if let Anomaly::AppliedAgain { index, .. } = violation.anomaly
-            && let Some(state) = self.find_rewind_under_lock(number)
+            && let Some(state) = self.find_applied_index_rewind(number)
         {
             let to = index.saturating_sub(1);
             let event = Event::LowersApplied { to };
@@ -702,7 +706,7 @@ impl ExplanationBuilder<'_> {
                 .cluster
                 .build_moment(state, event, Field::Rewind, false);
             // The state line comes after the delivery if the server held its lock throughout, so
-            // order this moment before the delivery.
+            // list this event before the delivery.
             self.blamed = state.min(number.saturating_sub(1));
             self.moments.push((self.blamed, moment));
         } else if let Anomaly::AppliedAgain { last, .. } = violation.anomaly
@@ -714,8 +718,8 @@ impl ExplanationBuilder<'_> {
     }
 
     /// Finds a state near step `number` in which the applied index decreased and then increased
-    /// again under the same lock.
-    fn find_rewind_under_lock(&self, number: u32) -> Option<u32> {
+    /// again within one critical section.
+    fn find_applied_index_rewind(&self, number: u32) -> Option<u32> {
         let steps = &self.cluster.steps;
         let before = steps.states_before(number).take(MAX_NEARBY_STATES);
         let mut near = before.chain(steps.state_after(number));
@@ -729,7 +733,7 @@ impl ExplanationBuilder<'_> {
     fn find_apply_under_lock(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
         let steps = &self.cluster.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);
-        let state = steps.get(self.prev_state(first)).and_then(Step::state);
+        let state = steps.get(self.prev_state_step(first)).and_then(Step::state);
         let is_reported = state.is_some_and(|state| state.applied >= Some(last));
         let reported = match is_reported {
             true => first,

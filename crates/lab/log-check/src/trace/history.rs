@@ -103,7 +103,7 @@ impl FieldHistory {
                 self.disks.insert(server, disk);
                 // Assume that disk and memory match until the next state line, because the state
                 // that was just persisted may not have been reported yet.
-                self.set_differences(server, timed.us, Vec::new());
+                self.set_saved_differences(server, timed.us, Vec::new());
             }
             _ => {}
         }
@@ -156,7 +156,7 @@ impl FieldHistory {
         newest.map_or(&[], |(_, differences)| differences)
     }
 
-    fn set_differences(&mut self, server: u32, us: u64, differences: Vec<SavedDifference>) {
+    fn set_saved_differences(&mut self, server: u32, us: u64, differences: Vec<SavedDifference>) {
         if self.saved_differences_at(server, u64::MAX) != differences {
             let all = self.differences.entry(server).or_default();
             all.push((us, differences));
@@ -165,7 +165,7 @@ impl FieldHistory {
 
     fn on_state(&mut self, us: u64, state: &StateLine<'_>) {
         if let Some(disk) = self.disks.get(&state.server) {
-            self.set_differences(
+            self.set_saved_differences(
                 state.server,
                 us,
                 diff_saved_state(*disk, state, &self.names),

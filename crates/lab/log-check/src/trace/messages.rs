@@ -30,7 +30,7 @@ pub(super) struct Message {
     last: Option<u64>,
     /// The source location that sent the request.
     pub(super) code: Option<Code>,
-    /// Whether the request has a Boolean flag, in which case it may be a pre-vote.
+    /// Whether the request has a Boolean field. A vote request with such a field may be a pre-vote.
     pub(super) has_boolean_field: bool,
     /// The candidate's last `(term, index)`, and the step at which it entered its term.
     candidate: (Option<(u64, u64)>, u32),
@@ -46,7 +46,8 @@ pub(super) struct Message {
     older: Option<Anomaly>,
     /// The last entry that the receiver accepted, as `(index, term, step)`.
     pub(super) accepted: Option<(u64, u64, u32)>,
-    /// Whether the receiver has yet to persist this vote or entry.
+    /// Whether the receiver has not yet persisted the vote or entry that it accepted from this
+    /// request.
     pub(super) is_unsaved: bool,
     /// The receiver's incarnation and state when it responded.
     response: Option<ResponderState>,
@@ -169,12 +170,12 @@ impl Cluster {
         self.servers[id].add_voter(term, id);
         if self.current_vote(id) == Some(id) {
             let step = self.servers[id].vote_step;
-            self.record_grant(id, term, id, step);
+            self.record_granted_vote(id, term, id, step);
         }
     }
 
     /// Handles an event in the life cycle of request `rpc`, such as its delivery, response or loss.
-    pub(super) fn on_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
+    pub(super) fn on_rpc_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
             Step::Delivered => {
                 if let Some(message) = self.messages.get_mut(&rpc) {
@@ -241,7 +242,7 @@ impl Cluster {
 
     /// Returns the step at which the response to `message` was sent. If that step was not recorded,
     /// stores the current line (the arrival of the response) and returns its step instead.
-    fn response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
+    fn get_or_record_response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
         let recorded = message.response.map(|response| response.step);
         recorded.filter(|step| *step > 0).unwrap_or_else(|| {
             let handled = Some(message.to_handled_rpc());
@@ -264,7 +265,7 @@ impl Cluster {
         let term = message.term.or(message.vote_term);
         let (voter, term) = (message.to, term.unwrap_or(response.term));
         if response.incarnation == self.servers[voter].incarnation && response.term == term {
-            self.record_grant(voter, term, message.from, step);
+            self.record_granted_vote(voter, term, message.from, step);
         }
     }
 
@@ -328,7 +329,7 @@ impl Cluster {
         let voted = message.response.and_then(|response| response.voted);
         let may_reset = message.is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_reset) {
-            let step = self.response_step(message, text);
+            let step = self.get_or_record_response_step(message, text);
             let anomaly = Anomaly::TimerRestarted { term };
             self.report_violation(anomaly, (message.restart, step), (message.to, message.from));
         }
@@ -383,7 +384,7 @@ impl Cluster {
             }
             _ => return,
         };
-        let step = self.response_step(message, text);
+        let step = self.get_or_record_response_step(message, text);
         self.report_violation(anomaly, (first, step), (message.to, message.to));
     }
 
@@ -448,7 +449,7 @@ impl Cluster {
 
     /// Returns the request that server `id` is handling in `function`, or `None` unless exactly one
     /// request matches.
-    pub(super) fn handled_request(&self, id: usize, function: &str) -> Option<HandledRpc> {
+    pub(super) fn request_being_handled(&self, id: usize, function: &str) -> Option<HandledRpc> {
         let open = self.servers[id].open.iter();
         let open = open.filter_map(|rpc| self.messages.get(rpc));
         let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
@@ -460,7 +461,7 @@ impl Cluster {
     }
 
     /// Drops the in-flight requests of a stopped server.
-    pub(super) fn drop_requests(&mut self, id: usize) {
+    pub(super) fn drop_in_flight_requests(&mut self, id: usize) {
         self.servers[id].open.clear();
         let sent = self
             .messages
@@ -520,7 +521,7 @@ impl Cluster {
             message.older =
                 older.map(|(own, candidate)| Anomaly::VotedForOlderLog { own, candidate });
         }
-        let was_requested = server.has_request_from(to, term);
+        let was_requested = server.has_vote_request_from(to, term);
         let candidate = &mut self.servers[to];
         candidate.add_voter(term, id);
         // Some implementations send the vote in a separate RPC after the handler returns, so record
@@ -528,7 +529,7 @@ impl Cluster {
         // because its heartbeats may have set the vote field.
         self.votes_in_known_terms |= is_open && had_term;
         if !is_open && was_requested && candidate.last_led_term < term {
-            self.record_grant(id, term, to, step);
+            self.record_granted_vote(id, term, to, step);
         }
     }
 

@@ -1,5 +1,5 @@
-//! Checks the trace of a student's Raft implementation. Reports the first violation, the two
-//! moments that prove it, and the responsible source lines.
+//! Checks the trace of a student's Raft implementation. Reports the first violation, the two events
+//! that prove it, and the responsible source lines.
 //!
 //! A trace consists of JSON lines interleaved with test output. [`Timed`] parses one such line.
 
@@ -63,7 +63,8 @@ pub struct TraceChecker {
     outages: Outages,
     /// The persisted state of the TinyKV stores.
     stores: Stores,
-    /// Regions that are no longer checked. See [`Line::SharedId`].
+    /// Regions that are no longer checked because two of their peers have the same ID. See
+    /// [`Line::SharedId`].
     ambiguous: BTreeSet<u32>,
     /// A violation stored outside `groups`: either a linearizability violation, or one from a group
     /// that has since been dropped.
@@ -169,7 +170,7 @@ impl TraceChecker {
     fn handle_output(&mut self, line: &[u8]) {
         let text = String::from_utf8_lossy(line);
         if text.starts_with("=== RUN") {
-            self.check_pending();
+            self.run_final_checks();
             // The next test starts new servers with the same names.
             self.violation = self.first_violation();
             self.groups.clear();
@@ -234,13 +235,14 @@ impl TraceChecker {
     /// Ends the run and returns the final outcome.
     #[must_use]
     pub fn finish(mut self) -> Outcome {
-        self.check_pending();
+        self.run_final_checks();
         self.outcome()
     }
 
-    /// Checks the pending states at the end of the input, then the client history. Raft violations
-    /// come first because they are the root cause of incorrect responses.
-    pub(crate) fn check_pending(&mut self) {
+    /// Runs the checks that are due at the end of the input: first on the server states that are
+    /// still unchecked, then on the client history. Raft violations come first because they are the
+    /// root cause of incorrect responses.
+    pub(crate) fn run_final_checks(&mut self) {
         self.groups.values_mut().for_each(Cluster::finish);
         self.check_history();
     }

@@ -27,11 +27,12 @@ pub struct Outcome {
 pub struct TraceViolation {
     /// The violated invariant.
     pub rule: Invariant,
-    /// The evidence and the events leading up to it, in chronological order. Never empty.
+    /// The events that prove the violation and those that led up to it, in chronological order.
+    /// Never empty.
     pub moments: Vec<Moment>,
     #[serde(rename = "what")]
     kind: ViolationKind,
-    /// Index of the moment that is the likely cause.
+    /// The index in `moments` of the event that most likely caused the violation.
     blamed: Option<u32>,
     /// The RPC method of the blamed request, or empty if no request is blamed.
     call: String,
@@ -171,7 +172,7 @@ impl TraceViolation {
         self.blamed_moment()?.code.as_ref()
     }
 
-    /// Returns the moment that is the likely cause.
+    /// Returns the event that most likely caused the violation.
     #[must_use]
     pub fn blamed_moment(&self) -> Option<&Moment> {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
@@ -204,7 +205,7 @@ impl TraceViolation {
             Anomaly::TermNotRestored { .. } | Anomaly::VoteNotRestored { .. }
         );
         if is_not_restored || moment.event == Event::Restarts {
-            moment.code = sources::find_new_raft(files).or(moment.code.take());
+            moment.code = sources::find_new_raft_function(files).or(moment.code.take());
             return;
         }
         let Some(code) = &mut moment.code else {
@@ -222,7 +223,7 @@ impl TraceViolation {
             | (Anomaly::LeadsWithoutRegion { .. }, _)
             | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
             (Anomaly::VotedTwice { .. }, _) => {
-                sources::blame_setter_caller(code, files);
+                sources::blame_caller_of_setter(code, files);
                 sources::blame_guard_condition(code, files);
             }
             (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
@@ -233,7 +234,7 @@ impl TraceViolation {
             (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
                 sources::blame_apply_sender(code, files);
             }
-            _ => sources::blame_setter_caller(code, files),
+            _ => sources::blame_caller_of_setter(code, files),
         }
     }
 }
@@ -250,7 +251,7 @@ pub struct Moment {
     pub us: u64,
     /// The ID of the server or client.
     pub server: u32,
-    /// Whether this moment proves the violation, rather than providing context.
+    /// Whether this event proves the violation, rather than providing context.
     pub is_proof: bool,
     /// The source location in the student's code, if known.
     pub code: Option<Code>,
@@ -454,7 +455,7 @@ pub(super) enum StallKind {
     /// A candidate wins a majority but never sends a message as leader.
     #[serde(rename = "WinsInVain")]
     WinnerInactive { candidate: u32, term: u64 },
-    /// Too many TinyKV followers lack the next entry.
+    /// A TinyKV leader cannot commit its next entry because too many followers lack it.
     Lagging(Lagging),
 }
 

@@ -32,7 +32,7 @@ fn format_moment(moment: &Moment) -> Message {
     }
 }
 
-fn non_empty_section(title: &'static str, lines: Vec<Message>) -> Option<Section> {
+fn section_if_non_empty(title: &'static str, lines: Vec<Message>) -> Option<Section> {
     let title = Message::new(title);
     (!lines.is_empty()).then_some(Section { title, lines })
 }
@@ -76,8 +76,8 @@ pub(crate) fn build_report(
         None => fallback,
     };
     let sections = [
-        non_empty_section("report-steps", steps.collect()),
-        non_empty_section("report-stall", stall.unwrap_or_default()),
+        section_if_non_empty("report-steps", steps.collect()),
+        section_if_non_empty("report-stall", stall.unwrap_or_default()),
     ];
     Report {
         verdict,

@@ -32,7 +32,7 @@ pub(super) struct Requests {
     is_full: bool,
     /// Whether the last linearizability check ended without a verdict.
     is_undecided: bool,
-    /// Keys with a value that the trace does not include.
+    /// Keys for which the trace omits at least one value, for example because it is too long.
     unknown: BTreeSet<Box<[u8]>>,
     /// The incarnation of each server that has started but not yet reported a state.
     starting: BTreeMap<u32, u64>,
@@ -185,7 +185,7 @@ impl Requests {
         });
         let checked: Vec<&ClientRequest> = checked.collect();
         let has_versions = checked.iter().any(|request| request.version.is_some());
-        let history = History::new(to_operations(&checked)).ok()?;
+        let history = History::new(to_linearizability_operations(&checked)).ok()?;
         // In labs without versions, reading a missing key returns an empty string.
         let report = check(&history.with_absent_as_empty(!has_versions), SEARCH_BUDGET);
         self.is_undecided = matches!(report.verdict, Verdict::Unknown { .. });
@@ -213,7 +213,7 @@ fn encode_versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }
 
-fn to_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
+fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
     // The value of each key at each version, where known.
     let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
     let done = requests

@@ -94,7 +94,7 @@ pub(super) struct Promises {
     pub(super) vote: Option<(u64, usize, u32)>,
     /// The index and term of the last accepted entry.
     pub(super) entry: Option<(u64, u64, u32)>,
-    /// Whether this vote was persisted.
+    /// Whether the vote in `vote` was persisted.
     pub(super) is_vote_saved: bool,
     /// The last persisted term, or 0 if unknown.
     pub(super) saved_term: u64,
@@ -183,8 +183,8 @@ pub(super) struct Server {
     pub(super) has_lost_committed: bool,
     /// The function that handled the latest snapshot from a leader, or empty if there was none.
     pub(super) snapshot_handler: Box<str>,
-    /// The term in which the server was leader, if it entered its current term without stepping
-    /// down.
+    /// The earlier term in which the server was leader. Set only if the server entered its current
+    /// term without stepping down.
     pub(super) led_before: Option<u64>,
     /// The steps at which the term and the vote last changed.
     pub(super) term_step: u32,
@@ -216,15 +216,16 @@ pub(super) struct Server {
     /// The term and step of an append or snapshot request that the server sent while it did not
     /// appear to be leader.
     pub(super) suspect_send: Option<(u64, u32)>,
-    /// The index and step of an entry applied while it did not appear to be committed.
+    /// The index and step of an entry that the server applied before the trace showed it as
+    /// committed.
     pub(super) early: Option<(u64, u32)>,
     pub(super) service: Service,
 }
 
 impl Server {
-    /// Starts `incarnation` if the trace omitted its start. Returns whether it is the current
-    /// incarnation and is running.
-    pub(super) fn sync_incarnation(&mut self, incarnation: u64) -> bool {
+    /// Handles a trace line from `incarnation`, switching to that incarnation if the trace omitted
+    /// its start event. Returns whether `incarnation` is the current one and is running.
+    pub(super) fn observe_incarnation(&mut self, incarnation: u64) -> bool {
         if incarnation > self.incarnation {
             self.start(incarnation);
             (self.promises, self.unverified) = (Promises::default(), Promises::default());
@@ -305,7 +306,7 @@ impl Server {
         }
     }
 
-    pub(super) const fn has_request_from(&self, candidate: usize, term: u64) -> bool {
+    pub(super) const fn has_vote_request_from(&self, candidate: usize, term: u64) -> bool {
         self.requested_by.0 == term && self.requested_by.1 & 1 << candidate != 0
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, Strin
 /// method `call`, rather than the line that sends it.
 ///
 /// If only one function builds such requests, that function is used. If several do, the one on the
-/// call stack is used. If none is on the stack, this falls back to [`blame_setter_caller`].
+/// call stack is used. If none is on the stack, this falls back to [`blame_caller_of_setter`].
 pub(super) fn blame_request_builder(
     code: &mut Option<Code>,
     call: &str,
@@ -58,7 +58,7 @@ pub(super) fn blame_request_builder(
     });
     match built {
         Some(built) => code.clone_from(built),
-        None => blame_setter_caller(code, files),
+        None => blame_caller_of_setter(code, files),
     }
 }
 
@@ -80,7 +80,9 @@ fn is_struct_construction(line: &str, name: &str) -> bool {
         format!("{name} {{"),
         format!("new({name})"),
     ];
-    !is_declaration && line.contains(name) && builds.iter().any(|pattern| has_word(line, pattern))
+    !is_declaration
+        && line.contains(name)
+        && builds.iter().any(|pattern| has_word_prefix(line, pattern))
 }
 
 /// Whether `line` builds a TinyKV message of type `kind`. All messages share one struct, so this
@@ -126,7 +128,7 @@ fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
 /// The enclosing function is searched first, unless it makes a copy, and then all files. A match is
 /// only used if it is unique.
 pub(super) fn blame_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
-    let body = enclosing_function(code, files);
+    let body = enclosing_function_lines(code, files);
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
             .iter()
@@ -159,7 +161,7 @@ pub(super) fn blame_uncopied_slice(code: &mut Code, files: &[(String, String)]) 
 /// check for a granted vote. Does nothing if the enclosing function has no such check.
 pub(super) fn blame_vote_check(code: &mut Code, files: &[(String, String)]) {
     let checks_grant = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
-    let body = enclosing_function(code, files);
+    let body = enclosing_function_lines(code, files);
     let mut before = body.iter().filter(|(line, _)| *line <= code.line);
     if let Some((line, _)) = before.rfind(|(_, text)| checks_grant(text)) {
         code.line = *line;
@@ -179,7 +181,7 @@ pub(super) fn blame_deciding_caller(code: &mut Code, files: &[(String, String)])
 /// Updates the source location `code` to the innermost stack frame that is not a setter. A setter
 /// is a function with no condition and no other assignment. Blaming one would group unrelated bugs
 /// together.
-pub(super) fn blame_setter_caller(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_caller_of_setter(code: &mut Code, files: &[(String, String)]) {
     let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
     walk_callers_while(code, files, |body, statement| {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
@@ -191,7 +193,7 @@ pub(super) fn blame_setter_caller(code: &mut Code, files: &[(String, String)]) {
 /// functions that only forward a parameter. For example, the bug is not in `becomeFollower(term)`
 /// but in the caller that passes a stale term.
 pub(super) fn blame_value_origin(code: &mut Code, files: &[(String, String)]) {
-    blame_setter_caller(code, files);
+    blame_caller_of_setter(code, files);
     walk_callers_while(code, files, |body, statement| {
         let text = body.iter().find(|(line, _)| *line == statement);
         let value = text.and_then(|(_, text)| text.split_once(" = ").or(text.split_once('(')));
@@ -207,7 +209,7 @@ pub(super) fn blame_value_origin(code: &mut Code, files: &[(String, String)]) {
 
 /// Locates `newRaft`, which restores the Raft state in TinyKV long before the first state line.
 /// Returns `None` for the MIT labs.
-pub(super) fn find_new_raft(files: &[(String, String)]) -> Option<Code> {
+pub(super) fn find_new_raft_function(files: &[(String, String)]) -> Option<Code> {
     let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
     let mut code = files.iter().any(is_tinykv).then(|| Code {
         function: "newRaft".to_owned(),
@@ -243,7 +245,7 @@ pub(super) fn blame_apply_sender(code: &mut Code, files: &[(String, String)]) {
     }
     let mut location = code.clone();
     loop {
-        if let Some(line) = find_unique_line(&enclosing_function(&location, files), sends) {
+        if let Some(line) = find_unique_line(&enclosing_function_lines(&location, files), sends) {
             *code = Code { line, ..location };
             return;
         }
@@ -262,7 +264,7 @@ fn walk_callers_while(
     is_helper: impl Fn(&[(u32, &str)], u32) -> bool,
 ) {
     while let Some(caller) = caller_of(code, files) {
-        let body = enclosing_function(code, files);
+        let body = enclosing_function_lines(code, files);
         if body.is_empty() || !is_helper(&body, code.line) {
             return;
         }
@@ -277,12 +279,14 @@ fn caller_of(code: &Code, files: &[(String, String)]) -> Option<Code> {
 }
 
 fn has_condition(line: &str) -> bool {
-    ["if ", "case "].iter().any(|word| has_word(line, word))
+    ["if ", "case "]
+        .iter()
+        .any(|word| has_word_prefix(line, word))
 }
 
 /// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
 /// the function is not in `files`.
-fn enclosing_function<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
+fn enclosing_function_lines<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
     let file = files.iter().find(|(file, _)| *file == code.file);
     let text = file.map_or("", |(_, text)| text);
     let starts = function_declarations(text).map(|(line, _)| line);
@@ -327,7 +331,7 @@ fn strip_comment(line: &str) -> &str {
 }
 
 /// Whether `line` contains `pattern` starting at a word boundary.
-fn has_word(line: &str, pattern: &str) -> bool {
+fn has_word_prefix(line: &str, pattern: &str) -> bool {
     line.match_indices(pattern).any(|(at, _)| {
         let before = line[..at].chars().next_back();
         before.is_none_or(|ch| !ch.is_alphanumeric() && ch != '_')
@@ -360,7 +364,7 @@ mod tests {
         "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
     const OTHER_BUILDER_SOURCE: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
 
-    fn find_unique_builder(files: &[(String, String)]) -> Option<(u32, String)> {
+    fn locate_request_builder(files: &[(String, String)]) -> Option<(u32, String)> {
         let mut code = None;
         blame_request_builder(&mut code, "AppendEntries", files);
         code.map(|code| (code.line, code.function))
@@ -369,7 +373,7 @@ mod tests {
     #[test]
     fn finds_line_that_builds_request() {
         let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
-        let built = |texts: &[&str]| find_unique_builder(&files(texts));
+        let built = |texts: &[&str]| locate_request_builder(&files(texts));
         assert_eq!(
             built(&[HANDLER_SOURCE, BUILDER_SOURCE]),
             Some((4, "send".to_owned()))
@@ -387,7 +391,7 @@ mod tests {
         assert!(built(&[HANDLER_SOURCE, &BUILDER_SOURCE.replace("Args{", "Args {")]).is_some());
         let mut with_test = files(&[HANDLER_SOURCE, BUILDER_SOURCE]);
         with_test.push(("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned()));
-        assert!(find_unique_builder(&with_test).is_some());
+        assert!(locate_request_builder(&with_test).is_some());
     }
 
     #[test]
@@ -444,8 +448,9 @@ mod tests {
     fn locates_new_raft_function_only_in_tinykv() {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
-        let line =
-            |text: &str| Some(find_new_raft(&[("raft.go".to_owned(), text.to_owned())])?.line);
+        let line = |text: &str| {
+            Some(find_new_raft_function(&[("raft.go".to_owned(), text.to_owned())])?.line)
+        };
         assert_eq!((line(&tinykv), line(ready)), (Some(4), None));
     }
 
@@ -553,12 +558,15 @@ mod tests {
             func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
             func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
             var after = 1\n";
-        assert_eq!(apply_heuristic(blame_setter_caller, text, &[11, 7, 3]), 7);
-        assert_eq!(apply_heuristic(blame_setter_caller, text, &[11]), 11);
+        assert_eq!(
+            apply_heuristic(blame_caller_of_setter, text, &[11, 7, 3]),
+            7
+        );
+        assert_eq!(apply_heuristic(blame_caller_of_setter, text, &[11]), 11);
     }
 
     #[test]
-    fn finds_second_sender_on_apply_channel() {
+    fn blames_apply_channel_send_only_if_there_are_several() {
         let handler = "func Install() {\n\ttake()\n\tgo func() { rf.applyCh <- snapshot }()\n}\n\
             func take() {\n\trf.applied = index\n\t<-rf.applySignal\n}\n";
         let both = format!("{handler}func apply() {{\n\trf.applyCh <- entry\n}}\n");

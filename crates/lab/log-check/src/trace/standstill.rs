@@ -50,7 +50,8 @@ struct Election {
     campaigns: BTreeMap<usize, SortedSet<u64>>,
     /// Rejection counts, keyed by voter and candidate.
     rejected: BTreeMap<(usize, usize), u64>,
-    /// Voters whose vote arrived before the candidate's next campaign, keyed by term and candidate.
+    /// The servers that granted a vote, keyed by term and candidate. Votes that arrived after the
+    /// candidate started its next campaign are excluded.
     granted: BTreeMap<(u64, usize), SortedSet<usize>>,
     /// When each server last requested votes.
     last: BTreeMap<usize, u64>,
@@ -278,7 +279,7 @@ impl Cluster {
     /// Returns the last time at which server `id` was running, or `None` if it has been down for at
     /// least `STALL_THRESHOLD_US`. A recent stop is tolerated because the tester stops all servers
     /// after a failure.
-    fn last_running_time(&self, id: usize) -> Option<u64> {
+    fn last_running_us(&self, id: usize) -> Option<u64> {
         let until = self.progress.down.get(&id).copied().unwrap_or(self.now);
         self.is_recent(until).then_some(until)
     }
@@ -297,7 +298,7 @@ impl Cluster {
         }
         let moments = late
             .take(3)
-            .map(|leader| self.leader_moment(leader))
+            .map(|leader| self.build_leader_moment(leader))
             .collect();
         Some(Stall {
             since_us: since,
@@ -307,7 +308,7 @@ impl Cluster {
         })
     }
 
-    fn leader_moment(&self, leader: &Leader) -> Moment {
+    fn build_leader_moment(&self, leader: &Leader) -> Moment {
         let event = Event::Leads { term: leader.term };
         self.build_moment(leader.step, event, Field::Leads, false)
     }
@@ -334,10 +335,10 @@ impl Cluster {
             .iter()
             .filter(|(_, streak)| streak.count > 2 && self.is_recent(streak.last));
         let most = rejected.clone().max_by_key(|(_, streak)| streak.count);
-        let mut moments = vec![self.leader_moment(leader)];
+        let mut moments = vec![self.build_leader_moment(leader)];
         let (kind, code) = if let Some((_, most)) = most {
-            // The message shows a single index and count, so keep only the followers that reject
-            // the same index.
+            // The stall report shows a single index and count, so keep only the followers that
+            // reject the same index.
             let rejected = rejected.filter(|(_, streak)| streak.previous == most.previous);
             let times = rejected.clone().map(|(_, streak)| streak.count).min()?;
             let by = to_server_ids(rejected.clone().map(|((_, follower), _)| *follower));
@@ -363,7 +364,8 @@ impl Cluster {
         } else if let Some(lagging) = self.lagging_followers(leader.server) {
             (StallKind::Lagging(lagging), None)
         } else if state.members.is_none() && !self.is_recent(progress.last_response_us) {
-            // TinyKV is excluded here because its traces omit heartbeat responses.
+            // This kind of stall is never reported for TinyKV, whose traces omit heartbeat
+            // responses.
             (StallKind::NoResponses { leader: id }, None)
         } else {
             let by = to_server_ids(progress.accepted.iter().copied());
@@ -398,8 +400,7 @@ impl Cluster {
                 server.current()?.snapshot_index()
             };
             let updated_us = server.current()?.us.max(since);
-            let waits =
-                self.last_running_time(id)?.saturating_sub(updated_us) >= STALL_THRESHOLD_US;
+            let waits = self.last_running_us(id)?.saturating_sub(updated_us) >= STALL_THRESHOLD_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
             is_stuck.then(|| Stall {
                 since_us: updated_us,
@@ -436,7 +437,7 @@ impl Cluster {
     fn detect_inactive_winner(&self) -> Option<StallKind> {
         let mut granted = self.progress.election.granted.iter();
         let wins = |id, votes: usize| {
-            votes * 2 > self.group_size(id) && self.last_running_time(id).is_some()
+            votes * 2 > self.group_size(id) && self.last_running_us(id).is_some()
         };
         let (&(term, id), _) = granted.find(|((_, id), voters)| wins(*id, voters.len()))?;
         let candidate = u32::try_from(id).ok()?;

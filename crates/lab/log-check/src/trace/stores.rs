@@ -61,7 +61,8 @@ struct SavedPeer {
     differs_since: Option<u64>,
 }
 
-/// The region's data on the first store that applied a given index.
+/// A summary of a region's data at one applied index, taken from the first store that reached that
+/// index.
 #[derive(Debug)]
 struct Data {
     server: u32,
@@ -234,7 +235,7 @@ impl Stores {
                 let found = peer
                     .take_and_compare_region(region, &new)
                     .map(|(violation, first)| (violation, first, line.server));
-                let found = found.or_else(|| self.find_conflict(key, &new));
+                let found = found.or_else(|| self.find_region_conflict(key, &new));
                 self.peers.entry(key).or_default().region = Some(new);
                 found
             }
@@ -283,7 +284,7 @@ impl Stores {
         // Use the higher commit index, so that a decrease during an apply is not misreported as an
         // early apply.
         let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
-        let found = peer.check_apply(index, commit, rows, raw.clone());
+        let found = peer.check_apply_write(index, commit, rows, raw.clone());
         let found = found.map(|(violation, first)| (violation, first, line.server));
         found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
@@ -322,7 +323,7 @@ impl Stores {
 
     /// Checks a region against its replicas on other stores and against the other regions on its
     /// store. On a violation, also returns the conflicting line and the peer that logged it.
-    fn find_conflict(
+    fn find_region_conflict(
         &self,
         key: (u32, u32),
         new: &Region,
@@ -347,7 +348,8 @@ impl Stores {
 }
 
 impl SavedPeer {
-    /// Removes the persisted region and compares it with its replacement.
+    /// Takes the previously persisted region metadata out of `self` and compares it with the newly
+    /// persisted metadata.
     fn take_and_compare_region(
         &mut self,
         id: u32,
@@ -397,7 +399,7 @@ impl SavedPeer {
     }
 
     /// Checks a write of the applied index or data against the previously persisted state.
-    fn check_apply(
+    fn check_apply_write(
         &mut self,
         index: Option<u64>,
         commit: Option<u64>,

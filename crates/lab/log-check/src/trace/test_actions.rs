@@ -49,7 +49,7 @@ impl TestActions {
     /// Records the fault that a trace event injects or heals, if any.
     pub fn record(&mut self, timed: &Timed<'_>) {
         if let Some(fault) = self.track_fault(&timed.line, timed.group) {
-            self.push_or_merge(timed.us, fault, timed.line.test_location());
+            self.push_or_merge_action(timed.us, fault, timed.line.test_location());
         }
     }
 
@@ -102,7 +102,7 @@ impl TestActions {
         (was_up && self.cut.insert((from, to))).then_some(Fault::Cut(both))
     }
 
-    fn push_or_merge(&mut self, us: u64, fault: Fault, code: Option<Code>) {
+    fn push_or_merge_action(&mut self, us: u64, fault: Fault, code: Option<Code>) {
         let is_near = |action: &&mut TestAction| us.saturating_sub(action.us) <= MERGE_WINDOW_US;
         let near = self.all.iter_mut().rev().take_while(is_near);
         for action in near.filter(|action| action.code == code) {

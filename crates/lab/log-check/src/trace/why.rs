@@ -1,8 +1,9 @@
 //! Implements the *Why?* feature for student implementations, which explains a server's role, vote
 //! or commit index.
 //!
-//! Every sentence is backed by trace lines. A trace shows a server's inputs and actions, but not
-//! its branch conditions or timers. Anything that depends on those is reported as unknown.
+//! Every sentence of an explanation cites the trace lines that support it. A trace shows a server's
+//! inputs and actions, but not its branch conditions or timers. Anything that depends on those is
+//! reported as unknown.
 
 mod commit;
 mod election;

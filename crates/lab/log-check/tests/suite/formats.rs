@@ -2,10 +2,10 @@
 
 use log_check::{Grade, LogCheck, MAX_FILES, Verdict};
 
-use super::support::{check_log_bytes, dedent, en, find_violation, report};
+use super::support::{check_log_bytes, check_log_text, dedent, en, find_violation};
 
 /// A synthetic log of three etcd servers, one of which votes twice.
-fn etcd_log() -> String {
+fn etcd_log_with_double_vote() -> String {
     let vote = |candidate: &str, index: u32| {
         format!(
             "9b2e00000000000d [logterm: 3, index: 90, vote: 0] cast MsgVote for {candidate} \
@@ -24,19 +24,22 @@ fn etcd_log() -> String {
 
 #[test]
 fn detects_vote_violations_in_etcd_log() {
-    assert_eq!(find_violation(&etcd_log()), Some(("R9", vec![2, 4])));
     assert_eq!(
-        report(&etcd_log()).verdict,
+        find_violation(&etcd_log_with_double_vote()),
+        Some(("R9", vec![2, 4]))
+    );
+    assert_eq!(
+        check_log_text(&etcd_log_with_double_vote()).verdict,
         Verdict::Violation(Grade::Definite)
     );
     // A restart between the two votes is not a violation, because the first vote may never have
     // been persisted.
-    let restart = etcd_log().replace(
+    let restart = etcd_log_with_double_vote().replace(
         "8a1f00000000000c became leader",
         "newRaft 9b2e00000000000d [",
     );
     assert_eq!(find_violation(&restart), None);
-    let older = etcd_log().replace("index: 91", "index: 89");
+    let older = etcd_log_with_double_vote().replace("index: 91", "index: 89");
     assert_eq!(find_violation(&older), Some(("R4", vec![2])));
 }
 
@@ -52,7 +55,7 @@ fn recreated_cluster_is_not_a_violation() {
         ))
     };
     let both = run("8a1f00000000000c") + &run("9b2e00000000000d");
-    let report = report(&both);
+    let report = check_log_text(&both);
     assert_eq!((report.verdict, report.proof), (Verdict::NoData, None));
 }
 
@@ -69,7 +72,7 @@ fn tikv_and_tinykv_regions_are_checked_separately() {
     };
     let formats: [&dyn Fn(u32, u32) -> String; 2] = [&tikv, &tinykv];
     for line in formats {
-        let clean = report(&(line(12, 10) + &line(22, 20)));
+        let clean = check_log_text(&(line(12, 10) + &line(22, 20)));
         assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
         assert_eq!(
             en(&clean.headline),
@@ -92,7 +95,7 @@ fn checks_etcd_state_trace_events() {
     let won = event("BecomeLeader", 1, 1, "StateLeader", 5);
     let voted = event("SendRequestVoteResponse", 2, 1, "StateFollower", 3);
     let clean = won.clone() + &voted + &event("Commit", 1, 1, "StateLeader", 6);
-    assert_eq!(report(&clean).verdict, Verdict::Clean);
+    assert_eq!(check_log_text(&clean).verdict, Verdict::Clean);
     let cut = clean + &event("Commit", 1, 1, "StateLeader", 4);
     assert_eq!(find_violation(&cut), Some(("R2", vec![3, 4])));
     let other = won + &voted + &event("BecomeLeader", 2, 2, "StateLeader", 5);
@@ -105,7 +108,7 @@ fn checks_etcd_state_trace_events() {
 #[test]
 fn example_log_shows_double_vote() {
     let log = include_str!("../../data/example.log");
-    let report = report(log);
+    let report = check_log_text(log);
     let proof = report.proof.expect("expected a violation");
     assert_eq!(
         en(&proof.what),
@@ -119,7 +122,7 @@ fn example_log_shows_double_vote() {
 
 #[test]
 fn corrupt_input_does_not_panic() {
-    let whole = etcd_log() + include_str!("../../data/example.log");
+    let whole = etcd_log_with_double_vote() + include_str!("../../data/example.log");
     // Dropping bytes merges lines and truncates multibyte characters.
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);

@@ -5,12 +5,12 @@ use std::process::Command;
 
 use log_check::Verdict;
 
-use super::support::{en, find_violation, report};
+use super::support::{check_log_text, en, find_violation};
 
 const LOG_FORMATS_DOC: &str = include_str!("../../../../../docs/reference/log-formats.md");
 
 /// Extracts the code block for `language` from the docs.
-fn code_block(language: &str) -> &'static str {
+fn extract_doc_code_block(language: &str) -> &'static str {
     let (_, after) = LOG_FORMATS_DOC
         .split_once(&format!("```{language}\n"))
         .expect("docs should contain the code block");
@@ -86,7 +86,7 @@ mod small_raft {
             grants
         }
 
-        fn append(&mut self, term: u64, log: &[Entry], commit: u64) -> bool {
+        fn handle_append(&mut self, term: u64, log: &[Entry], commit: u64) -> bool {
             self.enter_term(term);
             if term == self.term {
                 (self.role, self.log) = (Role::Follower, log.to_vec());
@@ -142,7 +142,7 @@ mod small_raft {
             let others = (0..rafts.len()).filter(|other| *other != me && reaches(*other));
             let mut replicas = 1;
             for other in others {
-                replicas += usize::from(rafts[other].append(term, &log, commit));
+                replicas += usize::from(rafts[other].handle_append(term, &log, commit));
             }
             if replicas >= 3 {
                 rafts[me].commit = index;
@@ -171,7 +171,7 @@ fn state_line(raft: &Raft, us: u64) -> String {
 #[test]
 fn documented_rust_helper_logs_checkable_states() {
     assert!(
-        include_str!("helpers.rs").contains(code_block("rust")),
+        include_str!("helpers.rs").contains(extract_doc_code_block("rust")),
         "the helper differs from the listing in the docs"
     );
     let log = |clears_vote| {
@@ -181,7 +181,7 @@ fn documented_rust_helper_logs_checkable_states() {
         });
         log
     };
-    let clean = report(&log(false));
+    let clean = check_log_text(&log(false));
     assert_eq!(clean.verdict, Verdict::Clean, "{clean:?}");
     let checked = clean
         .sections
@@ -216,8 +216,11 @@ fn build_go_raft(dir: &Path) -> PathBuf {
     let (raft, program) = (dir.join("raft.go"), dir.join("raft"));
     std::fs::write(&raft, include_str!("go/raft.go")).expect("failed to write file");
     let helper = dir.join("helper.go");
-    std::fs::write(&helper, format!("{GO_IMPORTS}{}", code_block("go")))
-        .expect("failed to write file");
+    std::fs::write(
+        &helper,
+        format!("{GO_IMPORTS}{}", extract_doc_code_block("go")),
+    )
+    .expect("failed to write file");
     let mut build = Command::new("go");
     build.args(["build", "-o"]).args([&program, &raft, &helper]);
     // Avoid depending on a C compiler.
@@ -245,7 +248,7 @@ fn documented_go_helper_logs_checkable_states() {
     let dir = tempfile::tempdir().expect("failed to create temp dir");
     let program = build_go_raft(dir.path());
     for seed in 1..=10 {
-        let clean = report(&run_go_raft(&program, seed, "none"));
+        let clean = check_log_text(&run_go_raft(&program, seed, "none"));
         assert_eq!(clean.verdict, Verdict::Clean, "seed {seed}: {clean:?}");
         let titles: Vec<_> = clean.sections.iter().map(|it| en(&it.title)).collect();
         assert_eq!(titles, ["Last progress", "Checked"], "seed {seed}");

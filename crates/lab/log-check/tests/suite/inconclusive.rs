@@ -2,7 +2,7 @@
 
 use log_check::{Report, Verdict};
 
-use super::support::{dedent, en, find_violation, report, zh};
+use super::support::{check_log_text, dedent, en, find_violation, zh};
 
 /// Free-form debug output that describes two leaders in one term.
 const FREE_FORM_LOG: &str = "
@@ -35,7 +35,7 @@ fn assert_inconclusive(report: &Report) {
     );
 }
 
-fn not_checked_section_lines(report: &Report) -> Vec<String> {
+fn lines_in_not_checked_section(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
     let section = sections.find(|section| en(&section.title) == "Not checked");
     section
@@ -45,7 +45,7 @@ fn not_checked_section_lines(report: &Report) -> Vec<String> {
 
 #[test]
 fn report_recommends_raftkit_for_free_form_log() {
-    let report = report(&dedent(FREE_FORM_LOG));
+    let report = check_log_text(&dedent(FREE_FORM_LOG));
     assert_eq!(report.verdict, Verdict::NoData);
     assert_inconclusive(&report);
     // The tester's error line is still extracted, so that it can be matched against known symptoms.
@@ -60,7 +60,7 @@ fn report_recommends_raftkit_for_free_form_log() {
 
 #[test]
 fn clean_report_summarizes_what_was_checked() {
-    let clean = report(&dedent(CLEAN_LOG));
+    let clean = check_log_text(&dedent(CLEAN_LOG));
     assert_eq!((clean.verdict, clean.kit), (Verdict::Clean, None));
     assert_eq!(
         en(&clean.headline),
@@ -70,7 +70,7 @@ fn clean_report_summarizes_what_was_checked() {
     let next = CLEAN_LOG
         .replace(":\"a\"", ":\"c\"")
         .replace(":\"b\"", ":\"d\"");
-    let two = report(&(dedent(CLEAN_LOG) + passed + &dedent(&next) + passed));
+    let two = check_log_text(&(dedent(CLEAN_LOG) + passed + &dedent(&next) + passed));
     assert_eq!(
         en(&two.headline),
         "No violations found. Checked: 2 tests, 4 servers, 2 terms, 6 state lines"
@@ -89,7 +89,7 @@ fn failed_test_makes_log_inconclusive() {
         "--- PASS: TestBasicAgree3B (5.01s)\n=== RUN   TestBackup3B\n--- FAIL: TestBackup3B (1s)",
         "  ... Passed --\nTest (3B): leader backs up ...\n--- FAIL: TestBackup3B (1s)",
     ] {
-        let report = report(&format!("{}{end}\n", dedent(CLEAN_LOG)));
+        let report = check_log_text(&format!("{}{end}\n", dedent(CLEAN_LOG)));
         assert_eq!(report.verdict, Verdict::Inconclusive, "{end}");
         assert_inconclusive(&report);
     }
@@ -103,9 +103,9 @@ const TWO_LEADERS_LOG: &str = r#"
 
 #[test]
 fn two_leaders_are_inconclusive_if_group_is_unknown() {
-    let open = report(&dedent(TWO_LEADERS_LOG));
+    let open = check_log_text(&dedent(TWO_LEADERS_LOG));
     assert_inconclusive(&open);
-    let unchecked = not_checked_section_lines(&open);
+    let unchecked = lines_in_not_checked_section(&open);
     assert!(
         unchecked[0].contains("S0 and S1 are both leaders in term 2"),
         "{unchecked:?}"
@@ -113,7 +113,7 @@ fn two_leaders_are_inconclusive_if_group_is_unknown() {
     let lab = "Test (3A): initial election ...\n".to_owned() + &dedent(TWO_LEADERS_LOG);
     assert_eq!(find_violation(&lab), Some(("R1", vec![2, 3])));
     let failed = dedent(TWO_LEADERS_LOG) + "--- FAIL: TestInitialElection3A (5.01s)\n";
-    assert_inconclusive(&report(&failed));
+    assert_inconclusive(&check_log_text(&failed));
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
         {"id":2,"life":"b","term":8,"vote":2,"leads":true,"commit":8,"last":8,"log":[[5,5],[6,6]]}
         "#,
     );
-    let report = report(&log);
+    let report = check_log_text(&log);
     assert_eq!(report.proof, None);
     assert_inconclusive(&report);
     let of_first = |line: &str| line.contains("\"id\":1") || line.contains("\"id\":2");
@@ -136,15 +136,15 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
         let region = if of_first(line) { 1 } else { 2 };
         line.replace('}', &format!(",\"group\":{region}}}")) + "\n"
     });
-    let named = super::support::report(&named.collect::<String>());
+    let named = super::support::check_log_text(&named.collect::<String>());
     assert_eq!((named.verdict, named.proof), (Verdict::Clean, None));
 }
 
 #[test]
 fn multi_group_tests_are_not_checked() {
-    let report = report(&("Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG)));
+    let report = check_log_text(&("Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG)));
     assert_inconclusive(&report);
-    assert!(not_checked_section_lines(&report)[0].contains("several Raft groups"));
+    assert!(lines_in_not_checked_section(&report)[0].contains("several Raft groups"));
 }
 
 #[test]
@@ -176,10 +176,10 @@ fn parallel_tests_are_not_checked() {
         "=== RUN   TestA\n=== PAUSE TestA\n=== CONT  TestA\n",
         "Test (3A): initial election ...\nTest (3A): initial election ...\n",
     ] {
-        let report = report(&format!("{header}{lines}\n"));
+        let report = check_log_text(&format!("{header}{lines}\n"));
         assert_inconclusive(&report);
         assert!(
-            not_checked_section_lines(&report)[0].contains("two tests"),
+            lines_in_not_checked_section(&report)[0].contains("two tests"),
             "{header}"
         );
     }
@@ -190,7 +190,7 @@ fn reports_lines_without_incarnation() {
     let log = dedent(CLEAN_LOG)
         .replace("\"life\":\"a\",", "")
         .replace("\"life\":\"b\",", "");
-    let report = report(&log);
+    let report = check_log_text(&log);
     assert_inconclusive(&report);
     let remarks = report.sections.last().expect("expected a remarks section");
     assert_eq!(
@@ -201,14 +201,15 @@ fn reports_lines_without_incarnation() {
 
 /// Returns the log of one test with a correct election. `nth` makes its name and incarnation IDs
 /// unique.
-fn single_test_log(nth: usize, result: &str) -> String {
+fn build_single_test_log(nth: usize, result: &str) -> String {
     let states = dedent(CLEAN_LOG).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
     format!("=== RUN   Test{nth}\n{states}--- {result}: Test{nth} (1.0s)\n")
 }
 
 #[test]
 fn skipped_test_is_not_listed_as_passed() {
-    let report = report(&(single_test_log(0, "PASS") + &single_test_log(1, "SKIP")));
+    let report =
+        check_log_text(&(build_single_test_log(0, "PASS") + &build_single_test_log(1, "SKIP")));
     let mut lines = report
         .sections
         .iter()
@@ -222,15 +223,21 @@ fn skipped_test_is_not_listed_as_passed() {
 
 #[test]
 fn tests_beyond_the_limit_make_the_log_inconclusive() {
-    let passed: String = (0..500).map(|nth| single_test_log(nth, "PASS")).collect();
-    assert_eq!(report(&passed).verdict, Verdict::Clean);
-    assert_inconclusive(&report(&(passed + &single_test_log(500, "FAIL"))));
+    let passed: String = (0..500)
+        .map(|nth| build_single_test_log(nth, "PASS"))
+        .collect();
+    assert_eq!(check_log_text(&passed).verdict, Verdict::Clean);
+    assert_inconclusive(&check_log_text(
+        &(passed + &build_single_test_log(500, "FAIL")),
+    ));
 }
 
 #[test]
 fn unchecked_test_makes_the_log_inconclusive() {
     let shards = "Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG);
-    assert_inconclusive(&report(&(single_test_log(0, "PASS") + &shards)));
+    assert_inconclusive(&check_log_text(
+        &(build_single_test_log(0, "PASS") + &shards),
+    ));
 }
 
 #[test]
@@ -238,7 +245,7 @@ fn unread_files_make_the_log_inconclusive() {
     let mut check = log_check::LogCheck::new();
     for nth in 0..=log_check::MAX_FILES {
         if check.start_file("raft.log") {
-            check.read(single_test_log(nth, "PASS").as_bytes());
+            check.read(build_single_test_log(nth, "PASS").as_bytes());
         }
     }
     assert_inconclusive(&check.report(&mut |_| Vec::new()));

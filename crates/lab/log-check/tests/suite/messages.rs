@@ -33,7 +33,7 @@ fn read_recursively(path: &Path) -> String {
 fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
     let file = read_recursively(&repo_path(&format!(
         "www/locales/checker.{}.ftl",
-        lang.name()
+        lang.tag()
     )));
     // Continuation lines start with a space or a closing brace.
     let file = file.replace("\n ", " ").replace("\n}", "}");

@@ -3,7 +3,7 @@
 use log_check::LoggedRun;
 use types::codec;
 
-use super::support::{dedent, find_violation, report, violation_title};
+use super::support::{check_log_text, dedent, find_violation, violation_title};
 
 /// An election whose votes prove that all three servers belong to one group.
 const ELECTION_LOG: &str = r#"
@@ -136,7 +136,7 @@ fn detects_changed_or_lost_committed_entries() {
 #[test]
 fn report_links_to_demo_of_matching_bug() {
     let bug = |lines: &str| {
-        let proof = report(&log_after_election(lines))
+        let proof = check_log_text(&log_after_election(lines))
             .proof
             .expect("expected a violation");
         proof.demos[0].bug.clone()
@@ -238,7 +238,7 @@ fn tests_in_one_file_are_checked_separately() {
     ] {
         assert_eq!(find_violation(&log(between)), None, "{between}");
     }
-    // Lines that a server from the previous test logs afterward are ignored.
+    // If a server keeps logging after its test has ended, those lines are ignored.
     let late = log("  ... Passed --\n") + &dedent(r#"{"id":0,"life":1,"term":1,"leads":true}"#);
     assert_eq!(find_violation(&late), None);
 }
@@ -294,7 +294,7 @@ fn converts_log_to_trace_and_marks_proof_lines() {
            {"us":40,"id":2,"life":1,"term":2,"leads":true,"last":2,"log":[[0,0],[1,1],[2,2]]}
            {"us":90,"id":0,"life":1,"term":2,"vote":1,"last":2,"log":[[0,0],[1,1]]}"#,
     );
-    let run = decode_reported_run(&log);
+    let run = decode_run_from_report(&log);
     assert!(run.has_times && run.names.is_empty());
     let moments = run.moments.iter();
     let moments = moments.map(|moment| (moment.quote.line, moment.server, moment.us));
@@ -307,7 +307,7 @@ fn converts_log_to_trace_and_marks_proof_lines() {
 
 #[test]
 fn lines_without_timestamps_are_spaced_one_ms_apart() {
-    let run = decode_reported_run(&log_after_election(r#"{"id":0,"life":2,"term":3}"#));
+    let run = decode_run_from_report(&log_after_election(r#"{"id":0,"life":2,"term":3}"#));
     assert!(!run.has_times && run.moments.is_empty());
     assert_eq!(run.end_us, 5_000);
     let trace = String::from_utf8_lossy(&run.lines);
@@ -319,7 +319,7 @@ fn lines_without_timestamps_are_spaced_one_ms_apart() {
 
 #[test]
 fn assigns_numeric_server_ids_and_rebases_timestamps() {
-    let run = decode_reported_run(&dedent(
+    let run = decode_run_from_report(&dedent(
         r#"{"us":1700000000000000,"id":"b","life":1,"term":1,"vote":"b"}
            {"us":1700000000000007,"id":"a","life":1,"term":1,"vote":"b"}"#,
     ));
@@ -328,6 +328,7 @@ fn assigns_numeric_server_ids_and_rebases_timestamps() {
     assert!(trace.contains(r#""id":1,"life":1,"term":1,"leads":false,"vote":2"#));
 }
 
-fn decode_reported_run(log: &str) -> LoggedRun {
-    codec::decode(&report(log).run.expect("report should have a run")).expect("run should decode")
+fn decode_run_from_report(log: &str) -> LoggedRun {
+    codec::decode(&check_log_text(log).run.expect("report should have a run"))
+        .expect("run should decode")
 }

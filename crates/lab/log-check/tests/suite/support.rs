@@ -34,13 +34,13 @@ pub(crate) fn check_log_bytes(log: &[u8]) -> Report {
 }
 
 /// Checks `log` as a single file and returns the report.
-pub(crate) fn report(log: &str) -> Report {
+pub(crate) fn check_log_text(log: &str) -> Report {
     check_log_bytes(log.as_bytes())
 }
 
 /// Returns the violated invariant and the line numbers that prove it.
 pub(crate) fn find_violation(log: &str) -> Option<(&'static str, Vec<u32>)> {
-    let proof = report(log).proof?;
+    let proof = check_log_text(log).proof?;
     let names = [
         "", "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11",
     ];
@@ -51,6 +51,6 @@ pub(crate) fn find_violation(log: &str) -> Option<(&'static str, Vec<u32>)> {
 
 /// Returns the English description of the violation.
 pub(crate) fn violation_title(log: &str) -> String {
-    let proof = report(log).proof;
+    let proof = check_log_text(log).proof;
     proof.map(|proof| en(&proof.what)).unwrap_or_default()
 }

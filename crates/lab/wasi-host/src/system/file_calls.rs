@@ -35,7 +35,7 @@ impl System {
         };
         let mut bytes = std::mem::take(&mut self.partial[nth]);
         let before = bytes.len();
-        let gathered = gather(memory, list, &mut bytes);
+        let gathered = gather_from_iovecs(memory, list, &mut bytes);
         memory.write_u32(result_ptr, saturating_u32(bytes.len() - before));
         let whole = bytes.iter().rposition(|byte| *byte == b'\n');
         let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
@@ -65,7 +65,7 @@ impl System {
         result_ptr: u32,
     ) -> Result {
         let mut bytes = Vec::new();
-        gather(memory, list, &mut bytes)?;
+        gather_from_iovecs(memory, list, &mut bytes)?;
         self.files.write(file, at, &bytes, self.wall_clock_ns())?;
         memory.write_u32(result_ptr, saturating_u32(bytes.len()));
         Ok(())
@@ -81,9 +81,9 @@ impl System {
     ) -> Result {
         if file == STDIN_FD {
             let parts = read_iovecs(memory, list)?;
-            let size = total_size(&parts).min(self.input.len());
+            let size = total_iovec_size(&parts).min(self.input.len());
             let bytes: Vec<u8> = self.input.drain(..size).collect();
-            scatter(memory, parts, &bytes, result_ptr);
+            scatter_to_iovecs(memory, parts, &bytes, result_ptr);
             return Ok(());
         }
         self.read_file(memory, file, list, None, result_ptr)
@@ -110,8 +110,8 @@ impl System {
         result_ptr: u32,
     ) -> Result {
         let parts = read_iovecs(memory, list)?;
-        let bytes = self.files.read(file, at, total_size(&parts))?;
-        scatter(memory, parts, bytes, result_ptr);
+        let bytes = self.files.read(file, at, total_iovec_size(&parts))?;
+        scatter_to_iovecs(memory, parts, bytes, result_ptr);
         Ok(())
     }
 
@@ -339,12 +339,17 @@ fn read_iovecs(
     }
 }
 
-fn total_size(parts: &[[u32; 2]]) -> usize {
+fn total_iovec_size(parts: &[[u32; 2]]) -> usize {
     parts.iter().map(|[_, size]| *size as usize).sum()
 }
 
 /// Copies `bytes` into the buffers and stores the byte count at address `result_ptr`.
-fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], result_ptr: u32) {
+fn scatter_to_iovecs(
+    memory: &mut impl Memory,
+    parts: Vec<[u32; 2]>,
+    mut bytes: &[u8],
+    result_ptr: u32,
+) {
     memory.write_u32(result_ptr, saturating_u32(bytes.len()));
     for [to, size] in parts {
         let (part, rest) = bytes.split_at(bytes.len().min(size as usize));
@@ -354,7 +359,7 @@ fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], res
 }
 
 /// Appends the contents of the buffers in an `iovec` array to `bytes`.
-fn gather(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
+fn gather_from_iovecs(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
     for [at, size] in read_iovecs(memory, list)? {
         memory.read(at, size, bytes);
     }

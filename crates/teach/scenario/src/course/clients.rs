@@ -39,7 +39,7 @@ enum Mix {
     Scan,
     /// Each client appends to or reads its own key.
     Append,
-    /// Clients write and read shared keys. Only the linearizability checker can verify this.
+    /// Clients write and read shared keys. Only the linearizability checker can verify the results.
     Shared,
     /// All clients append to a single key.
     OneKey,
@@ -70,7 +70,7 @@ impl Client {
         Bytes::from(format!("{} {value:08}", self.index))
     }
 
-    fn own_key(&self) -> Bytes {
+    fn append_workload_key(&self) -> Bytes {
         Bytes::from(self.index.to_string())
     }
 
@@ -79,14 +79,14 @@ impl Client {
     }
 
     /// Returns a command that reads everything this client has written.
-    fn read_command(&self) -> Command {
+    fn read_back_command(&self) -> Command {
         match self.mix {
             Mix::Scan => Command::scan(
                 self.scan_workload_key(0),
                 self.scan_workload_key(self.written),
                 SCAN_LIMIT,
             ),
-            Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.own_key()),
+            Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.append_workload_key()),
         }
     }
 
@@ -116,7 +116,10 @@ impl Client {
         );
         let same = found.bytes().zip(expected.bytes());
         let same = same.take_while(|(first, second)| first == second).count();
-        let (found, expected) = (excerpt(&found, same..same), excerpt(&expected, same..same));
+        let (found, expected) = (
+            excerpt_around(&found, same..same),
+            excerpt_around(&expected, same..same),
+        );
         let index = self.index;
         Err(format!(
             "client {index} read {found:?}, expected {expected:?}"
@@ -126,7 +129,7 @@ impl Client {
 
 /// Returns the byte range `part` of `value`, with enough surrounding text to show a duplicated
 /// append in an error message.
-fn excerpt(value: &str, part: Range<usize>) -> String {
+fn excerpt_around(value: &str, part: Range<usize>) -> String {
     let (from, to) = (part.start.saturating_sub(24), part.end + 12);
     let shown = value.get(from..to.min(value.len())).unwrap_or(value);
     let before = if from > 0 { "…" } else { "" };
@@ -152,7 +155,7 @@ impl Runner {
         self.settings().has_sessions()
     }
 
-    fn workload_mix(&mut self, faults: &[&str]) -> Mix {
+    fn choose_workload_mix(&mut self, faults: &[&str]) -> Mix {
         if faults.contains(&"one-key") {
             Mix::OneKey
         } else if faults.contains(&"shared-keys") {
@@ -166,7 +169,7 @@ impl Runner {
 
     /// Runs `count` clients for `WORKLOAD_MS` while injecting `faults`.
     pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> Outcome {
-        let (mix, now, faults) = (self.workload_mix(faults), self.now(), Faults(faults));
+        let (mix, now, faults) = (self.choose_workload_mix(faults), self.now(), Faults(faults));
         let is_new = self.clients.is_empty();
         let client = |index| Client {
             index,
@@ -190,7 +193,7 @@ impl Runner {
         }
         if mix == Mix::Append && is_new {
             for index in 0..self.clients.len() {
-                let command = Command::put(self.clients[index].own_key(), "");
+                let command = Command::put(self.clients[index].append_workload_key(), "");
                 self.send_request(index, command)?;
             }
         }
@@ -199,7 +202,7 @@ impl Runner {
         let mut change = None;
         while self.now() < end {
             if self.now() >= network_at {
-                network_at = self.change_network(faults)?;
+                network_at = self.inject_network_faults(faults)?;
             }
             if faults.has("members") && self.now() >= members_at {
                 members_at = self.step_membership_change(&mut change)?;
@@ -227,7 +230,7 @@ impl Runner {
             return self.check_single_key_appends();
         }
         for index in 0..self.clients.len() {
-            let command = self.clients[index].read_command();
+            let command = self.clients[index].read_back_command();
             self.send_request(index, command)?;
         }
         self.wait_for_clients()?;
@@ -276,7 +279,7 @@ impl Runner {
                         (client.in_flight, client.next_at) = (None, next_at);
                         client.on_response(&command, result)?;
                     }
-                    // Like the clients in the courses, retry until the request succeeds.
+                    // Like the TinyKV and MIT 6.824 test clients, retry until the request succeeds.
                     Some(_) => self.send_request(index, command)?,
                 }
             }
@@ -302,10 +305,10 @@ impl Runner {
         Some(match client.mix {
             Mix::Scan if writes => Command::put(client.scan_workload_key(client.written), value),
             Mix::Append if writes => Command::Append {
-                key: client.own_key(),
+                key: client.append_workload_key(),
                 value,
             },
-            Mix::Scan | Mix::Append => client.read_command(),
+            Mix::Scan | Mix::Append => client.read_back_command(),
             Mix::Shared if writes => Command::Append { key: shared, value },
             Mix::Shared => Command::get(shared),
             Mix::OneKey if client.written == APPENDS_PER_CLIENT => return None,
@@ -343,7 +346,7 @@ impl Runner {
                 };
                 let again = value.rfind(&piece).filter(|again| *again > place);
                 if let Some(again) = again {
-                    let shown = excerpt(&value, place..again + piece.len());
+                    let shown = excerpt_around(&value, place..again + piece.len());
                     return Err(format!("{piece:?} appears twice: {shown}"));
                 }
                 if place < last {
@@ -355,7 +358,8 @@ impl Runner {
         Ok(())
     }
 
-    /// Makes the network unreliable, using the parameters of the test's course.
+    /// Makes the network unreliable, with the message loss and delay of the course (TinyKV or MIT
+    /// 6.824) that the test belongs to.
     pub(super) fn make_network_unreliable(&mut self) -> Outcome {
         let settings = self.settings();
         if settings.preset == Preset::TinyKv {
@@ -369,7 +373,7 @@ impl Runner {
 
     /// Injects a random partition or churn, if `faults` enables them. Returns the time at which to
     /// call this again.
-    fn change_network(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
+    fn inject_network_faults(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
         if faults.has("partitions") {
             let stores = self.stores().into_iter();
             let (first, second): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));

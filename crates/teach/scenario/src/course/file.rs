@@ -90,7 +90,7 @@ pub fn parse_tests(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError>
     let file: File =
         toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, &error))?;
     let tests = file.tests.iter().map(|test| {
-        test.expand(&file).map_err(|problem| {
+        test.to_course_test(&file).map_err(|problem| {
             let at = text.find(&format!("{:?}", test.name)).unwrap_or(0);
             ReadError::at(name, text, at, format!("{}: {problem}", test.name))
         })
@@ -99,7 +99,7 @@ pub fn parse_tests(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError>
 }
 
 impl TestTemplate {
-    fn expand(&self, file: &File) -> Result<CourseTest, String> {
+    fn to_course_test(&self, file: &File) -> Result<CourseTest, String> {
         let mut settings = file.settings.clone();
         let (checks, steps) = match (self.clients, &self.checks) {
             (None, Some(checks)) => (
@@ -110,7 +110,7 @@ impl TestTemplate {
                 let mut checks = file
                     .rounds
                     .checks
-                    .fill(&[("clients", &clients.to_string())]);
+                    .fill_placeholders(&[("clients", &clients.to_string())]);
                 for name in &self.faults {
                     let fault = file.rounds.faults.iter().find(|fault| fault.name == *name);
                     let fault = fault.ok_or_else(|| format!("unknown fault {name:?}"))?;
@@ -157,7 +157,7 @@ impl TestTemplate {
             ];
             let fill = |step: &StepTemplate| {
                 let values = values.map(|(name, value)| (name, value.as_str()));
-                step.to_step().fill(&values)
+                step.to_step().fill_placeholders(&values)
             };
             steps.map(fill).collect::<Vec<_>>()
         });
@@ -180,11 +180,11 @@ impl StepTemplate {
 
 /// Substitutes values for placeholders such as `{round}`.
 trait Fill {
-    fn fill(&self, values: &[(&str, &str)]) -> Self;
+    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self;
 }
 
 impl Fill for String {
-    fn fill(&self, values: &[(&str, &str)]) -> Self {
+    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
         let fill =
             |text: Self, (name, value): &(&str, &str)| text.replace(&format!("{{{name}}}"), value);
         values.iter().fold(self.clone(), fill)
@@ -192,19 +192,23 @@ impl Fill for String {
 }
 
 impl Fill for Text {
-    fn fill(&self, values: &[(&str, &str)]) -> Self {
+    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
         Self {
-            en: self.en.fill(values),
-            zh: self.zh.fill(values),
+            en: self.en.fill_placeholders(values),
+            zh: self.zh.fill_placeholders(values),
         }
     }
 }
 
 impl Fill for CourseStep {
-    fn fill(&self, values: &[(&str, &str)]) -> Self {
+    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
         Self {
-            text: self.text.fill(values),
-            lines: self.lines.iter().map(|line| line.fill(values)).collect(),
+            text: self.text.fill_placeholders(values),
+            lines: self
+                .lines
+                .iter()
+                .map(|line| line.fill_placeholders(values))
+                .collect(),
         }
     }
 }

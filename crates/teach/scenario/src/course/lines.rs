@@ -23,7 +23,7 @@ fn to_bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
 }
 
-fn check_at_most(count: u64, max: &str) -> Outcome {
+fn check_count_at_most(count: u64, max: &str) -> Outcome {
     let is_within_limit = count <= parse_number(max)?;
     is_within_limit.then_some(()).ok_or(format!("got {count}"))
 }
@@ -62,13 +62,14 @@ impl Runner {
             ["start", count, "via", via] => {
                 self.submit_commands(parse_number(count)?, Some(parse_store(via)?))
             }
-            ["agree", "on", count] => self.reach_agreement(parse_number(count)?, VALUE_BYTES),
+            ["agree", "on", count] => self.replicate_new_command(parse_number(count)?, VALUE_BYTES),
             ["agree", "on", count, "with", bytes, "bytes"] => {
-                self.reach_agreement(parse_number(count)?, parse_number(bytes)? as usize)
+                self.replicate_new_command(parse_number(count)?, parse_number(bytes)? as usize)
             }
             ["agree", times, "times", "on", count] => {
                 let count = parse_number(count)?;
-                (0..parse_number(times)?).try_for_each(|_| self.reach_agreement(count, VALUE_BYTES))
+                (0..parse_number(times)?)
+                    .try_for_each(|_| self.replicate_new_command(count, VALUE_BYTES))
             }
             ["must", ref rest @ ..] => self.execute_must(rest),
             ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
@@ -106,10 +107,10 @@ impl Runner {
             ["states", "<=", max, "bytes"] => {
                 parse_number(max).and_then(|max| self.check_state_sizes(max))
             }
-            ["messages", "<=", max] => check_at_most(self.step_counts().messages, max),
-            ["entries", "<=", max] => check_at_most(self.step_counts().entries, max),
-            ["time", "<=", max, "ms"] => check_at_most(self.step_counts().ms, max),
-            ["they", "wait"] => self.check_still_pending(),
+            ["messages", "<=", max] => check_count_at_most(self.step_counts().messages, max),
+            ["entries", "<=", max] => check_count_at_most(self.step_counts().entries, max),
+            ["time", "<=", max, "ms"] => check_count_at_most(self.step_counts().ms, max),
+            ["they", "wait"] => self.check_background_requests_pending(),
             ["each", "client", "finds", "its", "writes"] => self.check_clients(),
             ["linearizable"] => match self.frame().checks.history.verdict {
                 HistoryVerdict::Broken(unplaced) => {
@@ -221,7 +222,7 @@ impl Runner {
         Ok(())
     }
 
-    fn check_still_pending(&mut self) -> Outcome {
+    fn check_background_requests_pending(&mut self) -> Outcome {
         let waiting = self.waiting.clone();
         let mut states = waiting
             .into_iter()

@@ -54,7 +54,7 @@ pub(super) struct Runner {
     step: Counts,
 }
 
-/// Counters for per-step assertions.
+/// Cumulative time and message counters, which the assertions of a test step compare with limits.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Counts {
     /// Virtual time in milliseconds.
@@ -85,8 +85,8 @@ impl Runner {
         if let Some(name) = bug {
             for store in runner.stores() {
                 let name = Some(name.to_owned());
-                // Ignore an unknown bug name. The test then passes although it is expected to fail,
-                // which reveals the mistake.
+                // Ignore the error for an unknown bug name. A misspelled name is still detected,
+                // because the test then passes when it is expected to fail.
                 drop(runner.sim().act(Action::Rule { store, name }));
             }
         }
@@ -362,7 +362,7 @@ impl Runner {
 
     /// Submits a new command to the current leader, retrying until `expected` stores have applied
     /// it.
-    pub(super) fn reach_agreement(&mut self, expected: u64, bytes: usize) -> Outcome {
+    pub(super) fn replicate_new_command(&mut self, expected: u64, bytes: usize) -> Outcome {
         let end = self.deadline_in_ms(TIMEOUT_MS);
         let (key, command) = self.generate_put(bytes);
         while self.now() < end {
@@ -461,7 +461,7 @@ impl Runner {
     // Changing membership and leadership.
 
     /// Returns whether the region has a peer on `store`, according to the scheduler.
-    fn has_peer(&mut self, store: StoreId) -> bool {
+    fn has_peer_on(&mut self, store: StoreId) -> bool {
         let node = self.sim().node(StoreId::SCHEDULER);
         let scheduler = node.and_then(Server::scheduler);
         let regions = scheduler.map_or_else(Vec::new, |scheduler| scheduler.view().regions);
@@ -476,12 +476,12 @@ impl Runner {
         self.wait_until(&format!("a peer on {store}"), |runner| {
             let now = runner.now();
             let is_due = sent_at.is_none_or(|sent_at| now.since(sent_at) >= 1_000 * US_PER_MS);
-            if is_due && !runner.has_peer(store) {
+            if is_due && !runner.has_peer_on(store) {
                 sent_at = Some(now);
                 let request = OperatorRequest::AddPeer { region, store };
                 runner.act(Action::Operator { request })?;
             }
-            Ok(runner.has_peer(store))
+            Ok(runner.has_peer_on(store))
         })
     }
 
@@ -492,7 +492,7 @@ impl Runner {
         self.wait_until(&format!("{what} {store}"), |runner| {
             let leader = runner.leaders().last().map(|leader| leader.id);
             let is_done = match what {
-                "remove" => !runner.has_peer(store),
+                "remove" => !runner.has_peer_on(store),
                 _ => leader == Some(store),
             };
             let now = runner.now();

@@ -4,8 +4,8 @@ use protocol::DiskKind;
 use types::action::{Action, MAX_STORES};
 
 use super::{
-    Definition, DisabledReason, FIND_SYMPTOM, HEAL, LESSONS, Needs, OWN_RAFT, PARTITION, PRESENT,
-    Permission, SHORTCUTS, WORKLOAD,
+    Definition, DisabledReason, FIND_SYMPTOM, HEAL, LESSONS, Needs, OPEN_PRESENTER_VIEW, OWN_RAFT,
+    PARTITION, Permission, SHORTCUTS, WORKLOAD,
 };
 use crate::{
     state::page::Overlay,
@@ -19,7 +19,7 @@ pub static CLUSTER_MENU: [&[&Definition]; 3] = [
         &LESSONS,
         &FIND_SYMPTOM,
         &OWN_RAFT,
-        &PRESENT,
+        &OPEN_PRESENTER_VIEW,
         &SHORTCUTS,
     ],
     &[&WORKLOAD, &PARTITION, &HEAL, &ADD_STORE, &RESET],
@@ -55,7 +55,7 @@ pub static RESET: Definition = Definition {
 };
 
 /// Wipes every disk and restarts the cluster with the settings in the page's URL. A banner offers
-/// this command when they differ from the cluster's current settings.
+/// this command when those settings differ from the cluster's current ones.
 pub static RESET_TO_URL: Definition = Definition {
     id: "reset-as-asked",
     icon: "reset",
@@ -79,7 +79,7 @@ pub static NEW_CLUSTER: Definition = Definition {
 };
 
 /// Starts a new cluster from the past state that is being viewed.
-pub static CONTINUE: Definition = Definition {
+pub static CONTINUE_FROM_PAST: Definition = Definition {
     id: "continue",
     icon: "move",
     label: "past-branch",
@@ -91,7 +91,8 @@ pub static CONTINUE: Definition = Definition {
     })
 };
 
-/// Continues a simulated run as a cluster with real disks. This restarts its stores.
+/// Switches a cluster from simulated disks to real disks, keeping its data. This restarts all
+/// stores.
 pub static USE_REAL_DISKS: Definition = Definition {
     id: "real-disks",
     icon: "disk",

@@ -50,7 +50,7 @@ pub enum DisabledReason {
     TooFewLeft,
     /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
     VotersGone,
-    /// The region is in a joint configuration, so the next change has to wait.
+    /// The region is in a joint configuration, so no other membership change can start yet.
     Changing,
     /// The selected stores are already the voters.
     SameVoters,

@@ -18,12 +18,12 @@ use crate::{
 pub type LinkCommand = Definition<Links>;
 
 /// The latency of a slow link, in milliseconds.
-const SLOW_LATENCY: LinkChange = LinkChange::Latency(200);
+const SLOW_LINK_LATENCY: LinkChange = LinkChange::Latency(200);
 /// The loss rate of a lossy link, in thousandths.
 const LOSSY_LINK_LOSS_RATE: LinkChange = LinkChange::Loss(300);
 
 /// The commands in the link menu.
-pub static LINK_COMMANDS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &RESET_LINK];
+pub static LINK_COMMANDS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY_LINK, &RESET_LINK];
 
 /// Increases the latency of the links.
 pub static SLOW_LINK: LinkCommand = LinkCommand {
@@ -31,7 +31,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|state, links| state.change_links_msg(links, SLOW_LATENCY))
+    ..Definition::new(|state, links| state.msg_for_link_change(links, SLOW_LINK_LATENCY))
 };
 
 /// Makes the links drop a fraction of their messages.
@@ -40,11 +40,11 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY_LINK_LOSS_RATE))
+    ..Definition::new(|state, links| state.msg_for_link_change(links, LOSSY_LINK_LOSS_RATE))
 };
 
 /// Makes the links one-way by dropping all messages in the reverse direction.
-pub static ONE_WAY: LinkCommand = LinkCommand {
+pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     id: "one-way",
     allowed_by: Some(Permission::Partition),
     icon: "transfer",
@@ -108,8 +108,8 @@ impl State {
         place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
     }
 
-    fn change_links_msg(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
-        match self.all_links_have(links, change) {
+    fn msg_for_link_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
+        match self.is_link_change_applied(links, change) {
             true => Err(DisabledReason::LinkUnchanged),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
         }
@@ -144,7 +144,7 @@ mod tests {
         let slow = |from, to, plan| Action::Link {
             from,
             to,
-            plan: Some(SLOW_LATENCY.apply_to(plan)),
+            plan: Some(SLOW_LINK_LATENCY.apply_to(plan)),
         };
         let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
         assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn one_way_link_blocks_reverse_direction() {
         let mut state = open_page(frame(1_000));
-        let one_way = Msg::Run(ONE_WAY.on(Links::One(S1, S2)));
+        let one_way = Msg::Run(ONE_WAY_LINK.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];
         assert_eq!(
             dispatch_actions(&mut state, one_way.clone()),

@@ -49,7 +49,7 @@ pub static DELIVER: MessageCommand = MessageCommand {
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Deliver))
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Deliver))
 };
 
 /// Holds a message until it is released.
@@ -58,17 +58,18 @@ pub static HOLD: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Hold))
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Hold))
 };
 
-/// Delays a message by the shortest of [`DELAYS_MS`]. Its menu entry offers all of them.
+/// Delays a message by the shortest delay in [`DELAYS_MS`]. The message menu also offers the longer
+/// delays.
 pub static DELAY: MessageCommand = MessageCommand {
     id: "delay",
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "action-delay",
     ..Definition::new(|state, message| {
-        state.msg_for_handling(message, Handling::Delay(DELAYS_MS[0]))
+        state.msg_for_message_operation(message, Handling::Delay(DELAYS_MS[0]))
     })
 };
 
@@ -79,7 +80,9 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     icon: "double",
     label: "action-double",
     shortcut: "D",
-    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Duplicate))
+    ..Definition::new(|state, message| {
+        state.msg_for_message_operation(message, Handling::Duplicate)
+    })
 };
 
 /// Drops a message.
@@ -89,12 +92,12 @@ pub static DROP: MessageCommand = MessageCommand {
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|state, message| state.msg_for_handling(message, Handling::Drop))
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Drop))
 };
 
 impl State {
     /// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
-    fn msg_for_handling(
+    fn msg_for_message_operation(
         &self,
         message: MessageKey,
         handling: Handling,

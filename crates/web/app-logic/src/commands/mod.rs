@@ -42,7 +42,7 @@ use crate::{
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft
 /// implementation.
-const OWN_SERVER_COMMANDS: [&str; 11] = [
+const OWN_RAFT_COMMAND_IDS: [&str; 11] = [
     "crash",
     "start",
     "isolate",
@@ -57,7 +57,7 @@ const OWN_SERVER_COMMANDS: [&str; 11] = [
 ];
 /// The IDs of the additional commands that are available when the user's own implementation is a
 /// TinyKV cluster with a scheduler.
-const OWN_TINYKV_COMMANDS: [&str; 6] = [
+const OWN_TINYKV_COMMAND_IDS: [&str; 6] = [
     "split",
     "compact",
     "lead",
@@ -80,8 +80,8 @@ pub struct Definition<T = ()> {
     pub question: Option<&'static str>,
     /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
-    /// The locale key of the text that the event feed shows after this command has run. Empty
-    /// unless the command always performs the same action on one store.
+    /// The locale key of the text that the event feed shows after this command has run. It is set
+    /// only for store commands that always perform the same action, and is empty otherwise.
     pub done: &'static str,
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
     pub allowed_by: Option<Permission>,
@@ -93,7 +93,7 @@ pub struct Definition<T = ()> {
 
 /// The label and icon of a toggle command in its alternate state, such as *Resume* for *Pause*.
 pub struct Toggled<T> {
-    /// Whether the alternate state applies.
+    /// Returns whether the command is currently in its alternate state.
     pub when: fn(&State, T) -> bool,
     /// The id used for `data-testid`.
     pub id: &'static str,
@@ -114,7 +114,7 @@ pub struct Group {
 }
 
 /// The groups of a store's menu. [`COMMON_COMMANDS`] and the peer commands appear above them.
-pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &REMOVAL];
+pub static STORE_GROUPS: [&Group; 5] = [&SCHEDULED_CRASHES, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
 fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
@@ -312,10 +312,10 @@ impl State {
         let global = [
             REGION_COMMANDS,
             SCHEDULER_COMMANDS,
-            time::ALL,
+            time::TIME_COMMANDS,
             RUN_UNTIL,
-            BACK_TO,
-            page::ALL,
+            SEEK_BACK_TO,
+            page::NON_MENU_COMMANDS,
             workload::DIALOG_COMMANDS,
         ];
         let global = CLUSTER_MENU.into_iter().chain(global).flatten();
@@ -350,7 +350,7 @@ impl State {
     /// # Errors
     ///
     /// Returns the reason if the command has since become disabled.
-    pub fn confirmed_msg(&self, command: Command) -> Result<Msg, DisabledReason> {
+    pub fn msg_after_confirmation(&self, command: Command) -> Result<Msg, DisabledReason> {
         match command {
             Command::Global(definition) => self.msg_if_enabled(definition, ()),
             Command::Store(definition, store) => self.msg_if_enabled(definition, store),
@@ -401,8 +401,8 @@ impl State {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
             Needs::Present if self.can_act_on_own_servers() => {
                 let is_for_stores = self.scheduler_status().is_some()
-                    && OWN_TINYKV_COMMANDS.contains(&definition.id);
-                match is_for_stores || OWN_SERVER_COMMANDS.contains(&definition.id) {
+                    && OWN_TINYKV_COMMAND_IDS.contains(&definition.id);
+                match is_for_stores || OWN_RAFT_COMMAND_IDS.contains(&definition.id) {
                     true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),
                 }

@@ -12,7 +12,7 @@ use crate::{
 pub static LINKS: Group = Group {
     icon: "partition",
     label: "group-links",
-    commands: &[&LINK_MENU, &DROP_SENT, &DROP_RECEIVED],
+    commands: &[&LINK_MENU, &DROP_OUTGOING, &DROP_INCOMING],
 };
 
 /// Toggles the partition tool.
@@ -70,7 +70,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     label: "action-isolate",
     shortcut: "X",
     ..Definition::new(
-        |state, store| match state.split_groups(|other| *other == store) {
+        |state, store| match state.split_partition_groups(|other| *other == store) {
             Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
             None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
             None => Err(DisabledReason::AlreadyIsolated),
@@ -79,7 +79,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
 };
 
 /// Drops all outgoing messages of a store. Incoming messages are unaffected.
-pub static DROP_SENT: StoreCommand = StoreCommand {
+pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     id: "mute",
     allowed_by: Some(Permission::Partition),
     icon: "mute",
@@ -90,7 +90,7 @@ pub static DROP_SENT: StoreCommand = StoreCommand {
 };
 
 /// Drops all incoming messages of a store. Outgoing messages are unaffected.
-pub static DROP_RECEIVED: StoreCommand = StoreCommand {
+pub static DROP_INCOMING: StoreCommand = StoreCommand {
     id: "deafen",
     allowed_by: Some(Permission::Partition),
     icon: "deaf",

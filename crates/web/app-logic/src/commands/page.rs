@@ -1,6 +1,8 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
-use super::{CONTINUE, Definition, DisabledReason, Needs, Permission, Toggled, USE_REAL_DISKS};
+use super::{
+    CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Permission, Toggled, USE_REAL_DISKS,
+};
 use crate::{
     state::{
         State,
@@ -11,9 +13,9 @@ use crate::{
 };
 
 /// The commands that do not appear in a menu.
-pub(super) static ALL: &[&Definition] = &[
+pub(super) static NON_MENU_COMMANDS: &[&Definition] = &[
     &OWN_LOG,
-    &CONTINUE,
+    &CONTINUE_FROM_PAST,
     &USE_REAL_DISKS,
     &CLIENT,
     &EVENTS,
@@ -66,7 +68,7 @@ pub static LESSONS: Definition = Definition {
 };
 
 /// Opens the presenter view.
-pub static PRESENT: Definition = Definition {
+pub static OPEN_PRESENTER_VIEW: Definition = Definition {
     id: "present",
     icon: "read",
     label: "key-present",
@@ -131,7 +133,7 @@ pub static SELECT: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Network(NetworkMsg::SelectTool(Tool::Select))))
 };
 
-/// Opens the settings.
+/// Opens the settings dialog.
 pub static SETTINGS: Definition = Definition {
     id: "settings",
     allowed_by: Some(Permission::Settings),
@@ -141,7 +143,7 @@ pub static SETTINGS: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Settings)))
 };
 
-/// Opens the search.
+/// Opens the search dialog.
 pub static SEARCH: Definition = Definition {
     id: "search",
     icon: "search",

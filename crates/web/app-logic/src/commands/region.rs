@@ -69,7 +69,7 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
         state.ensure_not_paused(to)?;
         state.leader_other_than(to)?;
         let region = region.id;
-        Ok(Msg::Act(match state.request_route()? {
+        Ok(Msg::Act(match state.admin_request_route()? {
             Route::Scheduler => {
                 let request = OperatorRequest::TransferLeader { region, to };
                 Action::Operator { request }
@@ -141,7 +141,7 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     })
 };
 
-/// Opens the menu of a store, which lists the stores to which its peer can move.
+/// Starts moving a peer by opening its store's menu, where the user picks the target store.
 pub static MOVE_PEER: StoreCommand = StoreCommand {
     id: "move-peer",
     allowed_by: Some(Permission::Regions),
@@ -178,12 +178,13 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
         state.ensure_membership_can_change()?;
         state.ensure_safe_to_remove(store)?;
         let region = region.id;
-        match state.request_route()? {
+        match state.admin_request_route()? {
             Route::Scheduler => {
                 let request = OperatorRequest::RemovePeer { region, store };
                 Ok(Msg::Act(Action::Operator { request }))
             }
-            // If a leader removed itself, the others would have no leader for a while.
+            // Do not let the leader remove itself, because the region would have no leader until
+            // the next election.
             Route::Leader(leader) if leader == store => Err(DisabledReason::IsLeader),
             Route::Leader(leader) => {
                 let step = OperatorStep::RemovePeer { peer };
@@ -305,7 +306,7 @@ impl State {
         }
     }
 
-    fn request_route(&self) -> Result<Route, DisabledReason> {
+    fn admin_request_route(&self) -> Result<Route, DisabledReason> {
         match self.ensure_scheduler_up() {
             Ok(()) => Ok(Route::Scheduler),
             Err(_) => Ok(Route::Leader(self.region_leader()?)),

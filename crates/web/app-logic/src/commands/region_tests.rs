@@ -76,14 +76,14 @@ fn dispatched_action(state: &State, command: Command) -> Result<Action, Disabled
     }
 }
 
-fn operator_request(action: Result<Action, DisabledReason>) -> OperatorRequest {
+fn expect_operator_request(action: Result<Action, DisabledReason>) -> OperatorRequest {
     match action {
         Ok(Action::Operator { request }) => request,
         other => panic!("expected an operator, got {other:?}"),
     }
 }
 
-fn admin_request(state: &State, command: Command) -> (StoreId, AdminCommand) {
+fn expect_admin_request(state: &State, command: Command) -> (StoreId, AdminCommand) {
     match dispatched_action(state, command) {
         Ok(Action::Admin { store, request }) => {
             assert_eq!(request.region, RegionId::new(2));
@@ -120,24 +120,24 @@ fn selecting_region_closes_menu() {
 }
 
 #[test]
-fn requests_go_to_running_scheduler() {
+fn requests_go_to_scheduler_when_it_is_running() {
     let state = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     assert_eq!(
-        operator_request(dispatched_action(&state, commands::ADD_PEER.on(S4))),
+        expect_operator_request(dispatched_action(&state, commands::ADD_PEER.on(S4))),
         OperatorRequest::AddPeer { region, store: S4 }
     );
     assert_eq!(
-        operator_request(dispatched_action(&state, commands::TRANSFER_LEADER.on(S2))),
+        expect_operator_request(dispatched_action(&state, commands::TRANSFER_LEADER.on(S2))),
         OperatorRequest::TransferLeader { region, to: S2 }
     );
     assert_eq!(
-        operator_request(dispatched_action(&state, commands::REMOVE_PEER.on(S1))),
+        expect_operator_request(dispatched_action(&state, commands::REMOVE_PEER.on(S1))),
         OperatorRequest::RemovePeer { region, store: S1 }
     );
     let (from, to) = (S2, S4);
     assert_eq!(
-        operator_request(state.move_peer_action(from, to)),
+        expect_operator_request(state.move_peer_action(from, to)),
         OperatorRequest::MovePeer { region, from, to }
     );
 }
@@ -163,9 +163,9 @@ fn split_key_must_be_empty_or_inside_region() {
     let state = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
-    assert_eq!(operator_request(state.split_action("")), split(None));
+    assert_eq!(expect_operator_request(state.split_action("")), split(None));
     let key = Some(Bytes::from_static(b"q"));
-    assert_eq!(operator_request(state.split_action("q")), split(key));
+    assert_eq!(expect_operator_request(state.split_action("q")), split(key));
     for text in ["a", "m"] {
         let refused = state.split_action(text);
         assert_eq!(refused, Err(DisabledReason::KeyOutside), "{text}");
@@ -173,7 +173,7 @@ fn split_key_must_be_empty_or_inside_region() {
 }
 
 #[test]
-fn only_scheduler_commands_are_disabled_without_scheduler() {
+fn missing_scheduler_disables_only_commands_that_need_it() {
     for (scheduler, reason) in [
         (None, DisabledReason::NoScheduler),
         (Some(ProcessStatus::Crashed), DisabledReason::SchedulerDown),
@@ -182,7 +182,7 @@ fn only_scheduler_commands_are_disabled_without_scheduler() {
         frame.scheduler = scheduler;
         let state = open_page(frame);
         let to = PeerId::new(12);
-        let transfer = admin_request(&state, commands::TRANSFER_LEADER.on(S2));
+        let transfer = expect_admin_request(&state, commands::TRANSFER_LEADER.on(S2));
         assert_eq!(transfer, (S1, AdminCommand::TransferLeader { to }));
         assert!(dispatched_action(&state, commands::REMOVE_PEER.on(S2)).is_ok());
         for command in [
@@ -202,12 +202,12 @@ fn only_scheduler_commands_are_disabled_without_scheduler() {
 #[test]
 fn compact_snapshot_and_campaign_bypass_scheduler() {
     let state = open_page(frame_with_two_regions());
-    let compact = admin_request(&state, commands::COMPACT.command());
+    let compact = expect_admin_request(&state, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));
     let to = PeerId::new(12);
-    let snapshot = admin_request(&state, commands::SEND_SNAPSHOT.on(S2));
+    let snapshot = expect_admin_request(&state, commands::SEND_SNAPSHOT.on(S2));
     assert_eq!(snapshot, (S1, AdminCommand::SendSnapshot { to }));
-    let campaign = admin_request(&state, commands::CAMPAIGN.on(S2));
+    let campaign = expect_admin_request(&state, commands::CAMPAIGN.on(S2));
     assert_eq!(campaign, (S2, AdminCommand::Campaign));
 }
 
@@ -285,7 +285,7 @@ fn disabled_region_commands_have_reasons() {
 }
 
 #[test]
-fn scheduler_crashes_and_starts_like_store() {
+fn crash_or_start_applies_to_scheduler() {
     let store = StoreId::SCHEDULER;
     for (status, expected) in [
         (ProcessStatus::Up, Action::Crash { store }),

@@ -61,8 +61,8 @@ pub static BALANCE: Definition = Definition {
 
 /// Turns the replacement of lost replicas on or off.
 ///
-/// PD waits 30 minutes before it considers a store down. That is too long to watch, so this command
-/// sets a short timeout unless the user chose one.
+/// TiKV's scheduler (PD) waits 30 minutes before it considers a store down. That is too long for a
+/// demonstration, so this command sets a short timeout unless the user has configured one.
 pub static REPAIR: Definition = Definition {
     id: "repair",
     allowed_by: Some(Permission::Settings),
@@ -117,7 +117,7 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
 };
 
 /// Lets the scheduler use a drained store again.
-pub static REUSE_STORE: StoreCommand = StoreCommand {
+pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     id: "reuse",
     allowed_by: Some(Permission::Regions),
     icon: "check",
@@ -142,7 +142,8 @@ fn operator_msg(request: OperatorRequest) -> Msg {
 }
 
 impl State {
-    /// Checks that each replica on the store can move to another store or is surplus.
+    /// Checks that `store` can be drained: each of its replicas must either be movable to another
+    /// store or exceed its region's replica target.
     fn ensure_drainable(&self, store: StoreId) -> Result<(), DisabledReason> {
         self.ensure_scheduler_up()?;
         self.ensure_membership_can_change()?;

@@ -21,7 +21,7 @@ pub struct KeyPress {
     pub modified: bool,
     /// Whether Alt was the only modifier pressed.
     pub alt: bool,
-    /// Whether the browser repeats the press because the key is held down.
+    /// Whether this is an auto-repeat event from a key that is held down.
     pub held: bool,
     pub focus: Focus,
 }
@@ -33,8 +33,8 @@ pub enum Focus {
     Text,
     /// An element that is activated by Enter or Space.
     Button,
-    /// Anything else. A store's button counts here, because Space must play or pause instead of
-    /// pressing it.
+    /// Any other element. This includes a store's button, because Space must toggle playback there
+    /// instead of activating the button.
     Page,
 }
 
@@ -196,7 +196,7 @@ mod tests {
         tests::frame,
     };
 
-    fn press(key: &str, focus: Focus) -> KeyPress {
+    fn make_key_press(key: &str, focus: Focus) -> KeyPress {
         KeyPress {
             key: key.to_owned(),
             modified: false,
@@ -210,16 +210,23 @@ mod tests {
     fn shortcuts_are_ignored_in_text_fields() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
-            assert_eq!(msg_for_key(&press(key, Focus::Text), &state), None, "{key}");
+            assert_eq!(
+                msg_for_key(&make_key_press(key, Focus::Text), &state),
+                None,
+                "{key}"
+            );
         }
         assert_eq!(
-            msg_for_key(&press(" ", Focus::Page), &state),
+            msg_for_key(&make_key_press(" ", Focus::Page), &state),
             Some(Msg::Time(TimeMsg::PlayOrPause))
         );
-        assert_eq!(msg_for_key(&press(" ", Focus::Button), &state), None);
+        assert_eq!(
+            msg_for_key(&make_key_press(" ", Focus::Button), &state),
+            None
+        );
     }
 
-    fn ready_page() -> State {
+    fn page_with_selected_store() -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         let mut frame = frame(1_000);
@@ -231,20 +238,24 @@ mod tests {
 
     #[test]
     fn shortcuts_are_ignored_while_shortcut_list_is_open() {
-        let mut state = ready_page();
+        let mut state = page_with_selected_store();
         state.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
-            assert_eq!(msg_for_key(&press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(
+                msg_for_key(&make_key_press(key, Focus::Page), &state),
+                None,
+                "{key}"
+            );
         }
-        let again = msg_for_key(&press("?", Focus::Page), &state);
+        let again = msg_for_key(&make_key_press("?", Focus::Page), &state);
         assert_eq!(again, Some(Msg::Open(Overlay::Shortcuts)));
     }
 
     #[test]
     fn only_step_shortcuts_auto_repeat() {
-        let state = ready_page();
+        let state = page_with_selected_store();
         for (key, repeats) in [("a", false), ("k", false), (" ", false), (".", true)] {
-            let mut press = press(key, Focus::Page);
+            let mut press = make_key_press(key, Focus::Page);
             assert!(msg_for_key(&press, &state).is_some(), "{key}");
             press.held = true;
             assert_eq!(msg_for_key(&press, &state).is_some(), repeats, "{key}");
@@ -253,20 +264,24 @@ mod tests {
 
     #[test]
     fn letter_shortcuts_can_be_disabled() {
-        let mut state = ready_page();
+        let mut state = page_with_selected_store();
         state.appearance.letters = false;
         for key in ["a", "k", "1", "?", ".", "["] {
-            assert_eq!(msg_for_key(&press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(
+                msg_for_key(&make_key_press(key, Focus::Page), &state),
+                None,
+                "{key}"
+            );
         }
-        assert!(msg_for_key(&press(" ", Focus::Page), &state).is_some());
+        assert!(msg_for_key(&make_key_press(" ", Focus::Page), &state).is_some());
     }
 
     #[test]
     fn region_shortcuts_require_open_cluster() {
-        let mut state = ready_page();
+        let mut state = page_with_selected_store();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
             state.phase = Phase::Open;
-            let press = press(key, Focus::Page);
+            let press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &state), Some(Msg::Open(overlay)));
             state.phase = Phase::Opening;
             assert_eq!(msg_for_key(&press, &state), None);
@@ -277,7 +292,7 @@ mod tests {
     fn alt_arrows_switch_regions() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for (key, next) in [("ArrowLeft", false), ("ArrowRight", true)] {
-            let mut press = press(key, Focus::Page);
+            let mut press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &state), None);
             (press.alt, press.modified) = (true, true);
             assert_eq!(
@@ -293,16 +308,16 @@ mod tests {
     fn digits_select_only_existing_stores() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
-        assert_eq!(msg_for_key(&press("5", Focus::Page), &state), five);
-        assert_eq!(msg_for_key(&press("6", Focus::Page), &state), None);
-        assert_eq!(msg_for_key(&press("0", Focus::Page), &state), None);
+        assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &state), five);
+        assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &state), None);
+        assert_eq!(msg_for_key(&make_key_press("0", Focus::Page), &state), None);
     }
 
     #[test]
     fn ctrl_k_opens_search_from_text_field() {
-        let mut press = press("k", Focus::Text);
+        let mut press = make_key_press("k", Focus::Text);
         press.modified = true;
         let search = Some(Msg::Open(Overlay::Search));
-        assert_eq!(msg_for_key(&press, &ready_page()), search);
+        assert_eq!(msg_for_key(&press, &page_with_selected_store()), search);
     }
 }

@@ -8,8 +8,8 @@ use types::{
 };
 
 use super::{
-    DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Permission, REUSE_STORE,
-    Toggled,
+    DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Permission, Toggled,
+    UNDRAIN_STORE,
 };
 use crate::{
     state::{State, inspector::Tab},
@@ -27,7 +27,7 @@ pub static COMMON_COMMANDS: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLAT
 pub(super) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
 
 /// The commands that schedule a crash at a critical point.
-pub static CRASH_LATER: Group = Group {
+pub static SCHEDULED_CRASHES: Group = Group {
     icon: "power",
     label: "group-crash-later",
     commands: &[
@@ -55,10 +55,10 @@ pub static CLOCK: Group = Group {
 pub static REMOVAL: Group = Group {
     icon: "power",
     label: "group-machine",
-    commands: &[&DRAIN_STORE, &REUSE_STORE, &REMOVE_STORE],
+    commands: &[&DRAIN_STORE, &UNDRAIN_STORE, &REMOVE_STORE],
 };
 
-/// Crashes a store: its process ends without warning.
+/// Crashes a store by killing its process.
 pub static CRASH: StoreCommand = StoreCommand {
     id: "crash",
     allowed_by: Some(Permission::Crash),

@@ -149,7 +149,7 @@ fn student_server_0_is_not_treated_as_scheduler() {
     (frame.stores[0].id, frame.stores[0].life) = (store, ProcessStatus::Crashed);
     let start = open_page(frame).availability(commands::START.on(store));
     assert!(start.is_ok(), "{start:?}");
-    let message = variants::describe_server_action(&Action::Crash { store });
+    let message = variants::describe_student_cluster_action(&Action::Crash { store });
     assert_eq!(message.args, [("store".into(), "S0".into())]);
 }
 
@@ -164,19 +164,19 @@ fn pause_toggles_to_resume() {
 }
 
 #[test]
-fn drop_sent_and_drop_received_add_blocked_links() {
+fn drop_outgoing_and_incoming_add_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.stores.truncate(3);
     frame.blocked = vec![(S2, S1)];
     let mut state = open_page(frame);
     let s3 = StoreId::new(3);
     let mute = state
-        .availability(commands::DROP_SENT.on(S1))
+        .availability(commands::DROP_OUTGOING.on(S1))
         .expect("command is available");
     let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
     assert_eq!(dispatch_actions(&mut state, mute), [Action::Block { ways }]);
     let deafen = state
-        .availability(commands::DROP_RECEIVED.on(s3))
+        .availability(commands::DROP_INCOMING.on(s3))
         .expect("command is available");
     // The second command must preserve the links blocked by the first, although no frame reflects
     // them yet.
@@ -359,7 +359,7 @@ fn balance_and_drain_require_scheduler() {
         commands::BALANCE.command(),
         commands::REPAIR.command(),
         commands::DRAIN_STORE.on(S1),
-        commands::REUSE_STORE.on(S1),
+        commands::UNDRAIN_STORE.on(S1),
     ] {
         assert_eq!(
             state.availability(command),
@@ -397,7 +397,7 @@ fn drain_requires_target_store_for_each_replica() {
         Err(DisabledReason::NoTargetStore)
     );
     let back = state
-        .availability(commands::REUSE_STORE.on(StoreId::new(4)))
+        .availability(commands::UNDRAIN_STORE.on(StoreId::new(4)))
         .expect("command is available");
     assert_eq!(dispatch_actions(&mut state, back).len(), 1);
     assert!(state.availability(drain(1)).is_ok());
@@ -416,7 +416,7 @@ fn drain_requires_target_store_for_each_replica() {
 }
 
 #[test]
-fn learner_has_no_vote() {
+fn learner_is_not_counted_as_voter() {
     let mut frame = frame_with_scheduler();
     frame.regions = vec![types::frame::RegionFrame {
         region: frame.region.clone(),
@@ -458,7 +458,7 @@ fn queued_action_sees_result_of_previous_action() {
     assert_eq!(first, cut(&[&[2, 3, 4, 5], &[1]]));
     let second = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S2)));
     assert_eq!(second, cut(&[&[3, 4, 5], &[2], &[1]]));
-    let (store, set) = (S1, |name: &str| enable_setting(name));
+    let (store, set) = (S1, |name: &str| enable_setting_action(name));
     for (command, expected) in [
         (commands::CRASH.on(S1), vec![Action::Crash { store }]),
         (commands::START.on(S1), vec![Action::Start { store }]),
@@ -503,7 +503,7 @@ fn queued_action_sees_result_of_previous_action() {
     );
 }
 
-fn enable_setting(name: &str) -> Action {
+fn enable_setting_action(name: &str) -> Action {
     let (name, value) = (name.to_owned(), 1);
     Action::Set { name, value }
 }
@@ -571,16 +571,16 @@ fn details_are_shown_if_enabled_or_partially_replicated() {
 }
 
 #[test]
-fn store_commands_are_searchable_with_text_and_permission() {
+fn store_commands_are_searchable_and_have_text_and_permission() {
     let mut frame = frame_with_scheduler();
     frame.stores[1].life = ProcessStatus::Crashed;
     let state = open_page(frame);
     let (mut found, locale) = (BTreeSet::new(), english());
     for command in state.commands(&[S1, S2]) {
         found.insert(command.id());
-        if let Ok(Msg::Act(action)) = state.confirmed_msg(command) {
+        if let Ok(Msg::Act(action)) = state.msg_after_confirmation(command) {
             let key = variants::describe_action(&action).key;
-            assert!(locale.has(&key), "{command:?} has no text: {key}");
+            assert!(locale.has_message(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));
         }
     }

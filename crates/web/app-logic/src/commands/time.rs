@@ -6,7 +6,8 @@ use types::until::UntilEvent;
 use super::{Definition, Needs, Toggled};
 use crate::update::{Msg, PastMsg, TimeMsg};
 
-pub(super) static ALL: &[&Definition] = &[&PLAY, &STEP, &STEP_BACK, &SLOWER, &FASTER, &WHY, &SHARE];
+pub(super) static TIME_COMMANDS: &[&Definition] =
+    &[&PLAY, &STEP, &STEP_BACK, &SLOWER, &FASTER, &WHY, &SHARE];
 
 macro_rules! until {
     ($($id:literal, $icon:literal: $msg:ident($until:ident);)*) => {
@@ -32,7 +33,7 @@ pub static RUN_UNTIL: &[&Definition] = until! {
 
 /// The commands that seek back to the most recent occurrence of an event, one for each kind of
 /// event.
-pub static BACK_TO: &[&Definition] = until! {
+pub static SEEK_BACK_TO: &[&Definition] = until! {
     "back-to-leader", "transfer": Last(Leader);
     "back-to-vote", "vote": Last(Vote);
     "back-to-commit", "append": Last(Commit);

@@ -1,5 +1,5 @@
 //! The command that changes several voters at once using joint consensus. The user selects the new
-//! voters on the stage.
+//! voters in the cluster diagram.
 
 use types::{action::Action, id::StoreId, store::AdminCommand};
 
@@ -92,7 +92,7 @@ mod tests {
         update::{Effect, Event},
     };
 
-    const fn stores<const N: usize>(ids: [u64; N]) -> [StoreId; N] {
+    const fn store_ids<const N: usize>(ids: [u64; N]) -> [StoreId; N] {
         let mut stores = [StoreId::ZERO; N];
         let mut at = 0;
         while at < N {
@@ -150,7 +150,7 @@ mod tests {
         let Ok(Action::Admin { store, request }) = state.change_voters_action() else {
             panic!("voter change should be available")
         };
-        let voters = stores([3, 4, 5]).into();
+        let voters = store_ids([3, 4, 5]).into();
         assert_eq!(store.get(), 1);
         assert_eq!(request.command, AdminCommand::ChangeVoters { voters });
         let effects = press_key(&mut state, "Enter");
@@ -178,14 +178,14 @@ mod tests {
         down.stores[2].life = ProcessStatus::Crashed;
         assert_eq!(chosen(down.clone(), &[1, 4]), None);
         assert_eq!(chosen(down, &[3, 4]), Some(DisabledReason::TooFewLeft));
-        let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
+        let [old, new] = [store_ids([1, 2, 3]), store_ids([3, 4, 5])].map(Vec::from);
         let joint = frame_with_three_voters(Some(JointVoters { old, new }));
         assert_eq!(chosen(joint, &[1]), Some(DisabledReason::Changing));
     }
 
     #[test]
     fn joint_config_requires_both_majorities() {
-        let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
+        let [old, new] = [store_ids([1, 2, 3]), store_ids([3, 4, 5])].map(Vec::from);
         let mut frame = frame_with_three_voters(Some(JointVoters { old, new }));
         let entry = |index| EntryBrief {
             index: LogIndex::new(index),
@@ -203,9 +203,9 @@ mod tests {
         }
         let state = open_page(frame);
         for (group, has) in [
-            (&stores([1, 2, 3])[..], false),
-            (&stores([3, 4, 5]), false),
-            (&stores([2, 3, 4]), true),
+            (&store_ids([1, 2, 3])[..], false),
+            (&store_ids([3, 4, 5]), false),
+            (&store_ids([2, 3, 4]), true),
         ] {
             assert_eq!(state.has_quorum(group), has, "{group:?}");
         }

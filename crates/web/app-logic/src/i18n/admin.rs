@@ -15,7 +15,7 @@ use super::{
 };
 
 /// Describes an admin command sent to a peer.
-pub(super) fn describe_command(command: &AdminCommand, store: StoreId) -> Message {
+pub(super) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
         AdminCommand::TransferLeader { to } => {
             store_message("done-transfer", store).with("peer", to.to_string())
@@ -28,7 +28,7 @@ pub(super) fn describe_command(command: &AdminCommand, store: StoreId) -> Messag
         }
         AdminCommand::Campaign => store_message("done-campaign", store),
         AdminCommand::ForgetLeader => store_message("done-forget-leader", store),
-        AdminCommand::Step(step) => self::describe_step(step, store),
+        AdminCommand::Step(step) => self::describe_operator_step(step, store),
         AdminCommand::AddVoter { store: on } => {
             store_message("done-add-voter", store).with("on", on.to_string())
         }
@@ -46,7 +46,7 @@ pub(super) fn describe_command(command: &AdminCommand, store: StoreId) -> Messag
 }
 
 /// Describes a request sent to the scheduler.
-pub(super) fn describe_operator(request: &OperatorRequest) -> Message {
+pub(super) fn describe_operator_request(request: &OperatorRequest) -> Message {
     let about = |key, region: &RegionId| Message::new(key).with("region", region.to_string());
     let on = |key, region: &RegionId, store: &StoreId| {
         about(key, region).with("store", store.to_string())
@@ -70,7 +70,7 @@ pub(super) fn describe_operator(request: &OperatorRequest) -> Message {
 }
 
 /// Describes an operator step sent to a peer.
-fn describe_step(step: &OperatorStep, store: StoreId) -> Message {
+fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
     let about = |key, peer: &PeerMeta| {
         store_message(key, store)
             .with("peer", peer.id.to_string())

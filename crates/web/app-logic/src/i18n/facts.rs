@@ -17,7 +17,7 @@ use crate::i18n::{Message, format::display_bounds, injected_bugs};
 
 /// The fact's variant name, for use in HTML attributes.
 #[must_use]
-pub fn name(body: &FactBody) -> &'static str {
+pub fn variant_name(body: &FactBody) -> &'static str {
     match body {
         FactBody::Raft(fact) => fact.into(),
         other => other.into(),
@@ -176,7 +176,7 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
             .with("yes", yes.to_string())
             .with("needed", needed.to_string()),
         RaftFact::Appended { entries, .. } => {
-            Message::new("fact-appended").with("range", format_range(entries))
+            Message::new("fact-appended").with("range", format_index_range(entries))
         }
         RaftFact::ConflictsDeleted { from } => at("fact-conflicts-deleted", *from),
         RaftFact::Durable { to } => at("fact-durable", *to),
@@ -231,7 +231,7 @@ fn with_index(sentence: Message, index: LogIndex) -> Message {
     sentence.with("index", index.to_string())
 }
 
-fn format_range(entries: &[EntryBrief]) -> String {
+fn format_index_range(entries: &[EntryBrief]) -> String {
     match entries {
         [] => String::new(),
         [one] => one.index.to_string(),
@@ -306,8 +306,10 @@ fn describe_vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> M
 
 fn describe_vote_count(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Message {
     match (granted, pre_vote, joint) {
-        (true, false, Some(joint)) => with_joint_counts("fact-vote-counted-joint", joint),
-        (true, true, Some(joint)) => with_joint_counts("fact-pre-vote-counted-joint", joint),
+        (true, false, Some(joint)) => message_with_joint_counts("fact-vote-counted-joint", joint),
+        (true, true, Some(joint)) => {
+            message_with_joint_counts("fact-pre-vote-counted-joint", joint)
+        }
         (true, false, None) => Message::new("fact-vote-counted-yes"),
         (true, true, None) => Message::new("fact-pre-vote-counted-yes"),
         (false, false, _) => Message::new("fact-vote-counted-no"),
@@ -315,7 +317,7 @@ fn describe_vote_count(granted: bool, pre_vote: bool, joint: Option<JointCount>)
     }
 }
 
-fn with_joint_counts(key: &'static str, JointCount { old, new }: JointCount) -> Message {
+fn message_with_joint_counts(key: &'static str, JointCount { old, new }: JointCount) -> Message {
     let add = |sentence: Message, (name, count): (_, u32)| sentence.with(name, count.to_string());
     let counts = [
         ("old", old.0),
@@ -347,7 +349,7 @@ const fn transfer_end_key(end: TransferEnd) -> &'static str {
 /// safe, because an injected bug may confirm it without valid evidence.
 fn describe_read(evidence: &ReadEvidence) -> Message {
     match evidence {
-        ReadEvidence::Round { needed, answered } => with_voter_count(
+        ReadEvidence::Round { needed, answered } => message_with_voter_count(
             "fact-read-confirmed-round",
             answered.iter().map(|(_, round)| round >= needed),
         ),
@@ -358,9 +360,12 @@ fn describe_read(evidence: &ReadEvidence) -> Message {
     }
 }
 
-/// Builds the localized message `key`. Its arguments are the number of `voters` that are `true` and
-/// the total number of voters.
-fn with_voter_count(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
+/// Builds the localized message `key` with two arguments: how many items of `voters` are `true`,
+/// and the total number of items.
+fn message_with_voter_count(
+    key: &'static str,
+    voters: impl ExactSizeIterator<Item = bool>,
+) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|is_met| *is_met).count();
     Message::new(key)
@@ -391,8 +396,8 @@ fn describe_commit(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) 
     match evidence {
         CommitEvidence::Quorum {
             joint: Some(joint), ..
-        } => with_joint_counts("fact-committed-joint", *joint),
-        CommitEvidence::Quorum { matched, .. } => with_voter_count(
+        } => message_with_joint_counts("fact-committed-joint", *joint),
+        CommitEvidence::Quorum { matched, .. } => message_with_voter_count(
             "fact-committed-quorum",
             matched.iter().map(|(_, matched)| *matched >= to),
         ),

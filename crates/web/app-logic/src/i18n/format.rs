@@ -1,7 +1,7 @@
 //! Formats bytes and numbers.
 
 pub use i18n::{
-    format::{MAX_SHOWN_BYTES, clip, display_bounds, display_bytes, seconds},
+    format::{MAX_SHOWN_BYTES, display_bounds, display_bytes, format_seconds, truncate},
     group_digits,
 };
 use types::store::ColumnFamily;
@@ -12,12 +12,12 @@ pub const MAX_MESSAGE_CHARS: usize = 240;
 /// Formats a key, prefixed with its column family unless that is the default one.
 #[must_use]
 pub fn display_key(cf: ColumnFamily, key: &[u8]) -> String {
-    family_prefix(cf) + &display_bytes(key)
+    column_family_prefix(cf) + &display_bytes(key)
 }
 
 /// The prefix that names a key's column family.
 #[must_use]
-pub fn family_prefix(cf: ColumnFamily) -> String {
+pub fn column_family_prefix(cf: ColumnFamily) -> String {
     match cf {
         ColumnFamily::Default => String::new(),
         ColumnFamily::Lock | ColumnFamily::Write => format!("{}:", cf.name()),
@@ -48,7 +48,7 @@ pub fn abbreviated_hex(bytes: &[u8]) -> String {
 /// Elides the middle of `text` if it is longer than `limit` characters. An error message may quote
 /// a long line of user input, with the actual reason before or after it.
 #[must_use]
-pub fn shorten(text: &str, limit: usize) -> String {
+pub fn elide_middle(text: &str, limit: usize) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let chars: Vec<char> = words.join(" ").chars().collect();
     if chars.len() <= limit {
@@ -62,7 +62,7 @@ pub fn shorten(text: &str, limit: usize) -> String {
 /// Finds the first element that was appended to `value` twice. Course test clients append elements
 /// of the form `x 0 1 y`.
 #[must_use]
-pub fn find_duplicate(value: &str) -> Option<&str> {
+pub fn find_duplicate_append(value: &str) -> Option<&str> {
     let elements = || value.split_inclusive('y').enumerate();
     let is_repeated = |(nth, element): &(usize, &str)| {
         element.starts_with('x') && elements().any(|(other, same)| other > *nth && same == *element)
@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unbounded_range_ends_use_symbols() {
+    fn unbounded_range_is_shown_with_infinity_symbol() {
         let text = |start: &[u8], end: &[u8]| {
             let (start, end) = display_bounds(start, end);
             format!("[{start}, {end})")
@@ -112,21 +112,24 @@ mod tests {
     }
 
     #[test]
-    fn find_duplicate_detects_repeated_append() {
+    fn repeated_append_is_detected() {
         let once: String = (0..50).map(|nth| format!("x 1 {nth} y")).collect();
-        assert_eq!(find_duplicate(&once), None);
-        assert_eq!(find_duplicate(&format!("{once}x 1 3 y")), Some("x 1 3 y"));
-        assert_eq!(find_duplicate("yellow yellow"), None);
+        assert_eq!(find_duplicate_append(&once), None);
+        assert_eq!(
+            find_duplicate_append(&format!("{once}x 1 3 y")),
+            Some("x 1 3 y")
+        );
+        assert_eq!(find_duplicate_append("yellow yellow"), None);
     }
 
     #[test]
-    fn shorten_keeps_start_and_end() {
+    fn elide_middle_keeps_start_and_end() {
         let text = format!("line 3:\n  |\n3 | {}\n  unknown word", "long ".repeat(200));
-        let short = shorten(&text, 60);
+        let short = elide_middle(&text, 60);
         assert!(short.starts_with("line 3: | 3 | long"), "{short}");
         assert!(short.ends_with("long unknown word"), "{short}");
         assert!(short.chars().count() <= 63);
-        assert_eq!(shorten("one\nline", 60), "one\nline");
+        assert_eq!(elide_middle("one\nline", 60), "one\nline");
     }
 
     #[test]
@@ -152,13 +155,13 @@ mod tests {
     fn numbers_and_speeds_are_formatted() {
         assert_eq!(group_digits(1_842), "1\u{2009}842");
         assert_eq!(group_digits(999), "999");
-        assert_eq!(seconds(42_318_900), "42.318");
+        assert_eq!(format_seconds(42_318_900), "42.318");
         assert_eq!(format_speed(10), "0.01×");
         assert_eq!(format_speed(1_000), "1×");
         assert_eq!(format_speed(10_000), "10×");
         assert_eq!(format_measured_speed(994), "0.99×");
         assert_eq!(format_measured_speed(99), "0.1×");
         assert_eq!(format_measured_speed(9), "0.009×");
-        assert_eq!(clip("abcdef", 3), "abc…");
+        assert_eq!(truncate("abcdef", 3), "abc…");
     }
 }

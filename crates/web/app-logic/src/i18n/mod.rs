@@ -79,7 +79,7 @@ mod tests {
         for lang in [Lang::En, Lang::Zh] {
             let texts = locale(lang);
             for key in message_keys(EN) {
-                assert!(texts.has(&key), "{lang:?} lacks {key}");
+                assert!(texts.has_message(&key), "{lang:?} lacks {key}");
             }
         }
     }
@@ -90,7 +90,7 @@ mod tests {
         concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
     ];
 
-    const TERM_FILES: [(Lang, &str); 2] = [
+    const GLOSSARY_FILES: [(Lang, &str); 2] = [
         (
             Lang::En,
             include_str!("../../../../../www/locales/terms.en.ftl"),
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn every_term_is_explained_in_both_languages() {
-        for (lang, text) in TERM_FILES {
+        for (lang, text) in GLOSSARY_FILES {
             let explained = message_keys(text);
             let missing: Vec<_> = explained_terms().difference(&explained).cloned().collect();
             assert_eq!(missing, Vec::<String>::new(), "{lang:?}");
@@ -169,7 +169,7 @@ mod tests {
 
     #[test]
     fn every_kind_of_message_is_explained() {
-        let explained = message_keys(TERM_FILES[0].1);
+        let explained = message_keys(GLOSSARY_FILES[0].1);
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/i18n/variants.rs");
         let text = fs::read_to_string(source).expect("a readable source");
         let (_, kinds) = text
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn count_of_one_uses_singular() {
+    fn count_of_one_uses_singular_form() {
         let texts = english();
         let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
         assert_eq!(format("history-behind", 1), "checking 1 event");
@@ -335,7 +335,7 @@ mod tests {
         let way = |from, to| (StoreId::new(from), StoreId::new(to));
         let scheduler = [way(0, 1), way(1, 0)];
         let format =
-            |blocked: &[_], unblocked: &[_]| variants::describe_links(blocked, unblocked).key;
+            |blocked: &[_], unblocked: &[_]| variants::describe_link_change(blocked, unblocked).key;
         assert_eq!(format(&scheduler, &[]), "done-cut-scheduler");
         assert_eq!(format(&[], &scheduler), "done-join-scheduler");
         assert_eq!(format(&[way(1, 2)], &[]), "done-block");

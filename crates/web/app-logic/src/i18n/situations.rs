@@ -38,7 +38,7 @@ impl State {
     pub fn reset_prompt_key(&self) -> &'static str {
         if self.setup.lesson.is_some() {
             "confirm-reset-step"
-        } else if self.host.scene.is_some() || self.setup.is_continued() {
+        } else if self.host.scene.is_some() || self.setup.continues_recording() {
             "confirm-reset-scene"
         } else {
             "confirm-reset"
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
     use crate::{commands::tests::open_page, state::tests::frame};
 
-    fn operation(id: u64, state: OperationState, sendings: u32) -> OperationFrame {
+    fn make_operation(id: u64, state: OperationState, sendings: u32) -> OperationFrame {
         OperationFrame {
             id: OperationId::new(id),
             command: Command::get("key".to_owned()),
@@ -66,22 +66,22 @@ mod tests {
     }
 
     #[test]
-    fn finished_unsent_operation_has_no_detail_text() {
+    fn operation_that_ended_unsent_has_no_detail_text() {
         let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
         for end in [
             OperationState::NeverSent { at },
             OperationState::Unknown { since: at },
         ] {
-            assert!(state.operation_detail(&operation(1, end, 0)).is_none());
+            assert!(state.operation_detail(&make_operation(1, end, 0)).is_none());
         }
     }
 
     #[test]
-    fn session_operation_is_shown_as_queued() {
+    fn second_operation_in_session_is_shown_as_queued() {
         let mut frame = frame(1_000);
         frame.settings.set("sessions", "on").expect("a setting");
-        let queued = operation(2, OperationState::Open, 0);
-        frame.operations = vec![operation(1, OperationState::Open, 1), queued.clone()];
+        let queued = make_operation(2, OperationState::Open, 0);
+        frame.operations = vec![make_operation(1, OperationState::Open, 1), queued.clone()];
         let detail = open_page(frame).operation_detail(&queued);
         assert_eq!(detail, Some(Message::new("operation-queued")));
     }

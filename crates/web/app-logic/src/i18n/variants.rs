@@ -18,7 +18,7 @@ use crate::{
     commands,
     i18n::{
         Arg, Message, admin,
-        format::{display_bounds, display_bytes, display_key, family_prefix},
+        format::{column_family_prefix, display_bounds, display_bytes, display_key},
         injected_bugs,
     },
     state::{PageNotice, links::Way, setup::SetupError},
@@ -132,7 +132,7 @@ pub const fn preset_key(preset: Preset) -> &'static str {
 
 /// The untranslated identifier of the reason why a message was lost.
 #[must_use]
-pub const fn loss_name(reason: LossReason) -> &'static str {
+pub const fn loss_reason_name(reason: LossReason) -> &'static str {
     match reason {
         LossReason::Cut => "cut",
         LossReason::Random => "chance",
@@ -142,8 +142,8 @@ pub const fn loss_name(reason: LossReason) -> &'static str {
     }
 }
 
-/// The untranslated identifier of the reason why a message is on hold, or an empty string if it is
-/// not.
+/// The untranslated identifier of the reason why a message is on hold, or an empty string if `held`
+/// is `None`.
 #[must_use]
 pub fn hold_reason_name(held: Option<Held>) -> &'static str {
     match held.map(|held| held.by) {
@@ -189,7 +189,7 @@ pub const fn operation_state_key(state: &OperationState) -> &'static str {
 
 /// Describes the pending I/O that prevents virtual time from advancing.
 #[must_use]
-pub fn describe_blocker(blocker: PendingIo) -> Message {
+pub fn describe_pending_io(blocker: PendingIo) -> Message {
     match blocker {
         PendingIo::Output { store } => store_message("held-answer", store),
         PendingIo::Disk { store, .. } => store_message("held-disk", store),
@@ -385,7 +385,7 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
 
 /// Describes why a store stopped itself.
 #[must_use]
-pub fn describe_stop(stop: &Stop) -> Message {
+pub fn describe_stop_reason(stop: &Stop) -> Message {
     match stop {
         Stop::CorruptRow { table, reason } => Message::new("stop-corrupt-row")
             .with("table", table.name())
@@ -462,7 +462,7 @@ pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
             "StoreStopped",
             vec![
                 store_message("notice-store-stopped", *store),
-                describe_stop(why),
+                describe_stop_reason(why),
             ],
         ),
         Notice::Refused { reason } => (
@@ -564,15 +564,15 @@ pub fn describe_action(action: &Action) -> Message {
                 .join(" | "),
         ),
         Action::Heal => Message::new("done-heal"),
-        Action::Operator { request } => admin::describe_operator(request),
+        Action::Operator { request } => admin::describe_operator_request(request),
         Action::Submit { command, .. } => {
             Message::new("done-submit").with("command", command_text(command))
         }
         Action::Set { name, value } => Message::new("done-set")
             .with("setting", name.clone())
             .with("value", value.to_string()),
-        Action::Block { ways: blocked } => describe_links(blocked, &[]),
-        Action::Admin { store, request } => admin::describe_command(&request.command, *store),
+        Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
+        Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => Message::new(match plan {
             None => "done-link-usual",
             Some(plan) if plan.clogged => "done-link-clogged",
@@ -624,7 +624,7 @@ const fn planned_crash_key(moment: Option<CrashMoment>) -> &'static str {
 
 /// Describes a change to the set of blocked links.
 #[must_use]
-pub fn describe_links(blocked: &[Way], unblocked: &[Way]) -> Message {
+pub fn describe_link_change(blocked: &[Way], unblocked: &[Way]) -> Message {
     let are_scheduler_links = |ways: &[Way]| {
         let has_scheduler = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
         !ways.is_empty() && ways.iter().all(has_scheduler)
@@ -632,14 +632,14 @@ pub fn describe_links(blocked: &[Way], unblocked: &[Way]) -> Message {
     match blocked {
         [] if are_scheduler_links(unblocked) => Message::new("done-join-scheduler"),
         blocked if are_scheduler_links(blocked) => Message::new("done-cut-scheduler"),
-        blocked => describe_server_links(blocked),
+        blocked => describe_student_cluster_links(blocked),
     }
 }
 
-/// Like [`describe_links`], but for a student's cluster, where id 0 is a regular server rather than
-/// the scheduler.
+/// Like [`describe_link_change`], but for a student's cluster, where id 0 is a regular server
+/// rather than the scheduler.
 #[must_use]
-pub fn describe_server_links(blocked: &[Way]) -> Message {
+pub fn describe_student_cluster_links(blocked: &[Way]) -> Message {
     let way = |(from, to): &Way| format!("{from} → {to}");
     let ways: Vec<String> = blocked.iter().map(way).collect();
     match blocked {
@@ -651,7 +651,7 @@ pub fn describe_server_links(blocked: &[Way]) -> Message {
 /// Like [`describe_action`], but for a student's cluster, where id 0 is a regular server rather
 /// than the scheduler.
 #[must_use]
-pub fn describe_server_action(action: &Action) -> Message {
+pub fn describe_student_cluster_action(action: &Action) -> Message {
     let mut sentence = describe_action(action);
     let stores = sentence
         .args
@@ -693,7 +693,10 @@ pub fn command_text(command: &Command) -> String {
             limit,
         } => {
             let (start, end) = display_bounds(start, end);
-            format!("scan {}[{start}, {end}) ≤ {limit}", family_prefix(*cf))
+            format!(
+                "scan {}[{start}, {end}) ≤ {limit}",
+                column_family_prefix(*cf)
+            )
         }
         Command::Append { key, value } => {
             format!("append {} += {}", display_bytes(key), display_bytes(value))

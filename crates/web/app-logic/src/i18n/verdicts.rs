@@ -103,7 +103,7 @@ pub const fn history_verdict_name(verdict: &HistoryVerdict) -> &'static str {
 pub fn format_operation(placed: &HistoryOp) -> String {
     let command = variants::command_text(&placed.command);
     match &placed.result {
-        Some(result) => match result_text(result) {
+        Some(result) => match format_command_result(result) {
             text if text.is_empty() => command,
             text => format!("{command} → {text}"),
         },
@@ -111,7 +111,7 @@ pub fn format_operation(placed: &HistoryOp) -> String {
     }
 }
 
-fn result_text(result: &types::store::CommandResult) -> String {
+fn format_command_result(result: &types::store::CommandResult) -> String {
     use types::store::CommandResult as Result;
     let value = |value: &Option<bytes::Bytes>| match value {
         Some(value) => display_bytes(value),
@@ -128,7 +128,7 @@ fn result_text(result: &types::store::CommandResult) -> String {
 
 /// Describes one event of a trace.
 #[must_use]
-pub fn describe_step(seen: &TraceEvent, region: &Region) -> Message {
+pub fn describe_trace_event(seen: &TraceEvent, region: &Region) -> Message {
     let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
     let with_peer = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
     let with_index = |key, index: String| Message::new(key).with("index", index);
@@ -213,7 +213,7 @@ mod tests {
         state::{appearance::Lang, tests::frame},
     };
 
-    fn violation(invariant: Invariant, index: u64) -> Violation {
+    fn make_violation(invariant: Invariant, index: u64) -> Violation {
         Violation {
             invariant,
             store: StoreId::new(2),
@@ -231,7 +231,7 @@ mod tests {
         let texts = english();
         let translate = |invariant, index, holders, other| {
             texts.translate(&describe_violation(
-                &violation(invariant, index),
+                &make_violation(invariant, index),
                 holders,
                 other,
             ))
@@ -264,7 +264,7 @@ mod tests {
             for invariant in Invariant::ALL {
                 for index in [0, 7] {
                     let text = texts.translate(&describe_violation(
-                        &violation(invariant, index),
+                        &make_violation(invariant, index),
                         None,
                         None,
                     ));
@@ -285,7 +285,8 @@ mod tests {
             Some(PeerId::new(12)),
             Some(LogIndex::new(7)),
         );
-        let translate = |lang| locale(lang).translate(&describe_step(&seen, &frame(1).region));
+        let translate =
+            |lang| locale(lang).translate(&describe_trace_event(&seen, &frame(1).region));
         assert_eq!(
             translate(Lang::En),
             "wrote to its disk: term 6, vote for S2, log up to 7"

@@ -83,7 +83,9 @@ impl Comparison {
         }
         let [first, second] = &self.runs;
         let mut stores = first.state.stores();
-        stores.retain(|store| first.state_of(*store) != second.state_of(*store));
+        stores.retain(|store| {
+            first.displayed_store_state(*store) != second.displayed_store_state(*store)
+        });
         for run in &mut self.runs {
             run.state.different_stores.clone_from(&stores);
         }
@@ -92,7 +94,7 @@ impl Comparison {
 
 impl ComparedRun {
     /// The parts of a store's state that the stage shows.
-    fn state_of(
+    fn displayed_store_state(
         &self,
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {

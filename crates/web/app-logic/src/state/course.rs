@@ -63,7 +63,7 @@ impl State {
 
     /// The zero-based index of the course test step that is running at the displayed time.
     #[must_use]
-    pub fn test_step(&self) -> Option<usize> {
+    pub fn current_test_step(&self) -> Option<usize> {
         let run = self.shown_test()?.0.run.as_ref()?;
         let now = self.frame.as_ref()?.now;
         let step = run.step_starts.iter().rposition(|begin| *begin <= now);

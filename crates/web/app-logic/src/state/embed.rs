@@ -15,7 +15,7 @@ use super::{
     past::ScenePart,
     setup::{Setup, SetupError, closest_parameter},
 };
-use crate::i18n::format::clip;
+use crate::i18n::format::truncate;
 
 /// The parameters for embeds. The element `<raft-playground>` has an attribute for each
 /// (`www/embed.js`).
@@ -102,7 +102,7 @@ pub struct Options {
     pub is_paused: bool,
     /// The speed, in thousandths of real time. `None` uses the default.
     pub speed: Option<u32>,
-    /// The event whose first occurrence pauses virtual time.
+    /// If set, the simulation pauses the first time that this event occurs.
     pub until: Option<Until>,
     /// The region to show. Defaults to the first one.
     pub region: Option<RegionId>,
@@ -136,7 +136,8 @@ impl Options {
 impl Setup {
     /// Parses an embed parameter. Returns `false` if `name` is not one.
     pub(super) fn parse_option(&mut self, name: &str, text: &str) -> bool {
-        let non_empty_text = || Some(clip(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
+        let non_empty_text =
+            || Some(truncate(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
         match name {
             "scenario" if is_custom_file(text) => self.options.file = Some(text.to_owned()),
             "playlist" => self.options.playlist = Some(text.to_owned()),
@@ -165,7 +166,7 @@ impl Setup {
             "theme" => self.theme = self.parse(name, text, Theme::from_name, "auto, light, dark"),
             "recording" => self.options.recording = Some(text.to_owned()),
             "title" => self.options.title = non_empty_text(),
-            "caption" => self.options.caption = Some(clip(text, MAX_TEXT_CHARS)),
+            "caption" => self.options.caption = Some(truncate(text, MAX_TEXT_CHARS)),
             // Unlike the title, the goal is not truncated, because that would change its meaning.
             "goal" => self.options.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.parse_flag(name, text),
@@ -183,7 +184,8 @@ impl Setup {
                 self.options.region = self.parse(name, text, parse, "1, 2, …");
             }
             "text" => {
-                let parse = |text: &str| lookup(&[("normal", false), ("large", true)], text);
+                let parse =
+                    |text: &str| lookup_by_name(&[("normal", false), ("large", true)], text);
                 let is_large = self.parse(name, text, parse, "normal, large");
                 self.options.is_large = is_large == Some(true);
             }
@@ -221,21 +223,23 @@ impl Setup {
     }
 }
 
-fn lookup<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
+fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     let found = all.iter().find(|(known, _)| *known == name);
     found.map(|(_, value)| *value)
 }
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
 fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
-    let names = names.split_whitespace().map(|name| lookup(all, name));
+    let names = names
+        .split_whitespace()
+        .map(|name| lookup_by_name(all, name));
     let values: Option<Vec<T>> = names.collect();
     values.filter(|values| !values.is_empty())
 }
 
 /// Parses the name of an event at which virtual time can pause.
 pub(super) fn parse_until(name: &str) -> Option<Until> {
-    lookup(&UNTIL_EVENTS, name).map(UntilEvent::anywhere)
+    lookup_by_name(&UNTIL_EVENTS, name).map(UntilEvent::anywhere)
 }
 
 /// Parses a speed factor from 0.01 to 10 into thousandths.
@@ -277,8 +281,8 @@ pub struct Host {
     pub(crate) step: Option<usize>,
     /// Whether the cluster has reached the initial state given in the URL.
     pub(crate) is_ready: bool,
-    /// Whether the host page still has to be notified of readiness. This happens on the first
-    /// frame.
+    /// Whether the ready notification has yet to be sent to the host page. It is sent with the
+    /// first frame.
     pub(crate) is_ready_pending: bool,
     /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while
     /// undecided.
@@ -295,7 +299,7 @@ mod tests {
     }
 
     /// Extracts the names from the list in `text` that starts with `prefix`.
-    fn parse_list<'a>(text: &'a str, prefix: &str) -> Vec<&'a str> {
+    fn extract_list_names<'a>(text: &'a str, prefix: &str) -> Vec<&'a str> {
         let (_, rest) = text.split_once(prefix).expect("list not found");
         let (list, _) = rest.split_once(']').expect("unterminated list");
         list.split('"').skip(1).step_by(2).collect()
@@ -304,7 +308,7 @@ mod tests {
     #[test]
     fn element_and_docs_list_same_parameters() {
         let element = include_str!("../../../../../www/embed.js");
-        assert_eq!(parse_list(element, "PARAMETERS = ["), PARAMETERS);
+        assert_eq!(extract_list_names(element, "PARAMETERS = ["), PARAMETERS);
         let types = include_str!("../../../../../www/embed.d.ts");
         let page = include_str!("../../../../../docs/reference/embed-api.md");
         for name in PARAMETERS {

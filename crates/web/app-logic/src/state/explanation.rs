@@ -86,7 +86,7 @@ impl State {
         let Slot::Entry(entry) = slot(store, index) else {
             return None;
         };
-        let is_committed = index <= self.committed_prefix(store);
+        let is_committed = index <= self.committed_prefix_end(store);
         let holds = |voter: &StoreFrame| match slot(voter, index) {
             Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
             Slot::Compacted => is_committed,
@@ -110,7 +110,7 @@ impl State {
             _ if index <= store.commit => CommitStatus::Committed,
             _ if is_committed => CommitStatus::CommittedElsewhere,
             None => CommitStatus::NoLeader,
-            Some(leader) if !may_contain(leader, &entry) => {
+            Some(leader) if !may_contain_entry(leader, &entry) => {
                 CommitStatus::Contradicted(leader.id, leader.term)
             }
             Some(leader) if entry.term < leader.term && !has_quorum => {
@@ -133,7 +133,7 @@ impl State {
 
 /// Whether the store's log may contain `entry`. A frame includes only the newest entries, so older
 /// ones are assumed to be present.
-fn may_contain(store: &StoreFrame, entry: &EntryBrief) -> bool {
+fn may_contain_entry(store: &StoreFrame, entry: &EntryBrief) -> bool {
     match slot(store, entry.index) {
         Slot::Entry(other) => other.term == entry.term,
         Slot::Compacted => true,

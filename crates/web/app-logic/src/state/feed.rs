@@ -27,7 +27,7 @@ pub const DISK_SAMPLES: usize = 11;
 /// Virtual microseconds between two samples.
 const SAMPLE_INTERVAL_US: u64 = 250_000;
 
-/// One line of the list.
+/// One line of the event feed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
     /// A stable number for the line. Newer lines have higher numbers.
@@ -36,7 +36,7 @@ pub struct Line {
     pub at: VirtualTime,
     /// The event. For a repeated event, the latest occurrence.
     pub what: What,
-    /// How often the event repeated since the last unrelated event, or `None` if it occurred only
+    /// The repetitions of this event since the last unrelated event, or `None` if it occurred only
     /// once.
     pub repeats: Option<Repeats>,
 }
@@ -85,7 +85,7 @@ pub struct Filter {
     pub store: Option<StoreId>,
     /// Restricts the list to one category.
     pub kind: Option<Kind>,
-    /// Number of additional older lines to show.
+    /// The number of older lines to show in addition to the default number.
     pub older: usize,
 }
 
@@ -195,7 +195,7 @@ impl Feed {
     /// Records the facts, disk activity and peers of a frame.
     pub fn record(&mut self, frame: &Frame) {
         if frame.facts_skipped > 0 {
-            self.push(frame.now, What::Skipped(frame.facts_skipped));
+            self.push_line(frame.now, What::Skipped(frame.facts_skipped));
         }
         for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
             self.record_fact(fact);
@@ -238,12 +238,12 @@ impl Feed {
             },
             action => What::Action(action.clone()),
         };
-        self.push(at, what);
+        self.push_line(at, what);
     }
 
     /// Records that a store's worker has been unresponsive since `at`.
-    pub fn record_late(&mut self, at: VirtualTime, store: StoreId) {
-        self.push(at, What::Late(store));
+    pub fn record_unresponsive_store(&mut self, at: VirtualTime, store: StoreId) {
+        self.push_line(at, What::Late(store));
     }
 
     /// Clears the feed. Line numbers keep increasing.
@@ -277,10 +277,10 @@ impl Feed {
                 return;
             }
         }
-        self.push(fact.at, What::Fact(Box::new(fact.clone())));
+        self.push_line(fact.at, What::Fact(Box::new(fact.clone())));
     }
 
-    fn push(&mut self, at: VirtualTime, what: What) {
+    fn push_line(&mut self, at: VirtualTime, what: What) {
         let number = self.next;
         self.next += 1;
         self.lines.push_front(Line {

@@ -11,7 +11,7 @@ use super::{
 };
 
 /// Placeholder URL for the file that the user last dropped or selected.
-pub const OWN_FILE: &str = "own";
+pub const LOCAL_FILE_URL: &str = "own";
 /// The name of the cluster that a full page uses for exercises.
 const EXERCISE_CLUSTER: &str = "exercise";
 
@@ -44,7 +44,7 @@ pub struct Chapter {
 /// Whether a parameter value refers to a custom file rather than a built-in scene or lesson.
 #[must_use]
 pub fn is_custom_file(text: &str) -> bool {
-    text == OWN_FILE || text.contains(".toml")
+    text == LOCAL_FILE_URL || text.contains(".toml")
 }
 
 /// Formats `&name=value` with percent-encoding. Returns an empty string for `None`.

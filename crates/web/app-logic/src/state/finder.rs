@@ -46,7 +46,8 @@ pub struct Guide {
     pub done: usize,
     /// The number of keys that the demo has written.
     pub(crate) written: u64,
-    /// The leader that is removing its own peer. The demo drops its last messages.
+    /// The leader that is removing its own peer. Once the peer is removed, the demo isolates this
+    /// store so that its in-flight messages are lost.
     pub(crate) leaving: Option<StoreId>,
 }
 
@@ -69,9 +70,9 @@ impl Finder {
         self.expanded_symptom()?.causes.get(self.cause?)
     }
 
-    /// Stores an answer. If it has the same symptoms as the previous one, for example after a demo,
-    /// the checklist is kept. Otherwise the checklist is reset, and a symptom is expanded only if
-    /// it matches exactly.
+    /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
+    /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
+    /// is expanded only if it is an exact match.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self
             .answer

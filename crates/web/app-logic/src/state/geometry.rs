@@ -82,7 +82,8 @@ pub struct Island {
 pub struct Room {
     pub width: f64,
     pub height: f64,
-    /// Whether store cards shrink to a name below the dial.
+    /// Whether the small layout is used, in which each store card is reduced to a name below the
+    /// dial.
     pub small: bool,
     /// Whether space is reserved for the toolbar above the stores and the legend below them.
     pub has_tools: bool,
@@ -93,7 +94,7 @@ pub struct Room {
 pub struct Geometry {
     /// The available space.
     pub room: Room,
-    /// The scale of the dials: 1 is a dial of 132 pixels.
+    /// The scale factor of the dials. At scale 1, a dial is 132 pixels wide.
     pub dial: f64,
     /// The center of the ring.
     pub center: Point,
@@ -136,7 +137,7 @@ impl Geometry {
     #[must_use]
     pub fn new(room: Room, stores: &[StoreId], cut: &[Vec<StoreId>]) -> Self {
         let partitioned = cut.len() > 1;
-        let (top, bottom) = margins(room, partitioned);
+        let (top, bottom) = vertical_margins(room, partitioned);
         let dial = dial_scale(room, stores.len(), top, bottom);
         let (center, radius) = ring_bounds(room, stores.len(), dial, top, bottom);
         let mut geometry = Self {
@@ -190,7 +191,7 @@ impl Geometry {
     /// Whether the network link to another store passes just above the card at `place`. Such a card
     /// is moved down, so that messages do not cover the store's name.
     #[must_use]
-    pub fn is_below_link(&self, place: Place) -> bool {
+    pub fn is_card_below_link(&self, place: Place) -> bool {
         let outward = match place.side {
             Side::Left => -1.0,
             Side::Right => 1.0,
@@ -318,13 +319,13 @@ impl Geometry {
     }
 }
 
-fn margins(room: Room, cut: bool) -> (f64, f64) {
+fn vertical_margins(room: Room, cut: bool) -> (f64, f64) {
     match (room.small, cut) {
         (true, true) => (34.0, 12.0),
         (true, false) => (10.0, 8.0),
         (false, true) if !room.has_tools => (20.0, 8.0),
         (false, false) if !room.has_tools => (16.0, 16.0),
-        // The style sheet hides the legend at this height.
+        // The style sheet hides the legend on a stage this short, so reserve no space for it.
         (false, true) if room.height <= 260.0 => (66.0, 12.0),
         (false, true) => (76.0, 52.0),
         (false, false) => (22.0, 46.0),
@@ -531,7 +532,7 @@ mod tests {
         }
     }
 
-    fn stores(count: u64) -> Vec<StoreId> {
+    fn store_ids(count: u64) -> Vec<StoreId> {
         (1..=count).map(StoreId::new).collect()
     }
 
@@ -539,7 +540,7 @@ mod tests {
     fn dials_fit_stage_without_overlap() {
         for room in [LARGE, LAPTOP, PHONE] {
             for count in 3..=9 {
-                let geometry = Geometry::new(room, &stores(count), &[]);
+                let geometry = Geometry::new(room, &store_ids(count), &[]);
                 let reach = 48.0 * geometry.dial;
                 for a in &geometry.places {
                     assert!(a.at.x - reach >= 0.0 && a.at.x + reach <= room.width);
@@ -558,7 +559,7 @@ mod tests {
         for room in [LARGE, LAPTOP, PHONE] {
             for count in 3..=9_u64 {
                 for split in 1..count {
-                    let all = stores(count);
+                    let all = store_ids(count);
                     let (a, b) = all.split_at(usize::try_from(split).expect("fits in usize"));
                     let geometry = Geometry::new(room, &all, &[a.to_vec(), b.to_vec()]);
                     let reach = 48.0 * geometry.dial;
@@ -578,7 +579,7 @@ mod tests {
     fn dials_do_not_cover_names_near_partition() {
         for (room, max_stores) in [(DESKTOP, 9), (LAPTOP, 5), (EMBED, 5), (SMALL_EMBED, 5)] {
             for count in 3..=max_stores {
-                let all = stores(count);
+                let all = store_ids(count);
                 let geometry = Geometry::new(room, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
                 let reach = 48.0 * geometry.dial;
                 let below = |place: &&Place| place.side == Side::Below;
@@ -600,7 +601,7 @@ mod tests {
     fn island_links_avoid_cards_and_dials() {
         for room in [LARGE, DESKTOP, LAPTOP] {
             for split in 1..=4_usize {
-                let all = stores(5);
+                let all = store_ids(5);
                 let cut = [all[..split].to_vec(), all[split..].to_vec()];
                 let geometry = Geometry::new(room, &all, &cut);
                 let reach = 48.0 * geometry.dial;
@@ -648,7 +649,7 @@ mod tests {
 
     #[test]
     fn groups_stay_on_their_side_of_partition() {
-        let all = stores(5);
+        let all = store_ids(5);
         let cut = vec![all[2..].to_vec(), all[..2].to_vec()];
         let geometry = Geometry::new(LARGE, &all, &cut);
         assert_eq!(geometry.partitions.len(), 1);
@@ -673,7 +674,7 @@ mod tests {
             small: false,
             has_tools: true,
         };
-        let all = stores(5);
+        let all = store_ids(5);
         for split in 1..=4_usize {
             let geometry =
                 Geometry::new(room, &all, &[all[..split].to_vec(), all[split..].to_vec()]);
@@ -691,20 +692,20 @@ mod tests {
     #[test]
     fn card_moves_down_only_if_link_passes_above_it() {
         let moved = |count, cut: &[Vec<StoreId>]| {
-            let geometry = Geometry::new(DESKTOP, &stores(count), cut);
+            let geometry = Geometry::new(DESKTOP, &store_ids(count), cut);
             let places = geometry.places.iter();
-            let moved = places.filter(|place| geometry.is_below_link(**place));
+            let moved = places.filter(|place| geometry.is_card_below_link(**place));
             moved.map(|place| place.store.get()).collect::<Vec<_>>()
         };
         assert!(moved(3, &[]).is_empty());
         assert_eq!(moved(5, &[]), [3, 4]);
-        let all = stores(5);
+        let all = store_ids(5);
         assert_eq!(moved(5, &[all[..2].to_vec(), all[2..].to_vec()]), [5]);
     }
 
     #[test]
     fn healing_partition_restores_store_positions() {
-        let all = stores(5);
+        let all = store_ids(5);
         let whole = Geometry::new(LARGE, &all, &[]);
         let partitioned = Geometry::new(LARGE, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
         assert_ne!(whole.places, partitioned.places);
@@ -713,7 +714,7 @@ mod tests {
 
     #[test]
     fn replacing_store_id_keeps_positions() {
-        let all = stores(5);
+        let all = store_ids(5);
         let mut again = all.clone();
         again[2] = StoreId::new(6);
         for split in [0, 1, 2] {
@@ -736,7 +737,7 @@ mod tests {
 
     #[test]
     fn opposite_directions_use_different_lanes() {
-        let geometry = Geometry::new(LARGE, &stores(3), &[]);
+        let geometry = Geometry::new(LARGE, &store_ids(3), &[]);
         let (there, _) = geometry
             .link_ends(StoreId::new(1), StoreId::new(2), 8.0)
             .expect("both stores are placed");

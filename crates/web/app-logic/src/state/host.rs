@@ -127,8 +127,9 @@ impl RateLimiter {
     ///
     /// # Errors
     ///
-    /// Fails if the limit for the current second is exceeded. The error value is `true` only for
-    /// the first rejected request.
+    /// Fails if the limit for the current second is exceeded. The error is `true` for the first
+    /// rejected request and `false` for later ones, so that the caller can report the limit only
+    /// once.
     pub fn acquire(&mut self, real_ms: f64) -> Result<(), bool> {
         if real_ms - self.since_ms >= 1_000.0 {
             (self.since_ms, self.count) = (real_ms, 0);

@@ -163,7 +163,7 @@ mod tests {
 
     const STORE: StoreId = StoreId::new(1);
 
-    fn version(seq: u64) -> (EventId, u64) {
+    fn version_at_event(seq: u64) -> (EventId, u64) {
         (EventId { segment: 1, seq }, 0)
     }
 
@@ -174,7 +174,7 @@ mod tests {
         let mut queries = 0;
         for at in 0..100 {
             queries += inspector
-                .due_queries(STORE, version(at), 10.0 * at as f64)
+                .due_queries(STORE, version_at_event(at), 10.0 * at as f64)
                 .len();
         }
         assert_eq!(queries, 4);
@@ -184,10 +184,27 @@ mod tests {
     fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Storage);
-        assert_eq!(inspector.due_queries(STORE, version(1), 0.0).len(), 2);
-        assert!(inspector.due_queries(STORE, version(1), 900.0).is_empty());
-        assert_eq!(inspector.due_queries(STORE, version(2), 901.0).len(), 2);
-        assert_eq!(inspector.due_queries(STORE, version(2), 1_950.0).len(), 2);
+        assert_eq!(
+            inspector.due_queries(STORE, version_at_event(1), 0.0).len(),
+            2
+        );
+        assert!(
+            inspector
+                .due_queries(STORE, version_at_event(1), 900.0)
+                .is_empty()
+        );
+        assert_eq!(
+            inspector
+                .due_queries(STORE, version_at_event(2), 901.0)
+                .len(),
+            2
+        );
+        assert_eq!(
+            inspector
+                .due_queries(STORE, version_at_event(2), 1_950.0)
+                .len(),
+            2
+        );
     }
 
     #[test]

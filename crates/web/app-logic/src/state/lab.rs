@@ -20,14 +20,14 @@ pub struct Lab {
     pub view: Rc<View>,
     /// The id that the lab worker assigned to the most recently displayed run.
     pub run_number: u32,
-    /// Whether the lab worker still considers run `run_number` to be displayed on the stage.
+    /// Whether, according to the lab worker, the cluster diagram still shows the run `run_number`.
     pub(crate) is_staged: bool,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,
     pub form: ClientForm,
-    /// Whether a saved run includes what the program printed.
+    /// Whether to include the program's output when the user saves a run.
     pub saves_output: bool,
-    /// Whether [`BUILD_COMMAND`] was copied.
+    /// Whether the user has copied [`BUILD_COMMAND`] to the clipboard.
     pub has_copied: bool,
 }
 

@@ -24,7 +24,8 @@ pub enum Layer {
     Explanation,
     /// A pending job that will change the view, such as loading a run. Escape cancels it.
     Job,
-    /// The view of a past state. Escape does not close a recording, which could not be reopened.
+    /// The view of a past state. Escape does not close a recording, because the user might not be
+    /// able to reopen it.
     Past,
     /// The welcome message shown on a first visit.
     Welcome,
@@ -68,7 +69,7 @@ impl State {
     #[must_use]
     pub fn shown_verdict(&self) -> Option<Verdict> {
         // Hide the verdict while the user is guessing the bug, because it would reveal the answer.
-        let open = self.verdict.filter(|_| !self.is_guessing())?;
+        let open = self.verdict.filter(|_| !self.is_guessing_bug())?;
         let is_available = match open {
             // The presenter view shows only *Why?* answers, not verdicts.
             Verdict::Invariant => self.violation.is_some() && !self.presenter.on,

@@ -13,7 +13,8 @@ pub struct Lessons {
     pub open: Option<Box<LessonView>>,
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
-    /// Whether the lesson advanced while another panel was open in the small layout.
+    /// Whether the lesson advanced to a step that the user has not seen, because another panel was
+    /// open in the small layout.
     pub has_unseen_step: bool,
 }
 
@@ -57,7 +58,7 @@ impl State {
     /// Whether the small layout hides the checker verdicts to save vertical space. They are hidden
     /// while a verdict's details are open, and during a lesson unless an invariant is violated.
     #[must_use]
-    pub fn hides_verdicts(&self) -> bool {
+    pub fn should_hide_verdicts(&self) -> bool {
         let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
         let is_broken = |frame: &Frame| frame.checks.broken.is_some();
         let holds = !self.frame.as_deref().is_some_and(is_broken);
@@ -123,7 +124,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn is_preparing_step_follows_step_state() {
+    fn is_preparing_step_is_true_only_during_setup() {
         assert!(page_with_lesson(StepState::Preparing).is_preparing_step());
         assert!(!page_with_lesson(StepState::Reading).is_preparing_step());
     }
@@ -131,18 +132,21 @@ pub(crate) mod tests {
     #[test]
     fn lesson_hides_verdicts_unless_invariant_is_violated() {
         let mut state = page_with_lesson(StepState::Reading);
-        assert!(state.hides_verdicts());
+        assert!(state.should_hide_verdicts());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         frame.checks.broken = Some(Broken {
             invariant: Invariant::LogMatching,
             store: StoreId::new(1),
             moment: Moment::default(),
         });
-        assert!(!state.hides_verdicts());
+        assert!(!state.should_hide_verdicts());
         state.verdict = Some(Verdict::Invariant);
-        assert!(state.hides_verdicts(), "open details replace the verdicts");
+        assert!(
+            state.should_hide_verdicts(),
+            "open details replace the verdicts"
+        );
         state.verdict = None;
         state.dock.panel = Panel::Timeline;
-        assert!(!state.hides_verdicts());
+        assert!(!state.should_hide_verdicts());
     }
 }

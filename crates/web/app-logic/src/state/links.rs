@@ -93,16 +93,18 @@ impl State {
         plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
     }
 
-    fn link_plan(&self, way: Way) -> LinkPlan {
+    fn effective_link_plan(&self, way: Way) -> LinkPlan {
         let own = self.link_override(way);
         own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
     /// Whether `change` is already in effect on all of `links`.
     #[must_use]
-    pub fn all_links_have(&self, links: Links, change: LinkChange) -> bool {
+    pub fn is_link_change_applied(&self, links: Links, change: LinkChange) -> bool {
         let mut ways = self.directed_links(links).into_iter();
-        ways.all(|way| change.apply_to(self.link_plan(way)) == self.link_plan(way))
+        ways.all(|way| {
+            change.apply_to(self.effective_link_plan(way)) == self.effective_link_plan(way)
+        })
     }
 
     /// Returns the actions that toggle `change` on `links`. If all links already have the change,
@@ -114,9 +116,9 @@ impl State {
         change: Option<LinkChange>,
     ) -> Vec<Action> {
         let default = LinkPlan::from_settings(&self.settings());
-        let is_set = change.is_some_and(|change| self.all_links_have(links, change));
+        let is_set = change.is_some_and(|change| self.is_link_change_applied(links, change));
         let changed = |way: Way| {
-            let mut plan = self.link_plan(way);
+            let mut plan = self.effective_link_plan(way);
             match change {
                 None => plan = default,
                 Some(change) if is_set => change.copy_property(&default, &mut plan),
@@ -128,7 +130,7 @@ impl State {
                 to,
                 plan: (plan != default).then_some(plan),
             };
-            (plan != self.link_plan(way)).then_some(action)
+            (plan != self.effective_link_plan(way)).then_some(action)
         };
         let ways = self.directed_links(links);
         let unblock = change

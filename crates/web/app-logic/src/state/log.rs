@@ -43,21 +43,21 @@ fn term_at(store: &StoreFrame, index: LogIndex) -> Option<Term> {
 }
 
 /// The highest index up to which the logs of `store` and `other` are known to agree.
-fn matching_prefix(store: &StoreFrame, other: &StoreFrame) -> Option<LogIndex> {
+fn last_matching_index(store: &StoreFrame, other: &StoreFrame) -> Option<LogIndex> {
     let same = |entry: &&EntryBrief| term_at(other, entry.index) == Some(entry.term);
     let newest = store.entries.iter().rev().find(same);
     newest.map(|entry| entry.index)
 }
 
 impl State {
-    /// The highest index up to which the log of `store` holds committed entries. Uncommitted
-    /// entries at its end do not count.
+    /// The last index of the committed prefix of the log of `store`. Uncommitted entries at the end
+    /// of the log are excluded.
     #[must_use]
-    pub fn committed_prefix(&self, store: &StoreFrame) -> LogIndex {
+    pub fn committed_prefix_end(&self, store: &StoreFrame) -> LogIndex {
         let commit = self.commit_index();
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
         let up_to_date = stores.filter(|other| other.commit == commit);
-        let agreed = up_to_date.filter_map(|other| matching_prefix(store, other));
+        let agreed = up_to_date.filter_map(|other| last_matching_index(store, other));
         let known = store.commit.max(store.truncated.index);
         agreed.fold(known, LogIndex::max).min(commit)
     }
@@ -65,9 +65,9 @@ impl State {
     /// Whether `store` has persisted every committed entry. Returns `false` if nothing is committed
     /// yet.
     #[must_use]
-    pub fn has_all_committed(&self, store: &StoreFrame) -> bool {
+    pub fn has_all_committed_entries(&self, store: &StoreFrame) -> bool {
         let commit = self.commit_index();
-        let holds = self.committed_prefix(store).min(store.durable) == commit;
+        let holds = self.committed_prefix_end(store).min(store.durable) == commit;
         store.peer.is_some() && holds && commit > LogIndex::ZERO
     }
 }
@@ -146,8 +146,8 @@ mod tests {
         ]);
         let stores = state.frame.as_ref().expect("a frame").stores.iter();
         let holds = |store: &StoreFrame| {
-            let up_to = state.committed_prefix(store);
-            (up_to.get(), state.has_all_committed(store))
+            let up_to = state.committed_prefix_end(store);
+            (up_to.get(), state.has_all_committed_entries(store))
         };
         assert_eq!(
             stores.map(holds).collect::<Vec<_>>(),
@@ -242,14 +242,14 @@ mod tests {
     }
 
     #[test]
-    fn has_all_committed_ignores_unpersisted_entries() {
+    fn has_all_committed_entries_requires_persistence() {
         let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
         unsynced.durable = LogIndex::new(6);
         let state = page_with_stores(vec![
             store_with_log(1, (5, 5), &[6, 6], 7),
             unsynced.clone(),
         ]);
-        assert_eq!(state.committed_prefix(&unsynced), LogIndex::new(7));
-        assert!(!state.has_all_committed(&unsynced));
+        assert_eq!(state.committed_prefix_end(&unsynced), LogIndex::new(7));
+        assert!(!state.has_all_committed_entries(&unsynced));
     }
 }

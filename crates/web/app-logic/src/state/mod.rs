@@ -306,7 +306,7 @@ pub struct State {
     pub resumed: bool,
     /// The displayed frame: the newest one, or a past one while the user views history.
     pub frame: Option<Rc<Frame>>,
-    /// Set while a past moment is shown.
+    /// The playback state, if a past state is displayed instead of the present.
     pub past: Option<Past>,
     /// The run of the user's own Raft implementation, if it is shown instead of the cluster.
     pub watched: Option<WatchedRun>,
@@ -322,7 +322,7 @@ pub struct State {
     pub violation: Option<Rc<Violation>>,
     /// The injected bug that the shown run demonstrates.
     pub shown_bug: Option<ShownBug>,
-    /// The dialog that led to the shown run: the symptom finder, or the user's own log.
+    /// The dialog that opened the displayed run: the symptom finder or *Check your own log*.
     pub opened_from: Option<Overlay>,
     /// The open side-by-side comparison of a run with and without its bug, if any.
     pub comparison: Option<Box<Comparison>>,
@@ -335,7 +335,7 @@ pub struct State {
     /// The verdict whose details are open, if any.
     pub verdict: Option<Verdict>,
     pub appearance: Appearance,
-    /// Whether this is a first visit and the welcome is still open.
+    /// Whether the welcome message, which is shown on a first visit, is still open.
     pub welcome: bool,
     /// Whether the key space, the scheduler and the run statistics are shown.
     pub details: bool,
@@ -404,7 +404,7 @@ pub struct State {
 impl State {
     /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
     #[must_use]
-    pub fn is_guessing(&self) -> bool {
+    pub fn is_guessing_bug(&self) -> bool {
         let bug = self.shown_bug.as_ref().filter(|_| self.past.is_some());
         bug.is_some_and(|bug| !bug.guesses.is_empty())
     }
@@ -417,7 +417,7 @@ impl State {
             What::Fact(fact) => matches!(fact.fact.body, FactBody::RulesChanged { .. }),
             _ => false,
         };
-        names_bug && self.is_guessing()
+        names_bug && self.is_guessing_bug()
     }
 
     /// The state of a page that has just loaded.
@@ -526,7 +526,7 @@ impl State {
         frame.stores.iter().find(|store| store.id == id)
     }
 
-    /// The invariant violation that paused virtual time.
+    /// The invariant violation that caused the simulation to pause, if any.
     #[must_use]
     pub fn pausing_violation(&self) -> Option<&Violation> {
         let violation = self.violation.as_deref()?;

@@ -25,7 +25,7 @@ pub enum Verdict {
 pub struct PartitionTool {
     /// The selected tool.
     pub tool: Tool,
-    /// The stores on the far side of the partition.
+    /// The stores that the new partition separates from the others.
     pub far_side: SortedSet<StoreId>,
     /// The start point and current end point of the partition line being drawn.
     pub line: Option<PartitionLine>,
@@ -71,7 +71,7 @@ pub struct Dock {
     pub(crate) is_dragged: bool,
 }
 
-/// What the user typed into the open dialog. Each dialog opens empty.
+/// The input that the user entered in the open dialog. It is reset whenever a dialog opens.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Forms {
     pub settings: SettingsForm,
@@ -102,7 +102,7 @@ pub struct Share {
     /// The part of the share URL that identifies the point in time, or `None` until the user
     /// requests a link.
     pub link: Option<String>,
-    /// The text that was copied last.
+    /// The text that the user most recently copied to the clipboard.
     pub copied: Option<String>,
 }
 

@@ -8,10 +8,13 @@ use super::{State, spots::PartitionLine};
 const MIN_LINE_LENGTH: f64 = 24.0;
 
 impl State {
-    /// Splits each current group into the stores that match `far` and the rest. Returns `None` if
-    /// no group is split.
+    /// Splits each group of the current partition in two: the stores for which `far` returns
+    /// `true`, and the rest. Returns `None` if no group is split.
     #[must_use]
-    pub fn split_groups(&self, far: impl Fn(&StoreId) -> bool) -> Option<Vec<Vec<StoreId>>> {
+    pub fn split_partition_groups(
+        &self,
+        far: impl Fn(&StoreId) -> bool,
+    ) -> Option<Vec<Vec<StoreId>>> {
         let whole = [self.stores()];
         let groups = match self.active_partition() {
             groups if groups.len() > 1 => groups,
@@ -28,7 +31,7 @@ impl State {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
-        self.split_groups(|store| self.partition.far_side.contains(store))
+        self.split_partition_groups(|store| self.partition.far_side.contains(store))
     }
 
     /// The line being drawn, or `None` while it is short enough to count as a click.
@@ -87,7 +90,7 @@ mod tests {
             });
             let store = StoreId::new(store);
             groups = state
-                .split_groups(|other| *other == store)
+                .split_partition_groups(|other| *other == store)
                 .expect("group should split");
         }
         assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));

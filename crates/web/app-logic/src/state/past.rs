@@ -8,9 +8,10 @@ use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violat
 use super::{Purpose, State, feed::Feed, ring::Ring, timeline::Timeline};
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
-const MAX_NORMAL_ELECTION_MS: u64 = 10_000;
+const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
 
-/// The position of a moment relative to the key moment of a scene.
+/// Where a point in time lies relative to a scene's key moment, which is the time at which the
+/// scene opens by default.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ScenePart {
     /// Before the scene's key moment.
@@ -21,7 +22,7 @@ pub enum ScenePart {
     After,
 }
 
-/// A moment of the past that is shown instead of the present.
+/// The playback state while a past state or a recording is displayed instead of the present.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Past {
     /// The start time of a recording or a prepared run.
@@ -82,11 +83,12 @@ impl State {
     #[must_use]
     pub fn has_run_heading(&self) -> bool {
         let is_named = self.has_scene() || self.shown_bug.is_some();
-        let has_step = !self.window.small && self.test_step().is_some();
+        let has_step = !self.window.small && self.current_test_step().is_some();
         self.shows_recording() && self.comparison.is_none() && (is_named || has_step)
     }
 
-    /// The shown moment relative to the scene's key moment, or `None` without a scene.
+    /// Whether the displayed time is before, at or after the scene's key moment. Returns `None` if
+    /// no scene is open.
     #[must_use]
     pub fn scene_part(&self) -> Option<ScenePart> {
         if self.host.part.is_some() && !self.shows_recording() {
@@ -115,10 +117,10 @@ impl State {
     /// suppress elections with a very long timeout. In that case the election and client timeouts
     /// are reset to their defaults.
     #[must_use]
-    pub fn settings_to_continue(&self) -> Option<Settings> {
+    pub fn settings_for_continuation(&self) -> Option<Settings> {
         let mut settings = self.frame.as_ref()?.settings;
         let timeout_ms = settings.election_ticks * settings.tick_ms;
-        if self.shows_recording() && timeout_ms > MAX_NORMAL_ELECTION_MS {
+        if self.shows_recording() && timeout_ms > MAX_NORMAL_ELECTION_TIMEOUT_MS {
             let defaults = Settings::default();
             settings.election_ticks = defaults.election_ticks;
             settings.client_timeout_ms = defaults.client_timeout_ms;

@@ -19,8 +19,8 @@ pub(crate) struct PendingAction {
     is_done: bool,
 }
 
-/// The most recently requested speed. The next frame may already be in flight, so only the one
-/// after it is sure to reflect the change.
+/// The most recently requested speed, kept until a frame reflects it. The next frame may have been
+/// sent before the request arrived, so only the second frame is guaranteed to reflect it.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub(crate) struct PendingSpeed {
     running: Option<bool>,

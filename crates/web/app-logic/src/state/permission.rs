@@ -91,7 +91,7 @@ mod tests {
         let mut count = 0;
         for command in state.commands(&[STORE, StoreId::new(2)]) {
             // Skip confirmation dialogs.
-            let Ok(msg) = state.confirmed_msg(command) else {
+            let Ok(msg) = state.msg_after_confirmation(command) else {
                 continue;
             };
             for action in dispatch_actions(&mut state.clone(), msg) {

@@ -25,7 +25,7 @@ pub struct Place {
     pub(crate) speed: u32,
     pub(crate) region: RegionId,
     pub(crate) now: VirtualTime,
-    /// The shown moment, or `None` if the user was watching the running cluster.
+    /// The displayed point in time, or `None` if the user was watching the running cluster.
     pub(crate) moment: Option<ShownMoment>,
     pub(crate) exercise: Option<ExerciseRun>,
 }
@@ -181,10 +181,11 @@ impl State {
         }
     }
 
-    /// Whether the page shows the last moment before a reload, and the cluster has not run since.
-    /// The reload restarted every store, so the present has no leader and no messages in flight.
+    /// Whether the page shows the state just before a reload, and the cluster has not run since.
+    /// The present is not shown because the reload restarted every store, which leaves no leader
+    /// and no messages in flight.
     #[must_use]
-    pub fn shows_moment_before_reload(&self) -> bool {
+    pub fn shows_state_before_reload(&self) -> bool {
         let (Some(past), Some(frame)) = (&self.past, &self.frame) else {
             return false;
         };
@@ -193,9 +194,9 @@ impl State {
             && is_same_instant(frame.now, past.live.now)
     }
 
-    /// Whether the shown moment is in the past, where commands cannot change the cluster.
+    /// Whether a past state is displayed, in which case commands cannot change the cluster.
     #[must_use]
     pub fn is_read_only(&self) -> bool {
-        self.past.is_some() && !self.shows_moment_before_reload()
+        self.past.is_some() && !self.shows_state_before_reload()
     }
 }

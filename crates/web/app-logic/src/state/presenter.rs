@@ -34,7 +34,8 @@ pub enum Present {
 pub struct Presenter {
     /// Whether the presenter view is open.
     pub on: bool,
-    /// If set, virtual time pauses at the first headline with a higher line number.
+    /// If set, the simulation pauses at the first headline whose event feed line number exceeds
+    /// this value.
     pub(crate) until: Option<u64>,
 }
 
@@ -87,7 +88,7 @@ impl State {
         }
     }
 
-    /// The newest important event at the moment that is shown.
+    /// The most recent headline event, as of the displayed time.
     #[must_use]
     pub fn headline(&self) -> Option<&Line> {
         let now = self.frame.as_ref()?.now;

@@ -119,7 +119,7 @@ mod tests {
         const TABLE_HEADER: &str = "| Name | Description | Values | Default | \
             Changeable at runtime |\n| --- | --- | --- | --- | --- |\n";
         let mut locale = english();
-        locale.add(include_str!("../../../../../www/locales/more.en.ftl"));
+        locale.add_source(include_str!("../../../../../www/locales/more.en.ftl"));
         let mut expected = format!(
             "{TABLE_HEADER}{}{}",
             docs_table_row(&locale, "stores"),

@@ -19,7 +19,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sort_matches_std() {
+    fn result_matches_standard_library_sort() {
         let mut list: Vec<(u32, u32)> = (0..60).map(|n| (n * 37 % 11, n)).collect();
         let mut same = list.clone();
         sort_by_key(&mut list, |(key, _)| *key);

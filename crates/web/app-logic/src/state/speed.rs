@@ -15,7 +15,7 @@ const UPDATE_INTERVAL_MS: f64 = 1_000.0;
 pub struct Slow {
     /// The measured speed, in thousandths of real time.
     pub permille: u32,
-    /// What is blocking virtual time, if anything.
+    /// The pending I/O operation that is blocking virtual time, if any.
     pub held_by: Option<PendingIo>,
     updated_ms: f64,
 }

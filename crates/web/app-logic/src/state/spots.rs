@@ -44,7 +44,7 @@ impl Geometry {
     /// The part of the stage on the same side of a line as `stores`, as a polygon.
     #[must_use]
     pub fn side_polygon(&self, line: PartitionLine, stores: &[StoreId]) -> Vec<Point> {
-        let sign = self.side_sign(line, stores);
+        let sign = self.side_of_stores(line, stores);
         let size = Point::new(self.room.width, self.room.height);
         let middle = Point::new(size.x / 2.0, size.y / 2.0);
         let corners = Rect(middle, size).corners();
@@ -69,7 +69,7 @@ impl Geometry {
     /// any store. Returns `None` if there is no space.
     #[must_use]
     pub fn label_position(&self, line: PartitionLine, stores: &[StoreId]) -> Option<Point> {
-        let sign = self.side_sign(line, stores);
+        let sign = self.side_of_stores(line, stores);
         let occupied: Vec<Rect> = self.occupied_rects().collect();
         let is_free = |at: &Point| {
             let label = Rect(*at, LABEL_SIZE);
@@ -97,7 +97,7 @@ impl Geometry {
             .min_by(|a, b| a.distance(target).total_cmp(&b.distance(target)))
     }
 
-    fn side_sign(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
+    fn side_of_stores(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
         self.centroid(stores)
             .map_or(1.0, |middle| side_of_line(line, middle).signum())
     }
@@ -124,7 +124,11 @@ impl Geometry {
                 Side::Left => (-reach - 88.0, 0.0),
                 Side::Below => (0.0, reach + 38.0),
             };
-            let y = if self.is_below_link(*place) { 24.0 } else { y };
+            let y = if self.is_card_below_link(*place) {
+                24.0
+            } else {
+                y
+            };
             let card = Point::new(place.at.x + x, place.at.y + y);
             [
                 Rect(place.at, Point::new(2.0 * reach, 2.0 * reach)),
@@ -173,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn two_sides_cover_whole_stage() {
+    fn side_polygons_together_cover_whole_stage() {
         let geometry = stage_geometry(5);
         let line = (Point::new(300.0, 0.0), Point::new(300.0, 100.0));
         let (a, b) = geometry.split_by_line(line.0, line.1);

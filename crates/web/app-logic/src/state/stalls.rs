@@ -130,7 +130,7 @@ mod tests {
 
     /// A frame in which the leader has compacted up to entry 20 and committed entry 30. The log of
     /// store 4 ends at `last`.
-    fn lagging_frame(now: u64, last: u64) -> Frame {
+    fn frame_with_lagging_replica(now: u64, last: u64) -> Frame {
         let mut frame = frame(now);
         for store in &mut frame.stores {
             store.truncated.index = LogIndex::new(20);
@@ -150,7 +150,7 @@ mod tests {
             (5_000_000, 5, true),
             (6_000_000, 6, false),
         ] {
-            let frame = lagging_frame(now, last);
+            let frame = frame_with_lagging_replica(now, last);
             stalls.record(&frame);
             let longest = stalls.longest_stall(frame.now);
             assert_eq!(longest.is_some(), is_reported, "{now}");
@@ -163,7 +163,7 @@ mod tests {
         let reported = |change: &dyn Fn(&mut Frame)| {
             let mut stalls = Stalls::default();
             for now in [1_000_000, 9_000_000] {
-                let mut frame = lagging_frame(now, 25);
+                let mut frame = frame_with_lagging_replica(now, 25);
                 change(&mut frame);
                 stalls.record(&frame);
             }

@@ -24,15 +24,15 @@ use crate::{
 };
 
 /// Maximum number of workload samples kept (20 minutes).
-const MAX_SAMPLES: usize = 2_400;
+const MAX_LOAD_SAMPLES: usize = 2_400;
 /// Maximum number of value changes kept in each `Track`.
-const MAX_CHANGES: usize = 256;
+const MAX_TRACK_CHANGES: usize = 256;
 /// Maximum number of messages kept.
 const MAX_MESSAGE_TRACES: usize = 1_500;
 /// Maximum number of milestone marks kept on the timeline.
 const MAX_MARKS: usize = 160;
-/// The message history counts as complete again after this many consecutive frames that omit no
-/// messages.
+/// The number of consecutive complete frames (those that list every message) after which the
+/// message history is considered complete again.
 const MIN_COMPLETE_FRAMES: u32 = 8;
 
 /// The history of a value over virtual time. Each value is in effect until the next one starts.
@@ -54,7 +54,7 @@ impl<T: PartialEq> Track<T> {
         if self.newest() != Some(&value) {
             self.0.push_back((at, value));
         }
-        if self.0.len() > MAX_CHANGES {
+        if self.0.len() > MAX_TRACK_CHANGES {
             self.0.pop_front();
         }
     }
@@ -132,7 +132,7 @@ impl Timeline {
     pub fn record(&mut self, frame: &Frame) {
         let (_, before) = self.seen.unwrap_or((frame.event, frame.now));
         if frame.facts_skipped > 0 {
-            self.mark_gaps(before, frame);
+            self.mark_role_gaps(before, frame);
         }
         for fact in &frame.facts {
             if let FactBody::Crashed(_) = fact.fact.body {
@@ -141,7 +141,7 @@ impl Timeline {
             }
             let track = self.roles.entry((fact.fact.region, fact.store));
             let track = track.or_default();
-            if let Some(role) = role_after(track.newest(), &fact.fact.body) {
+            if let Some(role) = role_after_fact(track.newest(), &fact.fact.body) {
                 track.set(fact.at, role);
             }
         }
@@ -157,7 +157,7 @@ impl Timeline {
         self.load
             .extend(samples.filter(|sample| Some(sample.number) > known));
         self.load
-            .drain(..self.load.len().saturating_sub(MAX_SAMPLES));
+            .drain(..self.load.len().saturating_sub(MAX_LOAD_SAMPLES));
         self.seen = Some((frame.event, frame.now));
     }
 
@@ -255,7 +255,7 @@ impl Timeline {
 
     /// Marks roles as unknown for a period whose facts were skipped. A store whose role and term
     /// are unchanged needs no gap, because it cannot return to a role within the same term.
-    fn mark_gaps(&mut self, before: VirtualTime, frame: &Frame) {
+    fn mark_role_gaps(&mut self, before: VirtualTime, frame: &Frame) {
         for ((region, store), track) in self.roles.iter_mut() {
             let now = frame.stores.iter().find(|now| now.id == *store);
             let now = now.filter(|_| *region == frame.region.id);
@@ -372,7 +372,7 @@ const fn process_state(status: &ProcessStatus) -> ProcessState {
 }
 
 /// A store's role in a region after a fact, or `None` if the fact does not affect it.
-fn role_after(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole> {
+fn role_after_fact(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole> {
     let (old, is_learner) = match before {
         Some(RegionRole::Peer {
             role, is_learner, ..
@@ -409,7 +409,7 @@ mod tests {
     const S1: StoreId = StoreId::new(1);
     const S2: StoreId = StoreId::new(2);
 
-    fn role_fact(store: StoreId, at: u64, role: Role, term: u64) -> FactFrame {
+    fn role_change_fact(store: StoreId, at: u64, role: Role, term: u64) -> FactFrame {
         let fact = RaftFact::RoleChanged {
             role,
             leader: None,
@@ -446,8 +446,8 @@ mod tests {
         next.stores[1].role = Role::Leader;
         next.stores[1].term = Term::new(7);
         next.facts = vec![
-            role_fact(S2, 20_000, Role::Candidate, 7),
-            role_fact(S2, 31_000, Role::Leader, 7),
+            role_change_fact(S2, 20_000, Role::Candidate, 7),
+            role_change_fact(S2, 31_000, Role::Leader, 7),
         ];
         timeline.record(&next);
         let expected = [
@@ -487,7 +487,7 @@ mod tests {
         timeline.record(&frame(1_000));
         let mut next = frame(90_000);
         next.stores[0].life = ProcessStatus::Crashed;
-        next.facts = vec![role_fact(S1, 20_000, Role::Leader, 6)];
+        next.facts = vec![role_change_fact(S1, 20_000, Role::Leader, 6)];
         next.facts[0].fact.body = FactBody::Crashed(CrashMoment::AfterAppend);
         feed.record(&next);
         timeline.record(&next);
@@ -550,7 +550,7 @@ mod tests {
     }
 
     #[test]
-    fn votes_survive_eviction_by_appends() {
+    fn vote_messages_are_not_evicted_by_appends() {
         let mut timeline = Timeline::default();
         timeline.record(&frame_with_messages(1_000, Vec::new()));
         for tenth in 1..=10 {
@@ -592,7 +592,7 @@ mod tests {
         let mut timeline = Timeline::default();
         let mut feed = Feed::default();
         let mut now = frame(5_000);
-        now.facts = vec![role_fact(S1, 4_000, Role::Leader, 7)];
+        now.facts = vec![role_change_fact(S1, 4_000, Role::Leader, 7)];
         feed.record(&now);
         timeline.add_marks(&feed);
         feed.record_action(now.now, &Action::Crash { store: S1 }, &[]);

@@ -44,8 +44,8 @@ impl State {
         }
     }
 
-    /// Whether the event can still occur after the shown moment. Each term and index is reached
-    /// only once.
+    /// Whether the stop condition `until` can still be met after the displayed time. A term or
+    /// commit index that has already been reached cannot be reached again.
     #[must_use]
     pub fn can_still_occur(&self, until: Until) -> bool {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
@@ -66,7 +66,7 @@ mod tests {
     use crate::{commands::tests::open_page, state::tests::frame};
 
     #[test]
-    fn reached_term_can_still_occur_only_on_lagging_store() {
+    fn term_stop_condition_is_possible_only_below_that_term() {
         let mut now = frame(900);
         let terms = [7, 7, 6];
         for (store, term) in now.stores.iter_mut().zip(terms) {

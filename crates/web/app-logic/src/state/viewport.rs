@@ -2,8 +2,8 @@
 
 use types::time::VirtualTime;
 
-/// The default scale, in pixels per second of real time. At lower speeds, a second of virtual time
-/// therefore takes up more pixels.
+/// The default scale, in pixels per second of real time. Because it is based on real time, a second
+/// of virtual time takes up more pixels at lower playback speeds.
 const DEFAULT_SCALE: f64 = 100.0;
 /// The smallest and the largest scale, in pixels per second of virtual time.
 const SCALE_RANGE: (f64, f64) = (2.0, 50_000.0);
@@ -20,7 +20,7 @@ pub enum ViewportChange {
     Back(f64),
     /// The pointer was pressed on the timeline.
     Grab,
-    /// Returns to the newest moment and the default scale.
+    /// Scrolls to the latest time and restores the default scale.
     Live,
 }
 
@@ -85,13 +85,13 @@ impl Viewport {
         }
     }
 
-    /// Whether the viewport has its default scale and follows the newest moment.
+    /// Whether the viewport has its default scale and follows the latest time.
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
-    /// Applies a change by the user. `now` is the newest moment.
+    /// Applies a pan or zoom by the user. `now` is the latest virtual time of the run.
     pub fn apply(&mut self, change: ViewportChange, now: VirtualTime, speed: u32) {
         let scale = self.scale(speed);
         let end = self.end.unwrap_or(now).get() as f64;
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn panning_is_clamped_to_run() {
+    fn panning_is_clamped_to_start_and_end_of_run() {
         let mut viewport = Viewport::default();
         viewport.apply(ViewportChange::Back(200.0), NOW, 1_000);
         assert_eq!(viewport.end(), Some(VirtualTime::new(8_000_000)));
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn axis_ticks_are_round_and_spaced() {
+    fn tick_interval_is_round_and_respects_min_gap() {
         assert_eq!(tick_interval(100.0, 80.0), 1_000_000);
         assert_eq!(tick_interval(1_000.0, 80.0), 100_000);
         assert_eq!(tick_interval(30.0, 80.0), 5_000_000);

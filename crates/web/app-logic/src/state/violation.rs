@@ -58,7 +58,7 @@ impl State {
         if violation.is_some_and(|violation| violation.store == store) {
             return Some(Mark::Violation);
         }
-        if self.is_violator(store) {
+        if self.is_violating_server(store) {
             return Some(Mark::Violation);
         }
         self.different_stores
@@ -121,13 +121,13 @@ impl State {
         };
         let lines = self.feed.lines.iter();
         let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
-        let reasons = before.filter(|line| self.is_cause(&line.what, violation));
+        let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
         small_sort::sort_by_key(&mut reasons, |line| (line.latest_event_time(), line.number));
         reasons
     }
 
-    fn is_cause(&self, what: &What, violation: &Violation) -> bool {
+    fn is_violation_cause(&self, what: &What, violation: &Violation) -> bool {
         let fact = match what {
             What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
             What::Action(Action::Rule { .. }) => return !self.reveals_bug(what),

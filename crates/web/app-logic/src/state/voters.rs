@@ -19,7 +19,7 @@ use super::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JointProgress {
     pub of: JointSubject,
-    /// The old voters, and then the new ones.
+    /// The two voter sets, in the order `[old, new]`.
     pub sets: [VoterSet; 2],
 }
 
@@ -112,7 +112,8 @@ impl State {
             .max_by_key(|store| store.term);
         let candidate =
             candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
-        // Each peer uses the configuration that it has applied.
+        // Use the configuration that the candidate or leader has applied, because it counts its
+        // quorum by that one.
         let joint = store_state::joint(candidate.or(leader)?)?;
         let (of, holds): (_, &dyn Fn(StoreId) -> bool) = match (candidate, leader) {
             (Some(candidate), _) => (JointSubject::Election(candidate.id), &|voter| {

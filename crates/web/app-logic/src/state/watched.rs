@@ -12,7 +12,7 @@ pub struct WatchedRun {
     pub(crate) request_id: RequestId,
     /// The points in time that are highlighted to explain the run, called key moments.
     pub moments: Vec<WatchedMoment>,
-    /// The log index that the moments refer to, or 0 for none.
+    /// The index of the log entry that the key moments refer to, or 0 if there is none.
     pub(crate) entry: u64,
     /// Whether the user can perform actions, such as a crash, on the servers in this run.
     pub(crate) can_act: bool,
@@ -47,7 +47,7 @@ impl State {
     }
 
     /// Whether the shown key moment is evidence that `server` violated an invariant.
-    pub(super) fn is_violator(&self, server: StoreId) -> bool {
+    pub(super) fn is_violating_server(&self, server: StoreId) -> bool {
         let moment = self.shown_key_moment().filter(|moment| moment.is_proof);
         moment.is_some_and(|moment| moment.server == Some(server))
     }

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn late_completion_removes_notice() {
+    fn completion_after_timeout_removes_failure_notice() {
         let mut page = open_page(frame_with_admin_request(0, TIMED_OUT));
         assert_eq!(page.notices.len(), 1);
         assert_eq!(notice_count_after(&mut page, AdminState::Done), 0);

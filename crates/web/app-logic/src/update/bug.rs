@@ -93,7 +93,7 @@ impl State {
         actions: &[TimelineItem],
         real_ms: f64,
     ) -> Vec<Effect> {
-        self.focus_bug_effect(bug);
+        self.select_affected_store_and_panel(bug);
         let mut actions = actions.iter().rev();
         let last = actions.find_map(|action| match action {
             TimelineItem::Act { at, .. } => Some(at.prev()),
@@ -107,7 +107,7 @@ impl State {
 
     /// Selects the store on which the effect of the bug will be visible, and opens the panel that
     /// shows it.
-    fn focus_bug_effect(&mut self, bug: &ShownBug) {
+    fn select_affected_store_and_panel(&mut self, bug: &ShownBug) {
         let Some(store) = self.affected_store(bug) else {
             return;
         };
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn bug_link_seeks_before_last_action() {
+    fn bug_link_opens_just_before_last_action() {
         let (mut state, id, demo) = page_with_bug_link();
         let result = Ok(bug_run_result(demo));
         let sent = receive(&mut state, FromConductor::Replay { id, result });

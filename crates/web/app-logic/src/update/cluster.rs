@@ -41,7 +41,7 @@ pub enum ClusterMsg {
         /// Whether to use the URL's settings instead of the current ones.
         use_url_settings: bool,
     },
-    /// Takes the cluster over from the other tab.
+    /// Takes control of a cluster that is open in another browser tab.
     TakeOver,
     /// Restarts the conductor's worker.
     Restart,
@@ -124,7 +124,8 @@ impl State {
     fn request_download(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
         self.overlay = None;
         let id = self.new_request(purpose);
-        // The live cluster's recording already includes the past moment being shown.
+        // Request the recording from the live cluster even while viewing its past, because the full
+        // recording includes the displayed time.
         let is_live = query == Query::Recording && !self.shows_recording();
         vec![match is_live {
             true => Effect::send(ToConductor::Query { id, query }),
@@ -176,8 +177,8 @@ impl State {
         }
     }
 
-    /// The setting that prevents the shown region from electing a leader, if any. Lessons and
-    /// scenes do this deliberately, so they get no warning until the reader intervenes.
+    /// A warning if the settings prevent the shown region from electing a leader. Lessons and
+    /// scripted scenes use such settings deliberately, so the warning is suppressed for them.
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
         let is_scene = self.past.is_some() || self.host.part.is_some();
@@ -197,7 +198,7 @@ impl State {
             return Vec::new();
         };
         let mut effects = Vec::new();
-        for (name, value) in setup::ordered_changes(self.settings(), wanted) {
+        for (name, value) in setup::ordered_setting_changes(self.settings(), wanted) {
             let action = Action::Set {
                 name: name.to_owned(),
                 value,

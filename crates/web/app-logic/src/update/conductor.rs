@@ -27,7 +27,7 @@ use crate::state::{
 };
 
 /// How long a store must lag behind virtual time before it is shown as late, in real milliseconds.
-const LATE_THRESHOLD_MS: f64 = 1_000.0;
+const STORE_LAG_THRESHOLD_MS: f64 = 1_000.0;
 /// Maximum number of open notices.
 const MAX_NOTICES: usize = 4;
 
@@ -64,7 +64,7 @@ impl State {
         if self.is_replaying_exercise() {
             return self.abandon_exercise(error);
         }
-        if self.setup.is_continued() && !self.host.is_ready {
+        if self.setup.continues_recording() && !self.host.is_ready {
             // A store in the recorded run may have crashed the worker.
             self.abandon_recording(error);
             return self.restart_worker();
@@ -95,7 +95,8 @@ impl State {
     fn handle_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
         match message {
             FromConductor::Hello { build } if build == BUILD => {
-                // Take over only once, so that another tab can take the cluster back.
+                // Clear the takeover flag after its first use, so that another tab can reclaim the
+                // cluster.
                 let take_over = std::mem::take(&mut self.setup.take_over);
                 self.open_cluster(take_over)
             }
@@ -206,7 +207,7 @@ impl State {
             return vec![fetch];
         }
         let recording = match &self.setup.run {
-            Some(OtherRun::Recording(run)) if self.setup.is_continued() => Some(run.clone()),
+            Some(OtherRun::Recording(run)) if self.setup.continues_recording() => Some(run.clone()),
             _ if self.reload.replays_exercise => {
                 self.reload.exercise.clone().map(|run| run.recording)
             }
@@ -223,7 +224,7 @@ impl State {
     }
 
     /// Drops references to removed stores, and selects the leader if no store is selected.
-    fn sync_store_selections(&mut self) {
+    fn update_selections_for_current_stores(&mut self) {
         let stores = self.stores();
         self.ring.sync(&stores);
         let tool = &mut self.partition;
@@ -291,9 +292,9 @@ impl State {
             self.overlay = None;
         }
         self.clear_blocked_operator_notices();
-        self.sync_store_selections();
+        self.update_selections_for_current_stores();
         let mut effects = Vec::from_iter(self.report_ready());
-        let is_playback = !self.setup.is_continued();
+        let is_playback = !self.setup.continues_recording();
         if let Some(run) = self.setup.run.take_if(|_| is_playback) {
             effects.extend(self.open_run(run));
             return effects;
@@ -341,9 +342,9 @@ impl State {
         for (store, late) in self.late_stores.iter_mut() {
             if !late.is_reported && now.since(late.since) >= timeout {
                 late.is_reported = true;
-                self.feed.record_late(late.since, *store);
+                self.feed.record_unresponsive_store(late.since, *store);
             }
-            late.is_shown = real_ms - late.since_real_ms >= LATE_THRESHOLD_MS;
+            late.is_shown = real_ms - late.since_real_ms >= STORE_LAG_THRESHOLD_MS;
         }
         self.late_stores
             .retain(|store, _| late().any(|late| late == *store));
@@ -416,7 +417,7 @@ impl State {
         }
     }
 
-    /// Allocates a query id and records its purpose.
+    /// Allocates a request id and records the request's purpose.
     pub(crate) fn new_request(&mut self, purpose: Purpose) -> RequestId {
         let id = self.next_request_id;
         // Test hooks use the upper half of the id range.
@@ -467,7 +468,7 @@ impl State {
         }
         let effects = match is_for_own_servers {
             true => Vec::new(),
-            false if self.shows_moment_before_reload() => self.go_live(),
+            false if self.shows_state_before_reload() => self.go_live(),
             false => self.cancel_view_jobs(),
         };
         // After a user action, the run no longer follows the scene's script.

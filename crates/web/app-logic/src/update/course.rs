@@ -113,7 +113,7 @@ mod tests {
         }
     }
 
-    fn page_with_test(url_test: Option<&str>) -> State {
+    fn page_with_url_test(url_test: Option<&str>) -> State {
         let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
         let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn tests_are_fetched_if_url_names_one() {
         for url_test in [Some("TestBasic2B"), None] {
-            let mut state = page_with_test(url_test);
+            let mut state = page_with_url_test(url_test);
             let opened = FromConductor::Opened {
                 cluster: state.setup.cluster.clone(),
                 resumed: false,
@@ -158,16 +158,16 @@ mod tests {
     }
 
     #[test]
-    fn url_test_plays_regardless_of_load_order() {
-        let mut state = page_with_test(Some("TestBasic2B"));
+    fn test_named_in_url_plays_regardless_of_load_order() {
+        let mut state = page_with_url_test(Some("TestBasic2B"));
         assert_eq!(played_test(&receive_frame(&mut state)), None);
         let effects = receive_tests(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
         assert_eq!(played_test(&effects), Some("TestBasic2B"));
         let shown = state.shown_test().map(|(_, test)| test.name.as_str());
         assert_eq!(shown, Some("TestBasic2B"));
 
-        // Other years of the course use a different lab number for the same test.
-        let mut state = page_with_test(Some("TestBasic3B"));
+        // The lab number in a test's name varies between editions of the course.
+        let mut state = page_with_url_test(Some("TestBasic3B"));
         assert_eq!(
             played_test(&receive_tests(&mut state, &["TestBasic2B"])),
             None
@@ -203,8 +203,8 @@ mod tests {
     }
 
     #[test]
-    fn failing_test_plays_from_failing_step() {
-        let mut state = page_with_test(Some("TestBasic2B"));
+    fn failed_test_playback_starts_at_failing_step() {
+        let mut state = page_with_url_test(Some("TestBasic2B"));
         receive_frame(&mut state);
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
@@ -219,7 +219,7 @@ mod tests {
 
     #[test]
     fn course_test_closed_while_loading_is_not_shown() {
-        let mut state = page_with_test(Some("TestBasic2B"));
+        let mut state = page_with_url_test(Some("TestBasic2B"));
         receive_frame(&mut state);
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
@@ -231,7 +231,7 @@ mod tests {
 
     #[test]
     fn unknown_url_test_opens_search_after_loading() {
-        let mut state = page_with_test(Some("TestBasic"));
+        let mut state = page_with_url_test(Some("TestBasic"));
         receive_frame(&mut state);
         receive_tests(&mut state, &["TestBasic2B"]);
         assert_eq!(state.overlay, None);
@@ -241,8 +241,8 @@ mod tests {
     }
 
     #[test]
-    fn search_fetches_tests_once() {
-        let mut state = page_with_test(None);
+    fn search_dialog_fetches_course_tests_once() {
+        let mut state = page_with_url_test(None);
         let mut type_text = |text: &str| {
             let msg = Msg::Search(SearchMsg::Type(text.to_owned()));
             let effects = state.update(Event::Msg(msg), 0.0);

@@ -22,7 +22,7 @@ impl State {
     /// `None` if no file is needed.
     pub(super) fn fetch_required_file(&mut self) -> Option<Effect> {
         let options = &self.setup.options;
-        if self.setup.is_continued() {
+        if self.setup.continues_recording() {
             let recording = options.recording.clone();
             let recording = recording.filter(|_| self.setup.run.is_none());
             return recording.map(Effect::FetchRecording);
@@ -38,7 +38,7 @@ impl State {
 
     /// Marks the run as loading while an embed's cluster replays its recording.
     pub(super) fn mark_run_loading(&mut self) {
-        let is_continued = self.setup.is_continued() || self.reload.replays_exercise;
+        let is_continued = self.setup.continues_recording() || self.reload.replays_exercise;
         if is_continued && !self.is_opening_run() {
             self.new_request(Purpose::OpenRun);
         }
@@ -47,7 +47,7 @@ impl State {
     /// Handles the download of the recording named in the URL. The standalone page shows the
     /// recording, whereas an embed resumes the cluster from the recording's end.
     pub(super) fn on_recording_loaded(&mut self, result: Result<Vec<u8>, String>) -> Vec<Effect> {
-        let is_continued = self.setup.is_continued();
+        let is_continued = self.setup.continues_recording();
         match result {
             Ok(recording) if is_continued => self.setup.run = Some(OtherRun::Recording(recording)),
             Ok(recording) => return self.open_run(OtherRun::Recording(recording)),
@@ -112,7 +112,7 @@ impl State {
                 at: self.setup.options.at,
             })],
             // Wait for the conductor to finish replaying the recording.
-            None if self.setup.is_continued() => Vec::new(),
+            None if self.setup.continues_recording() => Vec::new(),
             None => self.start_with_url_options(),
         }
     }
@@ -144,7 +144,7 @@ impl State {
                 });
             }
             Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
-            Err(reason) if self.setup.is_continued() => self.abandon_recording(reason),
+            Err(reason) if self.setup.continues_recording() => self.abandon_recording(reason),
             Err(reason) => self.abandon_scene(&reason),
         }
         match self.host.is_ready {
@@ -179,7 +179,7 @@ impl State {
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
-        // Exercises keep the normal speed, because the reader has to wait for timeouts.
+        // Do not slow down exercises, because the reader would have to wait too long for timeouts.
         let is_watched =
             options.scenario.is_some() || (self.files.live.is_some() && options.goal.is_none());
         let default = is_watched.then_some(SCENARIO_SPEED);
@@ -294,7 +294,7 @@ impl State {
                 return vec![Effect::PostToHost(host::response(id, Ok(&state)))];
             }
             HostCommand::InView(_) => return Vec::new(),
-            HostCommand::Link(at) => return self.request_link(id, at),
+            HostCommand::Link(at) => return self.request_share_link(id, at),
             HostCommand::Line(line) => {
                 let mut effects = self.go_live();
                 let line = ToLesson::Line { id, line };
@@ -313,7 +313,11 @@ impl State {
         effects
     }
 
-    fn request_link(&mut self, host_request: RequestId, at: Option<VirtualTime>) -> Vec<Effect> {
+    fn request_share_link(
+        &mut self,
+        host_request: RequestId,
+        at: Option<VirtualTime>,
+    ) -> Vec<Effect> {
         let Some(frame) = self.frame.clone() else {
             return self.reject_request(host_request, "the cluster is not open");
         };
@@ -381,7 +385,7 @@ impl State {
     }
 
     /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
-    pub(super) fn report_answer(&self, nth: usize) -> Option<Effect> {
+    pub(super) fn report_quiz_answer(&self, nth: usize) -> Option<Effect> {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
         let is_right = view.answers.get(nth)?.right;
         let step = view.step + 1;
@@ -497,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn host_requests_are_all_answered_with_one_error_notice() {
+    fn invalid_host_requests_get_replies_but_only_one_notice() {
         let mut state = open_page(frame(1_000));
         let mut request = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
@@ -514,7 +518,7 @@ mod tests {
     }
 
     #[test]
-    fn embed_sets_goal_only_if_recording_replays() {
+    fn embed_sets_goal_only_if_replay_succeeds() {
         for result in [Ok(true), Err("corrupt recording".to_owned())] {
             let mut state = open_page(frame(1_000));
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];

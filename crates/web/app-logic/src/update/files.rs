@@ -7,7 +7,7 @@ use protocol::{OtherRun, SCENES, lesson::ToLesson, scene::ScenarioFile};
 use super::Effect;
 use crate::state::{
     PageNotice, Phase, State,
-    files::{Chapter, OWN_FILE},
+    files::{Chapter, LOCAL_FILE_URL},
 };
 
 impl State {
@@ -49,7 +49,8 @@ impl State {
 
     pub(super) fn on_file_loaded(&mut self, file: ScenarioFile) -> Vec<Effect> {
         let Some(awaited) = self.files.awaited.checked_sub(1) else {
-            // No files are expected anymore, because another file in the playlist was rejected.
+            // Ignore this file: loading was aborted because another file in the playlist was
+            // rejected.
             return Vec::new();
         };
         self.files.awaited = awaited;
@@ -62,10 +63,10 @@ impl State {
         }
         let is_goal_named = file.address.is_some() && self.setup.options.goal.is_some();
         if file.scene.is_some() && file.goal.is_none() && !is_goal_named {
-            return self.show_file(file);
+            return self.show_scenario_file(file);
         }
         // Lessons and exercises run in separate clusters, so navigate to their URL.
-        let named = file.address.as_deref().unwrap_or(OWN_FILE);
+        let named = file.address.as_deref().unwrap_or(LOCAL_FILE_URL);
         let url = match file.scene {
             Some(_) => self.setup.without_exercise().exercise_url(named),
             None => self.setup.lesson_url(Some(named)),
@@ -76,7 +77,8 @@ impl State {
         }
     }
 
-    /// Opens the cluster of an embed or an exercise. URL parameters override the file.
+    /// Opens the cluster of an embed or an exercise. URL parameters take precedence over the
+    /// options in `file`.
     fn open_cluster_with_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let options = &mut self.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
@@ -92,7 +94,7 @@ impl State {
         self.open_cluster(false)
     }
 
-    fn show_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
+    fn show_scenario_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let effects = self.open_run(OtherRun::Scenario(file.text.clone()));
         self.files.shown = Some(file);
         effects
@@ -157,7 +159,7 @@ impl State {
         };
         self.files.chapter = nth;
         let mut effects = match file {
-            Some(file) => self.show_file(file),
+            Some(file) => self.show_scenario_file(file),
             None => self.open_run(OtherRun::Scene(name)),
         };
         effects.extend(self.update_url());

@@ -18,9 +18,9 @@ use crate::{
 };
 
 /// The number of keys that a demo step writes. A step that writes to an isolated store uses
-/// `ISOLATED_KEYS` instead, so that this store's log becomes the longer one.
+/// `KEYS_PER_ISOLATED_STEP` instead, so that this store's log becomes the longer one.
 const KEYS_PER_STEP: u64 = 3;
-const ISOLATED_KEYS: u64 = 6;
+const KEYS_PER_ISOLATED_STEP: u64 = 6;
 /// The speed for demo steps that must intercept a message, in thousandths of real time. At this
 /// speed, a message with 10 ms of latency is in flight for many frames.
 const SLOW_SPEED: u32 = 100;
@@ -35,7 +35,7 @@ pub enum FinderMsg {
     Course(Course),
     /// Filters the catalog by a test. An empty name selects all tests.
     Test(String),
-    /// Clears the text to show the catalog of the current course.
+    /// Clears the query text, so that all symptoms of the current course are listed.
     Browse,
     /// Expands the symptom at this index. `None` collapses it.
     Symptom(Option<usize>),
@@ -47,7 +47,7 @@ pub enum FinderMsg {
     Show,
     /// Opens a recorded run that demonstrates the bug of the selected cause.
     Watch,
-    /// Opens a run for one of the causes and asks the user to guess which.
+    /// Opens a run with the bug of a random cause, and asks the user to guess the cause.
     Guess,
     /// Runs the step at this index.
     RunStep(usize),
@@ -74,7 +74,7 @@ impl State {
             Ok(answer) if answer.number == self.finder.query_number => {
                 self.finder.set_answer(answer);
             }
-            // The answer is outdated: the user has changed the text.
+            // Ignore a stale response: the user has changed the query text since it was sent.
             Ok(_) => {}
             Err(reason) => self.finder.failure = Some(reason),
         }
@@ -102,9 +102,9 @@ impl State {
             FinderMsg::Symptom(nth) => self.finder.expand(nth),
             FinderMsg::Cause(nth) => self.finder.cause = nth,
             FinderMsg::Show => return self.start_selected_demo(real_ms),
-            FinderMsg::Watch => return self.watch_bug(),
+            FinderMsg::Watch => return self.open_run_for_selected_cause(),
             FinderMsg::Guess => return self.start_quiz(real_ms),
-            FinderMsg::RunStep(nth) => return self.run_step(nth, real_ms),
+            FinderMsg::RunStep(nth) => return self.run_demo_step(nth, real_ms),
             FinderMsg::Remove => return self.remove_bug(real_ms),
         }
         Vec::new()
@@ -116,7 +116,7 @@ impl State {
     }
 
     /// Opens a run with the bug of the selected cause.
-    fn watch_bug(&mut self) -> Vec<Effect> {
+    fn open_run_for_selected_cause(&mut self) -> Vec<Effect> {
         let demo = self
             .finder
             .expanded_cause()
@@ -147,7 +147,7 @@ impl State {
         let guesses = causes.iter().map(guess).collect();
         // Select the cause only temporarily, so that the finder does not reveal the answer.
         let selected = self.finder.cause.replace(nth);
-        let effects = self.watch_bug();
+        let effects = self.open_run_for_selected_cause();
         self.finder.cause = selected;
         if let Some(bug) = &mut self.shown_bug {
             bug.guesses = guesses;
@@ -241,14 +241,14 @@ impl State {
         self.dispatch_all(rules.collect(), real_ms)
     }
 
-    fn run_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
+    fn run_demo_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
         let Some(all) = self.demo_step_msgs(nth).and_then(Result::ok) else {
             return Vec::new();
         };
         let leader = self.leader().map(|leader| leader.id);
         if let Some(guide) = &mut self.finder.guide {
             guide.done = guide.done.max(nth + 1);
-            guide.written += ISOLATED_KEYS;
+            guide.written += KEYS_PER_ISOLATED_STEP;
             let is_unheard = guide.demo.steps[nth] == Step::RemoveUnheard;
             guide.leaving = leader.filter(|_| is_unheard);
         }
@@ -276,7 +276,7 @@ impl State {
 
     /// Builds the messages that make `store` start an election. Its vote requests reach only the
     /// leader, and the leader's replies are delayed.
-    fn delayed_vote_msgs(
+    fn build_delayed_vote_msgs(
         &self,
         store: StoreId,
         leader: StoreId,
@@ -303,7 +303,7 @@ impl State {
 
     /// Builds one admin request per store in `stores`, addressed directly to the leader. This
     /// bypasses the scheduler, which would run the requests one at a time.
-    fn leader_admin_msgs(
+    fn build_leader_admin_msgs(
         &self,
         stores: impl IntoIterator<Item = StoreId>,
         command: impl Fn(PeerMeta) -> AdminCommand,
@@ -345,15 +345,21 @@ impl State {
             Step::CrashLeader => leader().and_then(|leader| single(commands::CRASH.on(leader))),
             Step::CutOff => single(commands::ISOLATE.on(store)),
             Step::Heal => single(commands::HEAL.command()),
-            Step::Write => Ok(put_request_msgs(KEYS_PER_STEP, guide.written, None)),
-            Step::WriteHere => Ok(put_request_msgs(ISOLATED_KEYS, guide.written, Some(store))),
-            Step::ReadHere => Ok(vec![get_request_msg(store)]),
+            Step::Write => Ok(build_put_msgs(KEYS_PER_STEP, guide.written, None)),
+            Step::WriteHere => Ok(build_put_msgs(
+                KEYS_PER_ISOLATED_STEP,
+                guide.written,
+                Some(store),
+            )),
+            Step::ReadHere => Ok(vec![build_get_msg(store)]),
             Step::Compact => single(commands::COMPACT.command()),
-            Step::Lead => {
-                self.leader_admin_msgs([store], |peer| AdminCommand::TransferLeader { to: peer.id })
-            }
+            Step::Lead => self.build_leader_admin_msgs([store], |peer| {
+                AdminCommand::TransferLeader { to: peer.id }
+            }),
             Step::Campaign => single(commands::CAMPAIGN.on(store)),
-            Step::HoldVote => leader().and_then(|leader| self.delayed_vote_msgs(store, leader)),
+            Step::HoldVote => {
+                leader().and_then(|leader| self.build_delayed_vote_msgs(store, leader))
+            }
             Step::Remove => single(commands::REMOVE_PEER.on(store)),
             Step::RemoveLeader => {
                 leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
@@ -361,11 +367,11 @@ impl State {
             Step::RemoveTwo => leader().and_then(|leader| {
                 let mut followers = self.voting_stores();
                 followers.retain(|store| *store != leader);
-                self.leader_admin_msgs(followers, remove_peer_command)
+                self.build_leader_admin_msgs(followers, remove_peer_command)
             }),
             Step::RemoveUnheard => leader().and_then(|leader| {
                 let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
-                all.extend(self.leader_admin_msgs([leader], remove_peer_command)?);
+                all.extend(self.build_leader_admin_msgs([leader], remove_peer_command)?);
                 Ok(all)
             }),
             Step::Add => single(commands::ADD_PEER.on(store)),
@@ -386,7 +392,7 @@ fn nth_key(nth: u64) -> Bytes {
 
 /// Builds `count` put requests. Every call uses the same keys with new values, so that stale values
 /// are recognizable.
-fn put_request_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
+fn build_put_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     let put = |nth| Command::Put {
         cf: ColumnFamily::Default,
         key: nth_key(nth),
@@ -396,7 +402,7 @@ fn put_request_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> 
     (0..count).map(put).map(submit).collect()
 }
 
-fn get_request_msg(store: StoreId) -> Msg {
+fn build_get_msg(store: StoreId) -> Msg {
     let command = Command::Get {
         cf: ColumnFamily::Default,
         key: nth_key(0),
@@ -419,7 +425,7 @@ mod tests {
         update::PastMsg,
     };
 
-    fn ready_page() -> State {
+    fn page_with_open_cluster() -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state.frame = Some(frame(1_000).into());
@@ -453,7 +459,7 @@ mod tests {
 
     #[test]
     fn only_exact_matches_expand_and_no_cause_is_preselected() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
         assert_eq!(state.finder.expanded_symptom(), None);
         search(&mut state, "panic: request timeout");
@@ -463,7 +469,7 @@ mod tests {
 
     #[test]
     fn ruled_out_causes_persist_until_symptom_changes() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         expand_cause(&mut state, "panic: request timeout", "last-two");
         let id = "slow-machine".to_owned();
         dispatch(
@@ -484,7 +490,7 @@ mod tests {
 
     #[test]
     fn browsing_keeps_course_detected_from_query() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         search(&mut state, "one(101) failed to reach agreement");
         dispatch_and_answer_query(&mut state, Msg::Finder(FinderMsg::Browse));
         assert_eq!(state.finder.shown_course(), Some(Course::Mit));
@@ -493,7 +499,7 @@ mod tests {
 
     #[test]
     fn stale_answer_is_ignored() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
         let old = state.finder.answer.clone().expect("answer should be set");
         dispatch(
@@ -506,7 +512,7 @@ mod tests {
 
     #[test]
     fn demo_injects_and_removes_bug() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         dispatch(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(
             &mut state,
@@ -531,7 +537,7 @@ mod tests {
 
     #[test]
     fn demo_waits_for_first_leader() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         let mut early = frame(1_000);
         early.stores[0].role = Role::Follower;
         state.frame = Some(early.into());
@@ -551,7 +557,7 @@ mod tests {
 
     #[test]
     fn bug_can_be_injected_after_watching_run() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         expand_cause(
             &mut state,
             "lastIndex 9 < appliedIndex 26",
@@ -580,7 +586,7 @@ mod tests {
 
     #[test]
     fn quiz_hides_bug_until_guessed() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         search(&mut state, "find no region");
         dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
         assert_eq!(
@@ -608,7 +614,7 @@ mod tests {
 
     #[test]
     fn hold_vote_step_delays_leader_reply() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let store = state.finder.guide.as_ref().map(|guide| guide.store);
@@ -633,7 +639,7 @@ mod tests {
 
     #[test]
     fn disabled_step_has_reason() {
-        let mut state = ready_page();
+        let mut state = page_with_open_cluster();
         search(&mut state, "heartbeat_tells_the_raw_commit");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let guide = state.finder.guide.clone().expect("a bug is shown");

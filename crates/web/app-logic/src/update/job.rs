@@ -10,7 +10,7 @@ use crate::state::{
 };
 
 impl Purpose {
-    /// Whether the result will replace what the page shows.
+    /// Whether the request's result will replace the displayed run or time.
     const fn changes_view(&self) -> bool {
         matches!(self, Self::OpenRun | Self::Compare | Self::Schedule)
     }
@@ -34,7 +34,7 @@ impl State {
             .map(|(id, _)| *id)
     }
 
-    /// Whether a job will replace what the page shows.
+    /// Whether a pending replay job will replace the displayed run or time when it completes.
     pub(crate) fn has_pending_view_job(&self) -> bool {
         self.queries.values().any(Purpose::changes_view)
     }
@@ -49,7 +49,7 @@ impl State {
 
     /// Cancels all jobs. If a seek was pending, the page returns to the present.
     pub(crate) fn cancel_jobs(&mut self) -> Vec<Effect> {
-        let mut effects = self.terminate_jobs();
+        let mut effects = self.terminate_replay_worker();
         let shown = self.frame.as_ref().filter(|_| self.past.is_some());
         let shown = shown.map(|frame| (Goal::Time(frame.now), frame.region.id));
         if self.is_seeking() {
@@ -62,7 +62,7 @@ impl State {
     }
 
     /// Terminates the replay worker and drops the pending jobs.
-    pub(crate) fn terminate_jobs(&mut self) -> Vec<Effect> {
+    pub(crate) fn terminate_replay_worker(&mut self) -> Vec<Effect> {
         let opens_run = self.is_opening_run();
         let is_sharing = self.queries.values().any(|job| *job == Purpose::Share);
         if is_sharing && self.overlay == Some(Overlay::Share) {

@@ -33,7 +33,7 @@ pub enum LabMsg {
     /// Seeks to a time in microseconds. If a server is given, shows the state right after that
     /// server's step.
     Seek(u64, Option<u32>),
-    /// Plays the steps that led to the bug.
+    /// Plays back the events that led to the failure.
     Play,
     /// Copies [`BUILD_COMMAND`].
     CopyCommand,
@@ -87,11 +87,11 @@ impl State {
     pub(super) fn update_lab(&mut self, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             LabMsg::Open(_) | LabMsg::OpenLog(_) if self.setup.embed => {}
-            LabMsg::Open(files) => return self.open_own_raft(files.map(Effect::LabFile)),
+            LabMsg::Open(files) => return self.open_lab_page(files.map(Effect::LabFile)),
             LabMsg::OpenLog(log) => {
-                return self.open_own_raft(Some(Effect::Lab(ToLab::OpenLog(log))));
+                return self.open_lab_page(Some(Effect::Lab(ToLab::OpenLog(log))));
             }
-            LabMsg::Leave => return self.leave_own_raft(),
+            LabMsg::Leave => return self.leave_lab_page(),
             LabMsg::Command(command) => return vec![Effect::Lab(ToLab::Command(command))],
             LabMsg::Seek(us, server) => {
                 let at = VirtualTime::try_from(us).unwrap_or_default();
@@ -150,7 +150,7 @@ impl State {
                     effects.extend(self.close_watched_run());
                 }
                 FromLab::BackToLog => {
-                    effects.extend(self.leave_own_raft());
+                    effects.extend(self.leave_lab_page());
                     self.overlay = Some(Overlay::OwnLog);
                 }
                 FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
@@ -177,7 +177,7 @@ impl State {
     }
 
     /// Notifies the lab worker if the user has closed its run or selected another server.
-    pub(super) fn sync_lab(&mut self) -> Option<Effect> {
+    pub(super) fn sync_lab_worker(&mut self) -> Option<Effect> {
         let request = if !self.lab.is_staged {
             return None;
         } else if !self.shows_watched_run() {
@@ -192,7 +192,7 @@ impl State {
         Some(Effect::Lab(ToLab::Stage(self.lab.run_number, request)))
     }
 
-    pub(super) fn open_own_raft(&mut self, open: Option<Effect>) -> Vec<Effect> {
+    pub(super) fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
         self.overlay = None;
         (self.setup.own_raft, self.setup.own_raft_lesson) = (true, false);
         let mut effects = self.pause_for_lab();
@@ -221,7 +221,7 @@ impl State {
     }
 
     /// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
-    pub(super) fn leave_own_raft(&mut self) -> Vec<Effect> {
+    pub(super) fn leave_lab_page(&mut self) -> Vec<Effect> {
         if !std::mem::take(&mut self.setup.own_raft) {
             return Vec::new();
         }

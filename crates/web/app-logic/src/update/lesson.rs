@@ -43,7 +43,7 @@ impl State {
             }
             LessonMsg::Press(press) => {
                 let answer = match press {
-                    Press::Answer(nth) => self.report_answer(nth),
+                    Press::Answer(nth) => self.report_quiz_answer(nth),
                     _ => None,
                 };
                 let press = Effect::Lesson(Box::new(ToLesson::Press(press)));
@@ -207,7 +207,7 @@ mod tests {
     };
 
     #[test]
-    fn url_lesson_starts_only_once() {
+    fn lesson_named_in_url_starts_only_once() {
         let pairs = [("lesson", "partition"), ("step", "3")];
         let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
         let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn lesson_url_uses_lesson_cluster() {
+    fn lesson_url_names_separate_lesson_cluster() {
         let setup = Setup::default();
         let url = setup.lesson_url(Some("partition"));
         assert!(url.starts_with("?cluster=lesson"), "{url}");

@@ -20,7 +20,7 @@ pub enum MessageMsg {
         /// `true` selects the next message, and `false` the previous one.
         next: bool,
     },
-    /// Applies the chosen action, such as dropping it, to an in-flight message.
+    /// Applies an action, such as drop or delay, to an in-flight message.
     Handle(MessageKey, Handling),
 }
 

@@ -103,9 +103,9 @@ pub enum Event {
     Recording(Result<Vec<u8>, String>),
     /// A message from the host page, or from the embed itself.
     Host(String),
-    /// The browser puts the page into its back-forward cache.
+    /// The browser is moving the page into its back/forward cache.
     Hidden,
-    /// The page returns from the back-forward cache.
+    /// The browser restored the page from its back/forward cache.
     Restored,
 }
 
@@ -205,9 +205,9 @@ pub enum Effect {
     Lab(ToLab),
     /// Pass the first of these files to the lab worker.
     LabFile(Array),
-    /// Save a part of the page as a picture.
+    /// Export a part of the page as an image.
     Picture(Picture),
-    /// Send [`Event::AdvancePlayback`] when the next moment is due.
+    /// Schedule an [`Event::AdvancePlayback`] for the next playback step.
     AdvancePlayback,
     /// Send a message to the lesson worker.
     Lesson(Box<ToLesson>),
@@ -236,7 +236,7 @@ pub enum Effect {
     /// Navigate to a URL, replacing the current history entry.
     Redirect(String),
     /// Save the text of a file in local storage, to be loaded as
-    /// [`OWN_FILE`](crate::state::files::OWN_FILE).
+    /// [`LOCAL_FILE_URL`](crate::state::files::LOCAL_FILE_URL).
     StoreFile(String),
     /// Copy this text to the clipboard.
     Copy(String),
@@ -275,11 +275,11 @@ impl State {
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         let mut effects = self.handle_event(event, real_ms);
         // Send this first, because the lab worker needs the selected server to handle a seek.
-        if let Some(change) = self.sync_lab() {
+        if let Some(change) = self.sync_lab_worker() {
             effects.insert(0, change);
         }
         effects.extend(self.finish_restore());
-        effects.extend(self.save_exercise(real_ms));
+        effects.extend(self.autosave_exercise(real_ms));
         effects
     }
 
@@ -319,7 +319,7 @@ impl State {
             Event::AdvancePlayback => self.advance_playback(real_ms),
             Event::Lesson(message) => self.on_lesson_message(message, real_ms),
             Event::Scene(text) => self.on_scene_loaded(&text),
-            // The user has canceled loading.
+            // Ignore the downloaded recording, because the user has canceled loading it.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
             Event::Recording(result) => self.on_recording_loaded(result),
             Event::Host(message) => self.on_host_message(&message, real_ms),
@@ -340,7 +340,7 @@ impl State {
 
     fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
         if requires_cluster_view(&msg) && !self.shows_watched_run() {
-            let mut effects = self.leave_own_raft();
+            let mut effects = self.leave_lab_page();
             effects.extend(self.handle_msg(msg, real_ms));
             return effects;
         }
@@ -359,7 +359,7 @@ impl State {
             },
             Msg::Confirm(command) => {
                 self.overlay = None;
-                match self.confirmed_msg(command) {
+                match self.msg_after_confirmation(command) {
                     Ok(msg) => self.dispatch(msg, real_ms),
                     Err(_) => Vec::new(),
                 }

@@ -28,16 +28,17 @@ pub enum NetworkMsg {
     },
     /// Starts a partition line at this point.
     StartLine(Point),
-    /// Moves the end of the line to this point.
+    /// Moves the end of the partition line to this point.
     MoveLine(Point),
-    /// Ends the line, and separates the stores on its two sides.
+    /// Finishes the partition line, and partitions the stores on one side from those on the other.
     EndLine {
         /// Whether only messages from the far side are lost.
         one_way: bool,
     },
-    /// Discards the line.
+    /// Discards the partition line that the user is drawing.
     CancelLine,
-    /// Toggles a property on the links. `None` resets them to the cluster settings.
+    /// Toggles an override, such as latency or loss, on the given links. `None` removes all their
+    /// overrides, so that the cluster settings apply.
     ChangeLinks(Links, Option<LinkChange>),
 }
 
@@ -45,7 +46,7 @@ impl State {
     pub(crate) fn update_network(&mut self, msg: NetworkMsg) -> Vec<Effect> {
         match msg {
             NetworkMsg::Isolate(store) => {
-                if let Some(groups) = self.split_groups(|other| *other == store) {
+                if let Some(groups) = self.split_partition_groups(|other| *other == store) {
                     return self.act(Action::Partition { groups });
                 }
             }
@@ -59,7 +60,7 @@ impl State {
             NetworkMsg::StartLine(at) => {
                 self.partition.line = (self.partition.tool == Tool::Partition).then_some((at, at));
             }
-            NetworkMsg::MoveLine(at) => self.move_line(at),
+            NetworkMsg::MoveLine(at) => self.move_partition_line(at),
             NetworkMsg::ChangeLinks(links, change) => {
                 let actions = self.link_change_actions(links, change).into_iter();
                 return actions
@@ -106,7 +107,7 @@ impl State {
 
     /// Moves the end of the partition line and recomputes the far side. The far side is the one
     /// with fewer stores or, on a tie, the one without the leader.
-    fn move_line(&mut self, to: Point) {
+    fn move_partition_line(&mut self, to: Point) {
         let Some((from, _)) = self.partition.line else {
             return;
         };

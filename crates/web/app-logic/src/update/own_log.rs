@@ -25,7 +25,7 @@ impl State {
             OwnLogMsg::Read(_) if self.setup.embed => Vec::new(),
             // On the *Run your own Raft* page, let the lab worker report the unsupported file type.
             OwnLogMsg::Read(files) if self.setup.own_raft && self.overlay.is_none() => {
-                self.open_own_raft(Some(Effect::LabFile(files)))
+                self.open_lab_page(Some(Effect::LabFile(files)))
             }
             OwnLogMsg::Read(files) => {
                 self.own_log = OwnLog {
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn watch_opens_demo_for_violated_invariant() {
+    fn watch_button_opens_demo_for_violated_invariant() {
         let mut state = open_page(frame(1_000));
         let cause = "The vote is cleared. Or it is not.";
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));

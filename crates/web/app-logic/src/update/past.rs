@@ -29,13 +29,12 @@ use crate::state::{
 const DEFAULT_SPEED: u32 = 1_000;
 const SCENE_SPEED: u32 = 100;
 
-/// A user action on past moments or other runs.
+/// A user action that navigates the run's history or opens another run.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PastMsg {
-    /// Shows another moment.
+    /// Seeks to another point in the run.
     GoTo(Goal),
-    /// Shows the moment on the timeline that the user clicked. The end of a drag does not count as
-    /// a click.
+    /// Seeks to the time that the user clicked on the timeline. Ignored if the click ends a drag.
     Click(VirtualTime),
     /// Returns to the present.
     GoLive,
@@ -61,15 +60,15 @@ pub enum PastMsg {
     Why,
     /// Sends a *Why?* query about this topic.
     WhyTopic(WhyTopic),
-    /// Creates a link to the moment that is shown.
+    /// Creates a share link that opens the run at the displayed time.
     Share,
-    /// Saves the run up to the moment that is shown as a scenario.
+    /// Saves the run as a scenario, up to the displayed time.
     SaveScenario,
     /// Opens a scenario from the contents of its file.
     OpenScenario(String),
     /// Cancels the jobs of the replay worker.
     Cancel,
-    /// Saves a part of the page as a picture.
+    /// Exports a part of the page as an image.
     Picture(Picture),
     /// Copies this text to the clipboard.
     Copy(String),
@@ -133,10 +132,10 @@ impl State {
                 Vec::new()
             }
             PastMsg::Why => match self.selected {
-                Some(store) => self.request_why(WhyTopic::Role(store)),
+                Some(store) => self.send_why_query(WhyTopic::Role(store)),
                 None => Vec::new(),
             },
-            PastMsg::WhyTopic(topic) => self.request_why(topic),
+            PastMsg::WhyTopic(topic) => self.send_why_query(topic),
             PastMsg::OtherSchedule => self.request_other_schedule(),
             PastMsg::Share => self.create_share_link(),
             PastMsg::SaveScenario => self.save_scenario(),
@@ -159,11 +158,15 @@ impl State {
     }
 
     pub(crate) fn go_to(&mut self, goal: Goal) -> Vec<Effect> {
-        self.go_to_region(goal, None)
+        self.seek_and_show_region(goal, None)
     }
 
     /// Seeks to `goal` and shows `region`, or keeps the current region for `None`.
-    pub(super) fn go_to_region(&mut self, goal: Goal, region: Option<RegionId>) -> Vec<Effect> {
+    pub(super) fn seek_and_show_region(
+        &mut self,
+        goal: Goal,
+        region: Option<RegionId>,
+    ) -> Vec<Effect> {
         self.comparison = None;
         let Some(frame) = self.frame.clone().filter(|_| self.phase == Phase::Open) else {
             return Vec::new();
@@ -232,7 +235,7 @@ impl State {
         }
         self.comparison = None;
         let mut effects = match self.has_pending_view_job() {
-            true => self.terminate_jobs(),
+            true => self.terminate_replay_worker(),
             false => Vec::new(),
         };
         let Some(past) = self.past.take() else {
@@ -305,9 +308,9 @@ impl State {
         })
     }
 
-    /// Saves the run up to the shown moment as another cluster, and opens it.
+    /// Creates and opens a new cluster that continues the run from the displayed time.
     fn create_branch(&mut self) -> Vec<Effect> {
-        let (Some(frame), Some(settings)) = (&self.frame, self.settings_to_continue()) else {
+        let (Some(frame), Some(settings)) = (&self.frame, self.settings_for_continuation()) else {
             return Vec::new();
         };
         let changed = TABLE
@@ -317,7 +320,8 @@ impl State {
             name: spec.name.to_owned(),
             value: spec.get(&settings),
         };
-        // Keep the settings with lease reads, because outstanding leases rely on the old timeout.
+        // If lease reads are enabled, do not change the settings, because outstanding leases rely
+        // on the old election timeout.
         let may_change = settings.read_mode != ReadMode::Lease;
         let actions = changed.filter(|_| may_change).map(set).collect();
         let job = match self.setup.embed {
@@ -329,9 +333,9 @@ impl State {
         vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    /// Saves the disks of the shown moment as another cluster, and opens it.
+    /// Creates and opens a new cluster from copies of the stores' disks at the displayed time.
     fn run_on_real_disks(&mut self) -> Vec<Effect> {
-        let Some(settings) = self.settings_to_continue() else {
+        let Some(settings) = self.settings_for_continuation() else {
             return Vec::new();
         };
         let job = ReplayJob::OnRealDisks {
@@ -351,7 +355,7 @@ impl State {
             (self.setup.options.scenario, self.host.scene) = (None, None);
             return self.restart_worker();
         }
-        match result.map(|result| result.cluster.zip(self.settings_to_continue())) {
+        match result.map(|result| result.cluster.zip(self.settings_for_continuation())) {
             Ok(Some((cluster, settings))) => {
                 let setup = self.setup.with_real_disks();
                 vec![Effect::Navigate(setup.url(&cluster, settings))]
@@ -365,7 +369,7 @@ impl State {
     }
 
     /// Returns to the present and clears the shown run's metadata before another run opens.
-    pub(super) fn leave_run(&mut self) -> Vec<Effect> {
+    pub(super) fn close_shown_run(&mut self) -> Vec<Effect> {
         let effects = self.go_live();
         (self.scene, self.shown_bug, self.opened_from) = (None, None, None);
         (self.course.open, self.files.shown) = (None, None);
@@ -390,8 +394,8 @@ impl State {
                 overlay.filter(|overlay| matches!(overlay, Overlay::Finder | Overlay::OwnLog))
             }
         };
-        let mut effects = self.leave_own_raft();
-        effects.extend(self.leave_run());
+        let mut effects = self.leave_lab_page();
+        effects.extend(self.close_shown_run());
         self.opened_from = opened_from;
         self.scene = match &run {
             OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
@@ -636,7 +640,7 @@ impl State {
             }
             self.show_moment(*moment);
             self.selected = self.leader().map(|store| store.id);
-            self.fit_watched_run();
+            self.fit_timeline_to_key_moments();
             if let Some(at) = self.setup.options.at.take() {
                 effects.extend(self.go_to(Goal::Time(at)));
             }
@@ -724,7 +728,7 @@ impl State {
     }
 
     /// Sends a *Why?* query.
-    fn request_why(&mut self, topic: WhyTopic) -> Vec<Effect> {
+    fn send_why_query(&mut self, topic: WhyTopic) -> Vec<Effect> {
         let Some(region) = self.frame.as_ref().map(|frame| frame.region.id) else {
             return Vec::new();
         };

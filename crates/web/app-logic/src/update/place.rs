@@ -13,7 +13,7 @@ use crate::state::{
     place::{ExerciseRun, Place, Reload, SaveRequest, ShownMoment, is_same_instant},
 };
 
-/// The interval between saves of a running exercise without user actions, in real milliseconds.
+/// How often a running exercise is saved while the user is idle, in real milliseconds.
 const SAVE_INTERVAL_MS: f64 = 2_000.0;
 
 fn clamp_speed(permille: u32) -> u32 {
@@ -138,12 +138,12 @@ impl State {
             event: moment.event,
             now: Some(moment.now),
         });
-        self.go_to_region(goal, Some(moment.region))
+        self.seek_and_show_region(goal, Some(moment.region))
     }
 
     /// Requests the recording of an exercise if the saved one is outdated. A page that is being
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
-    pub(super) fn save_exercise(&mut self, real_ms: f64) -> Option<Effect> {
+    pub(super) fn autosave_exercise(&mut self, real_ms: f64) -> Option<Effect> {
         let scene = self.host.scene.as_ref().filter(|_| self.is_exercise())?;
         // Do not save while the scene's script is still running, because a replay would not resume
         // it.
@@ -179,7 +179,7 @@ impl State {
         Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
-    /// Stores the recording that [`State::save_exercise`] requested.
+    /// Stores the recording that [`State::autosave_exercise`] requested.
     pub(super) fn on_exercise_saved(&mut self, result: Result<ReplayResult, ReplayError>) {
         // If another run is open, the result is that run's recording, so ignore it.
         if let Ok(result) = result

@@ -100,7 +100,7 @@ mod tests {
     }
 
     /// A page in the presenter view, after a store was crashed and restarted.
-    fn presenting_page() -> State {
+    fn page_in_presenter_view() -> State {
         let mut state = open_page(frame(9_000));
         let store = StoreId::new(1);
         for (at, action) in [
@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn page_up_seeks_to_previous_headline() {
-        let mut state = presenting_page();
+        let mut state = page_in_presenter_view();
         assert_eq!(
             press_key("PageUp", &state),
             Some(Msg::Presenter(Present::Previous))
@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     fn next_button_plays_until_new_headline() {
-        let mut state = presenting_page();
+        let mut state = page_in_presenter_view();
         let sent = state.update_presenter(Present::Next);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
         assert_eq!(state.pause_at_new_headline(), []);
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn presenter_keys_apply_only_in_presenter_view() {
-        let mut state = presenting_page();
+        let mut state = page_in_presenter_view();
         assert_eq!(
             press_key("b", &state),
             Some(Msg::Time(TimeMsg::PlayOrPause))

@@ -21,7 +21,7 @@ pub enum RegionMsg {
     },
     /// Sets the split key in the form.
     TypeKey(String),
-    /// Splits the region that is shown at the typed key.
+    /// Splits the current region, using the split key in the form.
     Split,
     /// Makes the selected stores the voters, and pauses in the joint configuration.
     ChangeVoters,
@@ -75,8 +75,9 @@ impl State {
         let moment = self
             .frame
             .as_ref()
-            .map(|frame| match self.shows_moment_before_reload() {
-                // The restart after the reload has the same timestamp, so use the event id too.
+            .map(|frame| match self.shows_state_before_reload() {
+                // The last event before a page reload has the same timestamp as the restart after
+                // it, so identify the position by its event id too.
                 true => Goal::Moment(ReplayMoment {
                     event: frame.event,
                     now: Some(frame.now),

@@ -109,7 +109,7 @@ fn live_setting_applies_on_blur() {
 }
 
 #[test]
-fn range_applies_once_both_ends_are_valid() {
+fn latency_range_applies_when_both_bounds_are_valid() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
     assert_eq!(type_setting(&mut state, "latency_ms_min", "50"), []);
@@ -247,7 +247,7 @@ fn theme_and_language_survive_reload() {
 }
 
 #[test]
-fn plain_url_keeps_cluster_and_page_options() {
+fn invalid_url_fallback_keeps_cluster_and_page_options() {
     let mut state = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
     assert_eq!(state.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();

@@ -15,7 +15,7 @@ pub(super) fn encode_link(run: &[u8]) -> Option<String> {
 }
 
 impl State {
-    /// Creates a link to the moment that is shown.
+    /// Creates a share link that opens the run at the displayed time.
     pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
         (self.share.link, self.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);

@@ -96,7 +96,7 @@ fn cluster_opens_after_hello() {
 }
 
 #[test]
-fn worker_of_other_build_is_stopped() {
+fn worker_with_mismatched_build_is_stopped() {
     let mut state = new_page();
     let build = "another".to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
@@ -160,7 +160,7 @@ fn play_toggle_uses_running_state_of_latest_frame() {
 }
 
 #[test]
-fn rapid_speed_commands_accumulate() {
+fn speed_changes_between_frames_accumulate() {
     let mut state = opened_page();
     for (msg, run) in [
         (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
@@ -323,7 +323,7 @@ fn new_cluster_keeps_or_replaces_current() {
 }
 
 #[test]
-fn url_gets_generated_cluster_name() {
+fn generated_cluster_name_is_written_to_url() {
     let open = |query: &str, named: &str, resumed: bool| {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -393,14 +393,14 @@ fn downloaded_disk_file_can_be_decoded() {
 }
 
 #[test]
-fn restored_page_starts_new_conductor() {
+fn page_restored_from_cache_restarts_conductor() {
     let mut state = opened_page();
     assert_eq!(state.update(Event::Hidden, 0.0), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), [Effect::StartWorker]);
 }
 
 #[test]
-fn repair_shortens_default_store_down_timeout() {
+fn enabling_repair_shortens_default_store_down_timeout() {
     let settings = |state: &mut State| -> Vec<(String, u64)> {
         let effects = dispatch(state, Msg::Run(commands::REPAIR.command()));
         let set = |message| match message {
@@ -449,7 +449,7 @@ fn store_is_shown_as_late_only_after_threshold() {
 }
 
 #[test]
-fn feed_reports_lateness_past_election_timeout() {
+fn feed_reports_store_lag_exceeding_election_timeout() {
     let mut state = opened_page();
     let lateness = |state: &State| {
         let lines = state.feed.lines.iter();

@@ -46,7 +46,7 @@ impl State {
             TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
             TimeMsg::PlayOrPause if self.is_running() => self.run(Run::Pause),
             TimeMsg::PlayOrPause => self.run(Run::Play),
-            TimeMsg::Step if self.shows_moment_before_reload() => {
+            TimeMsg::Step if self.shows_state_before_reload() => {
                 let mut effects = self.go_live();
                 effects.extend(self.run(Run::Step));
                 effects
@@ -225,7 +225,7 @@ mod tests {
         let goal = |seq| Goal::Event(EventId { segment: 1, seq });
         let leader = UntilEvent::Leader.anywhere();
         assert_eq!(state.seek_target(leader, false), goal(500));
-        let back = Msg::Run(commands::BACK_TO[0].command());
+        let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
         state.update(Event::Msg(back), 0.0);
         assert!(state.past.is_some());
         state.past = None;

@@ -18,7 +18,7 @@ use super::Effect;
 use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
 
 /// Minimum playback time for a run's key moments, in real seconds.
-const MIN_PLAY_SECS: u64 = 5;
+const MIN_PLAYBACK_SECS: u64 = 5;
 /// The available playback speeds, in thousandths of real time.
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// The timeline zooms in on runs that are shorter than this many microseconds.
@@ -42,7 +42,7 @@ impl State {
         if !self.setup.own_raft {
             return Vec::new();
         }
-        let mut effects = self.leave_run();
+        let mut effects = self.close_shown_run();
         let id = self.new_request(Purpose::OpenRun);
         self.watched = Some(WatchedRun {
             request_id: id,
@@ -118,7 +118,7 @@ impl State {
         answer: FromConductor,
         real_ms: f64,
     ) -> Vec<Effect> {
-        // One worker serves all runs, so an answer may belong to an earlier one.
+        // One worker serves all runs, so a response may belong to a run that is already closed.
         let is_stale =
             |run: &WatchedRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
         if self.watched.as_ref().is_none_or(is_stale) {
@@ -127,13 +127,13 @@ impl State {
         let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
         let mut effects = self.on_conductor_message(answer, real_ms);
         if has_acted {
-            effects.extend(self.request_frames_again());
+            effects.extend(self.reload_frames());
         }
         effects
     }
 
     /// Requests the run's frames again, because a user action discards all frames after it.
-    fn request_frames_again(&mut self) -> Option<Effect> {
+    fn reload_frames(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
         (run.is_live, run.until, run.entry) = (true, None, 0);
@@ -143,7 +143,8 @@ impl State {
         Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
-    /// Shows the run up to the user's action, and the moment right after it.
+    /// Rebuilds the history from the frames that were reloaded after a user action, and shows the
+    /// state right after that action.
     pub(super) fn on_frames_reloaded(&mut self, result: ReplayResult) {
         self.drop_applied_actions();
         self.feed.reset();
@@ -231,7 +232,7 @@ impl State {
     }
 
     /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
-    pub(super) fn fit_watched_run(&mut self) {
+    pub(super) fn fit_timeline_to_key_moments(&mut self) {
         let Some((begin, end)) = self.watched.as_ref().map(WatchedRun::span) else {
             return;
         };
@@ -253,7 +254,7 @@ impl State {
                     .viewport
                     .zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
             }
-            let permille = length / (MIN_PLAY_SECS * 1_000);
+            let permille = length / (MIN_PLAYBACK_SECS * 1_000);
             let speed = SPEEDS
                 .into_iter()
                 .rev()
@@ -349,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn action_truncates_and_continues_watched_run() {
+    fn user_action_discards_later_frames_and_resumes_run() {
         let mut state = page_with_watched_run(Some((3, 7)));
         let store = state.stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
@@ -455,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn late_answer_of_a_closed_run_is_ignored() {
+    fn late_response_for_closed_run_is_ignored() {
         let mut state = page_with_watched_run(None);
         let requests = dispatch(&mut state, LabMsg::Seek(1_000, None).into());
         let [ToConductor::Replay { id, .. }] = requests[..] else {
@@ -473,7 +474,7 @@ mod tests {
     fn selection_is_sent_to_worker_before_seek() {
         let mut state = page_with_watched_run(None);
         state.selected = None;
-        state.sync_lab();
+        state.sync_lab_worker();
         let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
         let select = StageRequest::Select(Some(StoreId::new(2)));
         assert_eq!(effects[0], Effect::Lab(ToLab::Stage(0, select)));

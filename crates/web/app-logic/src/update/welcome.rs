@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn welcome_suggests_available_action() {
+    fn welcome_card_suggests_available_action() {
         assert_eq!(
             first_visit_page(frame(1_000)).suggested_first_step(),
             FirstStep::Crash(S1)
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn welcome_closes_only_on_action_or_escape() {
+    fn welcome_card_closes_only_on_action_or_escape() {
         for msg in [Msg::Run(commands::CRASH.on(S1)), Msg::Close] {
             let mut state = first_visit_page(frame(1_000));
             assert!(dispatch(&mut state, msg.clone()).contains(&Effect::DismissWelcome));

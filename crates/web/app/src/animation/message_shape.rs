@@ -21,7 +21,7 @@ const DOT_SVG: &str = r#"<g class="carry" data-testid="pill"><circle r="4.2"/></
 /// The width of a character in a label, in pixels.
 const CHAR_WIDTH: f64 = 7.3;
 
-/// The label texts, and the regions needed to style a message.
+/// The context for drawing messages: localized labels, and the regions that determine colors.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Labels {
     /// The texts for a granted and a rejected vote.
@@ -233,8 +233,8 @@ fn arrowhead_svg(angle: f64, half: f64) -> String {
     format!(r#"<path class="nose" transform="{place}" d="M-4.5 -4.6L5.5 0L-4.5 4.6L-2 0Z"/>"#)
 }
 
-/// The SVG inside a message's group. It needs no escaping: labels hold only numbers and our own
-/// texts.
+/// The SVG markup inside a message's `<g>` element. It needs no escaping, because labels contain
+/// only numbers and built-in translations.
 fn message_svg(
     message: &MessageFrame,
     path: MessagePath,

@@ -17,7 +17,7 @@ use types::{
 use web_sys::{Document, Element};
 
 use crate::{
-    i18n::{format::seconds, variants},
+    i18n::{format::format_seconds, variants},
     motion::{Flight, MessageKey, Motion, Play, key, progress, snap_progress},
     platform::animate::{Animation, Span, animate},
     state::{
@@ -32,11 +32,11 @@ use crate::{
 /// The elapsed fraction above which a timer is drawn as about to expire.
 const EXPIRY_WARNING_FRACTION: f64 = 0.78;
 /// How long a message's flash takes to fade, in real milliseconds.
-const FADE_MS: f64 = 200.0;
+const FLASH_FADE_MS: f64 = 200.0;
 /// Maximum number of lost messages marked at once.
 const MAX_LOST_MARKS: usize = 40;
 /// How long a message counts as new, in virtual microseconds.
-const NEW_MESSAGE_US: u64 = 1_000;
+const NEW_MESSAGE_AGE_US: u64 = 1_000;
 
 /// The straight path of a message between the edges of two stores' circles.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -82,7 +82,8 @@ struct DrawnMessage {
     trail: Option<Element>,
     pill: Element,
     path: MessagePath,
-    /// The fraction of the path at each end that the message does not enter.
+    /// The margin at each end of the path that the message stays out of, as a fraction of the
+    /// path's length.
     clear: f64,
 }
 
@@ -207,7 +208,7 @@ impl Painter {
     }
 
     /// Hides message losses up to the latest frame. Called while a lesson step is being prepared.
-    pub fn hide_losses(&mut self) {
+    pub fn hide_lost_messages(&mut self) {
         self.prepared = self
             .motion
             .newest_frame()
@@ -246,7 +247,8 @@ impl Painter {
             self.paint_timers(&mut scene, &frame);
             self.paint_messages(&mut scene, &frame);
         }
-        // Cancel the old animations only now, or elements would briefly jump back.
+        // Cancel the old animations after starting the new ones. Otherwise, elements would briefly
+        // jump back to their initial positions.
         let past = std::mem::replace(&mut self.playing, scene.playing);
         past.iter().for_each(Animation::cancel);
     }
@@ -329,7 +331,7 @@ impl Painter {
             };
             let is_picked = !picked.is_empty() && picked == name(id);
             set_attr(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
-            let is_new = frame.now.since(message.sent) < NEW_MESSAGE_US;
+            let is_new = frame.now.since(message.sent) < NEW_MESSAGE_AGE_US;
             set_attr(&drawn.group, "data-new", bool_attr(is_new));
             set_attr(
                 &drawn.group,
@@ -387,7 +389,10 @@ impl Painter {
                 continue;
             };
             if !self.lost.contains_key(&id) {
-                let (document, reason) = (scene.document, Some(variants::loss_name(lost.reason)));
+                let (document, reason) = (
+                    scene.document,
+                    Some(variants::loss_reason_name(lost.reason)),
+                );
                 let drawn = message_shape::draw_message(
                     document,
                     layer,
@@ -467,7 +472,7 @@ impl Painter {
 impl Flash {
     /// The brightness at real time `at_ms`, from 0 to 1.
     fn brightness(&self, at_ms: f64) -> f64 {
-        (1.0 - (at_ms - self.lit_ms) / FADE_MS).clamp(0.0, 1.0)
+        (1.0 - (at_ms - self.lit_ms) / FLASH_FADE_MS).clamp(0.0, 1.0)
     }
 
     /// Whether the line has faded enough at `at_ms` for a new flash to be visible.
@@ -548,7 +553,7 @@ fn animate_message(scene: &mut Scene<'_>, drawn: &DrawnMessage, stops: &[Keyfram
 }
 
 fn update_clock(document: &Document, shown: VirtualTime) {
-    let text = seconds(shown.get());
+    let text = format_seconds(shown.get());
     for id in ["clock", "lanes-now"] {
         let Some(clock) = document.get_element_by_id(id) else {
             continue;
@@ -577,8 +582,8 @@ fn animate_timeline(scene: &mut Scene<'_>) {
     };
     let x = |shown: VirtualTime| (origin - shown.get() as f64) / 1e6 * scale;
     let (from, to) = (x(scene.play.from), x(scene.play.to));
-    // Browsers can reuse a layer this large only if it moves by whole pixels. It moves slowly, so
-    // updating it on every other step is enough.
+    // Round to whole pixels, so that the browser can move this large layer without repainting it.
+    // The timeline scrolls slowly, so moving it on every other step is enough.
     let step_count = scene.span.step_count();
     let stop = |nth: u32| {
         let share = |nth: u32| f64::from(nth) / step_count;

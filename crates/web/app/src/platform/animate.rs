@@ -49,8 +49,8 @@ impl Span {
 /// A property, and its value at each keyframe.
 pub type Values<'a> = (&'static str, &'a [String]);
 
-/// The factor by which an animation's duration is padded. A finishing animation triggers script
-/// execution, so the padding lets the next animation replace it before it finishes.
+/// The factor by which an animation's duration is extended, so that the next animation replaces it
+/// before it finishes. This avoids the script execution that finishing would trigger.
 const DURATION_PADDING_FACTOR: f64 = 2.0;
 
 /// Animates properties of `element` during `span`. The final values persist until the animation is

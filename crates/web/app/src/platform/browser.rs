@@ -12,7 +12,7 @@ use web_sys::{
 use crate::{
     state::{
         appearance::{Lang, Theme},
-        files::OWN_FILE,
+        files::LOCAL_FILE_URL,
         setup::Setup,
     },
     update::Effect,
@@ -23,14 +23,14 @@ const LANG_KEY: &str = "raft-playground-lang";
 const LETTER_SHORTCUTS_KEY: &str = "raft-playground-letters";
 const PROJECTOR_KEY: &str = "raft-playground-projector";
 const WELCOME_KEY: &str = "raft-playground-welcome";
-const LESSON_KEY: &str = "raft-playground-lesson";
+const OWN_FILE_KEY: &str = "raft-playground-lesson";
 /// Maximum size of a recording, in bytes.
 const MAX_RECORDING_BYTES: f64 = 64e6;
 /// The magic bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
 const WASM_MAGIC: &[u8] = b"\0asm";
 /// The magic bytes of a run saved by *Run your own Raft*.
-const RUN_MAGIC: &[u8] = b"RPrn";
+const SAVED_RUN_MAGIC: &[u8] = b"RPrn";
 
 #[wasm_bindgen]
 extern "C" {
@@ -79,7 +79,7 @@ extern "C" {
     /// Redirects to the app version that made the recording, if it differs from this one
     /// (`www/versions.js`). The promise resolves only if there is no redirect.
     #[wasm_bindgen(js_name = forwardRun)]
-    fn forward_run(recording: &Blob) -> Promise;
+    fn redirect_to_recording_version(recording: &Blob) -> Promise;
 }
 
 /// The global `window`.
@@ -150,7 +150,7 @@ pub fn current_run_url(recording: Option<&str>) -> String {
 
 /// Parses the page's URL parameters.
 #[must_use]
-pub fn read_setup() -> Setup {
+pub fn parse_url_setup() -> Setup {
     let search = window().location().search().unwrap_or_default();
     let Ok(params) = UrlSearchParams::new_with_str(&search) else {
         return Setup::default();
@@ -228,8 +228,8 @@ pub fn should_show_welcome(setup: &Setup) -> bool {
 /// Fetches a custom file, or loads the one that the user last dropped. `callback` receives `None`
 /// on failure.
 pub fn fetch_file(address: &str, callback: impl FnOnce(Option<String>) + 'static) {
-    match address == OWN_FILE {
-        true => callback(load_preference(LESSON_KEY)),
+    match address == LOCAL_FILE_URL {
+        true => callback(load_preference(OWN_FILE_KEY)),
         false => fetch(address, callback),
     }
 }
@@ -249,7 +249,7 @@ pub fn set_root_attribute(name: &str, value: &str) {
 }
 
 /// Enables the disabled stylesheets in `index.html`, which the first paint does not need.
-pub fn enable_styles() {
+pub fn enable_deferred_stylesheets() {
     while let Ok(Some(link)) = document().query_selector("link[disabled]") {
         let _ = link.remove_attribute("disabled");
     }
@@ -268,8 +268,8 @@ pub fn run_effect(effect: &Effect) {
             apply_theme(*theme);
         }
         Effect::Lang(lang) => {
-            save_preference(LANG_KEY, lang.name());
-            set_root_attribute("lang", lang.name());
+            save_preference(LANG_KEY, lang.tag());
+            set_root_attribute("lang", lang.tag());
         }
         Effect::Letters(on) => {
             save_preference(LETTER_SHORTCUTS_KEY, if *on { "on" } else { "off" });
@@ -279,7 +279,7 @@ pub fn run_effect(effect: &Effect) {
             set_projector_mode(*on);
         }
         Effect::DismissWelcome => save_preference(WELCOME_KEY, "seen"),
-        Effect::StoreFile(text) => save_preference(LESSON_KEY, text),
+        Effect::StoreFile(text) => save_preference(OWN_FILE_KEY, text),
         Effect::Reload => {
             let _ = window().location().reload();
         }
@@ -304,7 +304,7 @@ pub fn run_effect(effect: &Effect) {
         Effect::Picture(picture) => {
             let title = document().title();
             // Best effort: if the browser blocks the script, no image is exported.
-            let _ = run_script("picture.js", |script| {
+            let _ = load_script("picture.js", |script| {
                 script.set_attribute("data-part", picture.part)?;
                 script.set_attribute("data-format", picture.format)?;
                 script.set_attribute("data-title", &title)
@@ -337,7 +337,7 @@ pub fn run_effect(effect: &Effect) {
 }
 
 /// Loads a script on demand. `prepare` passes arguments to it through the element's attributes.
-fn run_script(
+fn load_script(
     file: &str,
     prepare: impl FnOnce(&Element) -> Result<(), JsValue>,
 ) -> Result<(), JsValue> {
@@ -373,7 +373,7 @@ pub fn pasted_text(event: &PasteEvent) -> String {
     clip.map(|clip| clip.get_data("text")).unwrap_or_default()
 }
 
-/// Files that the user chose.
+/// The files that the user selected or dropped, classified by type.
 #[derive(Debug)]
 pub enum Chosen {
     /// A recording of the playground.
@@ -396,13 +396,15 @@ pub fn chosen_files(event: &web_sys::Event) -> Option<Array> {
 /// Reads the files that the user chose in a file input.
 pub fn read_chosen_files(event: &web_sys::Event, callback: impl FnOnce(Chosen) + 'static) {
     if let Some(files) = chosen_files(event) {
-        open_files(&files, callback);
+        classify_files(&files, callback);
     }
 }
 
 /// Listens for files dropped anywhere on the page.
 pub fn listen_for_files(callback: impl Fn(Chosen) + Clone + 'static) {
-    listen_for_drops(Box::new(move |files| open_files(&files, callback.clone())));
+    listen_for_drops(Box::new(move |files| {
+        classify_files(&files, callback.clone())
+    }));
 }
 
 /// Like [`listen_for_files`], but passes the dropped files to `callback` without reading them.
@@ -426,7 +428,7 @@ pub fn listen_for_drops(callback: Box<dyn Fn(Array)>) {
 }
 
 /// The first four bytes of a file, which identify its format.
-async fn read_magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
+async fn read_magic_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
     let start = file.slice_with_f64_and_f64(0.0, 4.0)?;
     let start = JsFuture::from(start.array_buffer()).await?;
     Ok(Uint8Array::new(&start).to_vec())
@@ -438,10 +440,10 @@ async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > MAX_RECORDING_BYTES {
         return Ok(None);
     }
-    if read_magic(file).await? != RECORDING_MAGIC {
+    if read_magic_bytes(file).await? != RECORDING_MAGIC {
         return Ok(None);
     }
-    JsFuture::from(forward_run(file)).await?;
+    JsFuture::from(redirect_to_recording_version(file)).await?;
     let bytes = JsFuture::from(file.array_buffer()).await?;
     Ok(Some(Uint8Array::new(&bytes).to_vec()))
 }
@@ -464,7 +466,7 @@ pub fn fetch_recording(address: String, callback: impl FnOnce(Result<Vec<u8>, St
     });
 }
 
-fn open_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
+fn classify_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
     // The file list is live and only array-like, so copy it.
     let files = Array::from(files);
     let Ok(first) = files.get(0).dyn_into::<Blob>() else {
@@ -475,8 +477,8 @@ fn open_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
         if let Ok(Some(bytes)) = read_recording(&first).await {
             return callback(Chosen::Recording(bytes));
         }
-        let is_program = |start: Vec<u8>| start == WASM_MAGIC || start == RUN_MAGIC;
-        if read_magic(&first).await.is_ok_and(is_program) {
+        let is_program = |start: Vec<u8>| start == WASM_MAGIC || start == SAVED_RUN_MAGIC;
+        if read_magic_bytes(&first).await.is_ok_and(is_program) {
             return callback(Chosen::Program(files));
         }
         let name = js_sys::Reflect::get(&first, &"name".into()).ok();

@@ -21,7 +21,7 @@ pub struct SavedFocus(Option<HtmlElement>);
 impl SavedFocus {
     /// Moves the focus into a dialog or menu that has just opened.
     pub fn enter_overlay(&mut self) {
-        let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
+        let Some(overlay) = find_first_element(OVERLAY_SELECTOR) else {
             return;
         };
         if self.0.is_none() {
@@ -45,14 +45,14 @@ impl SavedFocus {
 /// Focuses the blocking screen rather than one of its buttons, which a user who is typing could
 /// press by accident.
 pub fn focus_blocking_screen() {
-    if let Some(blocking_screen) = query_first(".blocking-screen") {
+    if let Some(blocking_screen) = find_first_element(".blocking-screen") {
         focus_container(&blocking_screen);
     }
 }
 
 /// Focuses the first element that matches `selector`, and returns it.
 pub(super) fn focus_first_match(selector: &str) -> Option<HtmlElement> {
-    query_first(selector).filter(|element| element.focus().is_ok())
+    find_first_element(selector).filter(|element| element.focus().is_ok())
 }
 
 fn focus_container(element: &HtmlElement) {
@@ -60,7 +60,7 @@ fn focus_container(element: &HtmlElement) {
     let _ = element.focus();
 }
 
-fn query_first(selector: &str) -> Option<HtmlElement> {
+fn find_first_element(selector: &str) -> Option<HtmlElement> {
     let found = browser::document().query_selector(selector).ok().flatten();
     found.and_then(|element| element.dyn_into().ok())
 }
@@ -73,7 +73,7 @@ fn active_element() -> Option<HtmlElement> {
 
 /// Removes the focus from a button after a pointer click, so that Space does not press the button
 /// again.
-pub fn release_focus(click: &MouseEvent) {
+pub fn blur_clicked_button(click: &MouseEvent) {
     // Keyboard-triggered clicks have a `detail` of 0.
     if click.detail() > 0
         && let Some(button) = active_element().filter(|element| element.tag_name() == "BUTTON")
@@ -105,7 +105,7 @@ pub fn handle_navigation_key(event: &KeyboardEvent) -> bool {
 /// Wraps the focus around when Tab would move it out of the open dialog or menu. Returns whether
 /// the key press was handled.
 fn trap_tab_focus(back: bool) -> bool {
-    let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
+    let Some(overlay) = find_first_element(OVERLAY_SELECTOR) else {
         return false;
     };
     let is_stop = |element: &HtmlElement| {

@@ -1,4 +1,4 @@
-//! Auxiliary workers, such as the symptom finder, the log reader and the lesson worker. Each is
+//! Auxiliary Web Workers, such as the symptom finder, the log reader and the lesson worker. Each is
 //! loaded on first use.
 
 use port::Client;

@@ -38,7 +38,7 @@ impl Hooks {
             FromConductor::Frame(_) => {
                 let last = Reflect::get(&self.0, &JsValue::from_str("frame"));
                 if let Some(last) = last.ok().and_then(|last| last.dyn_into().ok()) {
-                    memory::free(&last);
+                    memory::free_buffer(&last);
                 }
                 set_property(&self.0, "frame", bytes);
                 return false;

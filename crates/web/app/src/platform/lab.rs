@@ -95,7 +95,7 @@ impl Assets {
             }
         } else if self.requested.replace(lang) != Some(lang) {
             let mut files = vec!["own-raft.css".to_owned()];
-            files.extend(LOCALE_FILES.map(|name| format!("{name}.{}.ftl", lang.name())));
+            files.extend(LOCALE_FILES.map(|name| format!("{name}.{}.ftl", lang.tag())));
             browser::fetch_all(files, move |texts| fetched.emit((lang, texts)));
         }
     }

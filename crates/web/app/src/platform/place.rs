@@ -6,7 +6,7 @@ use web_sys::Storage;
 
 use crate::{platform::browser::window, state::place::Place};
 
-fn storage_and_key() -> Option<(Storage, String)> {
+fn session_storage_and_key() -> Option<(Storage, String)> {
     let key = format!("raft-playground-place {}", window().location().href().ok()?);
     Some((window().session_storage().ok()??, key))
 }
@@ -14,7 +14,7 @@ fn storage_and_key() -> Option<(Storage, String)> {
 /// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
 /// state in the URL.
 pub fn save(place: Option<Place>) {
-    if let Some((place, (storage, key))) = place.zip(storage_and_key()) {
+    if let Some((place, (storage, key))) = place.zip(session_storage_and_key()) {
         let _ = storage.remove_item(&key);
         let _ = storage.set_item(&key, &place.encode());
     }
@@ -24,7 +24,7 @@ pub fn save(place: Option<Place>) {
 /// was opened by a link.
 #[must_use]
 pub fn load() -> Option<Place> {
-    let (storage, key) = storage_and_key()?;
+    let (storage, key) = session_storage_and_key()?;
     let text = storage.get_item(&key).ok()??;
     // Remove the entry first, so that a state that crashes the page cannot cause a crash loop.
     storage.remove_item(&key).ok()?;

@@ -1,5 +1,5 @@
-//! Scrolls a panel to reveal new content. Elements opt in with `data-reveal`, and are revealed once
-//! per value.
+//! Scrolls a panel to reveal new content. An element opts in with the `data-reveal` attribute, and
+//! is scrolled into view once each time the attribute's value changes.
 
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -11,7 +11,7 @@ const PANEL_SELECTOR: &str = ".ls-body";
 /// The space around a revealed element, in pixels.
 const MARGIN_PX: f64 = 8.0;
 
-/// The `data-reveal` values already handled.
+/// The `data-reveal` values of the elements that have already been scrolled into view.
 #[derive(Debug, Default)]
 pub struct Revealed(Vec<String>);
 

@@ -11,7 +11,7 @@ use crate::platform::browser;
 /// The duration of a long press, in milliseconds.
 const LONG_PRESS_MS: i32 = 400;
 /// Maximum movement during a long press, in pixels.
-const MOVE_TOLERANCE: i32 = 10;
+const MOVE_TOLERANCE_PX: i32 = 10;
 /// Matches the stores that accept a long press. None do while the partition tool is active, because
 /// a touch then draws the partition line.
 const STORE_SELECTOR: &str = ".stage:not(.is-partitioning) .store";
@@ -43,7 +43,7 @@ pub fn listen_for_long_press() {
             browser::set_timeout(LONG_PRESS_MS, move || {
                 if finger.get() == pressing {
                     finger.set(TouchState::Done);
-                    open_menu(&store, &event);
+                    dispatch_context_menu_event(&store, &event);
                 }
             });
         }
@@ -54,7 +54,7 @@ pub fn listen_for_long_press() {
             && (event.client_x() - x)
                 .abs()
                 .max((event.client_y() - y).abs())
-                > MOVE_TOLERANCE
+                > MOVE_TOLERANCE_PX
         {
             moved.set(TouchState::Idle);
         }
@@ -79,7 +79,7 @@ pub fn listen_for_long_press() {
     }
 }
 
-fn open_menu(store: &EventTarget, touch: &PointerEvent) {
+fn dispatch_context_menu_event(store: &EventTarget, touch: &PointerEvent) {
     let init = MouseEventInit::new();
     init.set_bubbles(true);
     init.set_cancelable(true);

@@ -62,7 +62,7 @@ impl Link {
         }
     }
 
-    /// Terminates the worker and its stores.
+    /// Terminates the conductor's worker, which also stops all stores.
     pub fn stop(&mut self) {
         // Also terminate the worker that `early.js` started, if it has not been taken yet.
         take_early_worker("");
@@ -74,13 +74,13 @@ impl Link {
     }
 
     /// Passes the bytes of every message to `receiver` from now on.
-    pub fn set_tap(&self, receiver: Callback<ArrayBuffer>) {
+    pub fn set_raw_subscriber(&self, receiver: Callback<ArrayBuffer>) {
         self.tap.replace(Some(receiver));
     }
 
     /// Whether a subscriber to the raw messages is installed.
     #[must_use]
-    pub fn is_tapped(&self) -> bool {
+    pub fn has_raw_subscriber(&self) -> bool {
         self.tap.borrow().is_some()
     }
 
@@ -113,7 +113,7 @@ impl Link {
             match &hooks {
                 Some(hooks) if hooks.intercept(&message, &buffer) => return,
                 Some(_) => {}
-                None => memory::free(&buffer),
+                None => memory::free_buffer(&buffer),
             }
             events.emit(Event::Conductor(Box::new(message)));
         }));

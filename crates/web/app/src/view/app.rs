@@ -24,7 +24,7 @@ use crate::{
     state::{
         Phase, State,
         appearance::Lang,
-        files::{OWN_FILE, is_custom_file},
+        files::{LOCAL_FILE_URL, is_custom_file},
         host,
         page::Overlay,
     },
@@ -78,7 +78,7 @@ pub enum AppMsg {
     More(Lang, Option<String>),
     /// Retries the download of the deferred translations.
     FetchMore,
-    /// The download of the term explanations finished. The text is `None` on failure.
+    /// The download of the glossary finished. The text is `None` on failure.
     Terms(Lang, Option<String>),
     /// The download of the lab page's assets finished. The files are `None` on failure.
     LabFiles((Lang, Option<Vec<String>>)),
@@ -132,11 +132,11 @@ impl Component for App {
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
-        let setup = browser::read_setup();
+        let setup = browser::parse_url_setup();
         let theme = browser::initial_theme(&setup);
         let lang = browser::initial_lang(&setup);
         browser::apply_theme(theme);
-        browser::set_root_attribute("lang", lang.name());
+        browser::set_root_attribute("lang", lang.tag());
         let hooks = setup
             .hooks
             .then(|| Hooks::install(ctx.link().callback(AppMsg::Hook)));
@@ -195,24 +195,24 @@ impl Component for App {
 
     fn update(&mut self, ctx: &Context<Self>, msg: AppMsg) -> bool {
         match msg {
-            AppMsg::Page(PageEvent::Conductor(message)) => self.on_conductor(ctx, message),
+            AppMsg::Page(PageEvent::Conductor(message)) => self.on_conductor_message(ctx, message),
             AppMsg::Lesson(message) => {
                 self.lesson.send(&message);
                 false
             }
             AppMsg::Page(PageEvent::Lesson(FromLesson::Conductor(bytes))) => {
                 self.link.send_bytes(&bytes);
-                self.grant_credit();
+                self.grant_frame_credit();
                 false
             }
-            AppMsg::Page(event) => self.on_page(ctx, event),
+            AppMsg::Page(event) => self.on_page_event(ctx, event),
             AppMsg::Terms(lang, text) => {
                 self.terms = text.map(|text| Locale::parse(lang, &text));
                 true
             }
             AppMsg::More(lang, Some(text)) => {
                 if lang == self.locale.lang {
-                    self.locale.add(&text);
+                    self.locale.add_source(&text);
                 }
                 true
             }
@@ -229,10 +229,10 @@ impl Component for App {
                 self.lab_assets.receive(lang, files.as_deref());
                 true
             }
-            AppMsg::Key(event) => self.on_key(&event),
+            AppMsg::Key(event) => self.on_key_down(&event),
             AppMsg::Credit(frame) => {
                 if frame == self.frames {
-                    self.grant_credit();
+                    self.grant_frame_credit();
                 }
                 false
             }
@@ -247,7 +247,7 @@ impl Component for App {
             AppMsg::VisibilityChanged => {
                 // The browser may discard a hidden tab without a `pagehide` event.
                 place::save(self.state.view_state());
-                self.grant_credit();
+                self.grant_frame_credit();
                 !browser::document().hidden()
             }
             AppMsg::Locale(lang, text) => {
@@ -261,7 +261,7 @@ impl Component for App {
             AppMsg::Measure => self.measure_layout(),
             AppMsg::Hook(bytes) => {
                 self.link.send_bytes(&Uint8Array::new(&bytes).to_vec());
-                self.grant_credit();
+                self.grant_frame_credit();
                 false
             }
         }
@@ -304,19 +304,19 @@ impl Component for App {
         if !self.has_deferred_texts && (self.state.frame.is_some() || self.state.phase.is_blocked())
         {
             self.has_deferred_texts = true;
-            browser::enable_styles();
-            fetch_texts("more", self.locale.lang, ctx, AppMsg::More);
+            browser::enable_deferred_stylesheets();
+            fetch_locale_file("more", self.locale.lang, ctx, AppMsg::More);
         }
         if !self.has_checker_texts && self.state.overlay == Some(Overlay::OwnLog) {
             self.has_checker_texts = true;
-            fetch_texts("checker", self.locale.lang, ctx, AppMsg::More);
+            fetch_locale_file("checker", self.locale.lang, ctx, AppMsg::More);
         }
     }
 }
 
 impl App {
     /// Handles a page event. Returns whether to re-render.
-    fn on_page(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
+    fn on_page_event(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
         match &event {
             PageEvent::Finder(_) => self.finder.on_response(),
             PageEvent::Lab(replies) => self.lab.on_reply(replies.is_err()),
@@ -327,7 +327,7 @@ impl App {
         let is_watched = matches!(&event, PageEvent::Lab(replies)
             if replies.as_deref().is_ok_and(lab::may_contain_frame));
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
-            self.fetch_terms(ctx);
+            self.fetch_glossary(ctx);
         }
         let was_playing = self.state.shows_watched_run() && self.state.is_playing_recording();
         self.dispatch(event);
@@ -347,12 +347,12 @@ impl App {
             self.painter.motion.push_frame(frame, browser::now_ms());
         }
         if !self.state.is_running() {
-            // No further frame will arrive to update the clock.
+            // No frames arrive while paused, so update the clock when the animation ends.
             self.schedule_poll(ctx, FRAME_PLAYBACK_MS as i32 + 1, 1);
         }
     }
 
-    fn on_conductor(&mut self, ctx: &Context<Self>, message: Box<FromConductor>) -> bool {
+    fn on_conductor_message(&mut self, ctx: &Context<Self>, message: Box<FromConductor>) -> bool {
         let is_frame = matches!(*message, FromConductor::Frame(_));
         let is_answer = matches!(*message, FromConductor::Answer { .. });
         let is_replayed = matches!(*message, FromConductor::Replay { .. });
@@ -381,7 +381,7 @@ impl App {
             .motion
             .push_frame(frame.clone(), browser::now_ms());
         if self.state.is_preparing_step() {
-            self.painter.hide_losses();
+            self.painter.hide_lost_messages();
         }
         if frame.pace.running {
             let nth = self.frames;
@@ -389,7 +389,7 @@ impl App {
             browser::set_timeout(self.frame_interval_ms(&frame), move || credit.emit(()));
         } else {
             // While paused, grant credit immediately. The conductor sends a frame only on a change.
-            self.grant_credit();
+            self.grant_frame_credit();
             self.schedule_poll(ctx, FRAME_PLAYBACK_MS as i32 + 1, POLL_COUNT);
         }
     }
@@ -407,7 +407,7 @@ impl App {
     }
 
     /// Allows the conductor to send the next frame.
-    fn grant_credit(&mut self) {
+    fn grant_frame_credit(&mut self) {
         if std::mem::take(&mut self.owes_credit) {
             self.link.send(&ToConductor::Credit);
         }
@@ -437,7 +437,7 @@ impl App {
         self.run_effects(effects);
         if by_user && sends {
             // Allow the next frame now, so that the user sees the action's result immediately.
-            self.grant_credit();
+            self.grant_frame_credit();
         }
     }
 
@@ -537,7 +537,7 @@ impl App {
     /// Fetches a custom scenario or playlist file and passes it to the lesson worker.
     fn fetch_custom_file(&self, address: &str) {
         let to_lesson = self.to_lesson.clone();
-        let named = (address != OWN_FILE).then(|| address.to_owned());
+        let named = (address != LOCAL_FILE_URL).then(|| address.to_owned());
         browser::fetch_file(address, move |text| {
             to_lesson.emit(ToLesson::Read {
                 address: named,
@@ -551,7 +551,7 @@ impl App {
         self.forward_to_lesson_worker();
         if is_custom_file(id) {
             let to_lesson = self.to_lesson.clone();
-            let file = if id == OWN_FILE { "the file" } else { id }.to_owned();
+            let file = if id == LOCAL_FILE_URL { "the file" } else { id }.to_owned();
             return browser::fetch_file(id, move |text| {
                 let text = text.unwrap_or_default();
                 to_lesson.emit(ToLesson::Open { file, text, step });
@@ -564,15 +564,15 @@ impl App {
 
     /// Starts forwarding the conductor's messages to the lesson worker.
     fn forward_to_lesson_worker(&mut self) {
-        if self.link.is_tapped() {
+        if self.link.has_raw_subscriber() {
             return;
         }
         let forward = |bytes: ArrayBuffer| ToLesson::Conductor(Uint8Array::new(&bytes).to_vec());
-        self.link.set_tap(self.to_lesson.reform(forward));
+        self.link.set_raw_subscriber(self.to_lesson.reform(forward));
         // Request a frame for the lesson worker. A paused conductor would not send one by itself.
         if let Some(frame) = &self.state.frame {
             self.link.send(&ToConductor::Show(frame.region.id));
-            self.grant_credit();
+            self.grant_frame_credit();
         }
     }
 
@@ -590,18 +590,18 @@ impl App {
             (self.has_deferred_texts, self.has_checker_texts) = (false, false);
         } else {
             let fetched = self.fetched.clone();
-            let file = format!("{}.ftl", lang.name());
+            let file = format!("{}.ftl", lang.tag());
             browser::fetch(file, move |text| fetched.emit((lang, text)));
         }
     }
 
     /// Fetches the glossary, unless it is already loaded in the current language.
-    fn fetch_terms(&mut self, ctx: &Context<Self>) {
+    fn fetch_glossary(&mut self, ctx: &Context<Self>) {
         let lang = self.state.appearance.lang;
         if self.terms.as_ref().is_some_and(|terms| terms.lang == lang) {
             return;
         }
-        fetch_texts("terms", lang, ctx, AppMsg::Terms);
+        fetch_locale_file("terms", lang, ctx, AppMsg::Terms);
     }
 
     /// Moves the focus into a dialog or menu that opened, and back after it closed.
@@ -625,7 +625,7 @@ impl App {
         self.last_overlay = now;
     }
 
-    /// Reads the sizes of the window and the stage. Returns whether the layout changes.
+    /// Reads the sizes of the window and the stage. Returns whether the layout changed.
     fn measure_layout(&mut self) -> bool {
         let limit = if self.state.setup.embed {
             EMBED_BREAKPOINT_PX
@@ -648,13 +648,13 @@ impl App {
         now != before
     }
 
-    fn on_key(&mut self, event: &KeyboardEvent) -> bool {
+    fn on_key_down(&mut self, event: &KeyboardEvent) -> bool {
         let press = KeyPress {
             key: event.key(),
             modified: event.ctrl_key() || event.alt_key() || event.meta_key(),
             alt: event.alt_key() && !event.ctrl_key() && !event.meta_key(),
             held: event.repeat(),
-            focus: focus_kind(event),
+            focus: focused_element_kind(event),
         };
         let Some(msg) = shortcuts::msg_for_key(&press, &self.state) else {
             return false;
@@ -713,19 +713,19 @@ impl App {
 }
 
 /// Fetches the locale file `{kind}.{lang}.ftl` and sends its content in `msg`.
-fn fetch_texts(
+fn fetch_locale_file(
     kind: &str,
     lang: Lang,
     ctx: &Context<App>,
     msg: fn(Lang, Option<String>) -> AppMsg,
 ) {
     let fetched = ctx.link().callback(move |text| msg(lang, text));
-    browser::fetch(format!("{kind}.{}.ftl", lang.name()), move |text| {
+    browser::fetch(format!("{kind}.{}.ftl", lang.tag()), move |text| {
         fetched.emit(text);
     });
 }
 
-fn focus_kind(event: &KeyboardEvent) -> Focus {
+fn focused_element_kind(event: &KeyboardEvent) -> Focus {
     let Some(element) = event
         .target()
         .and_then(|target| target.dyn_into::<HtmlElement>().ok())
@@ -744,14 +744,14 @@ fn focus_kind(event: &KeyboardEvent) -> Focus {
 fn install_listeners(ctx: &Context<App>) {
     let window = browser::window();
     let key = ctx.link().callback(AppMsg::Key);
-    let on_key = Closure::<dyn Fn(KeyboardEvent)>::new(move |event: KeyboardEvent| {
+    let on_key_down = Closure::<dyn Fn(KeyboardEvent)>::new(move |event: KeyboardEvent| {
         if focus::handle_navigation_key(&event) {
             event.prevent_default();
         } else {
             key.emit(event);
         }
     });
-    browser::listen("click", |event| focus::release_focus(&event));
+    browser::listen("click", |event| focus::blur_clicked_button(&event));
     touch::listen_for_long_press();
     let page = ctx.link().callback(AppMsg::Page);
     explain::install_listeners(
@@ -772,7 +772,7 @@ fn install_listeners(ctx: &Context<App>) {
         }
     });
     for (name, function) in [
-        ("keydown", on_key.into_js_value()),
+        ("keydown", on_key_down.into_js_value()),
         ("resize", on_size.into_js_value()),
         ("pagehide", on_hide.into_js_value()),
         ("pageshow", on_show.into_js_value()),

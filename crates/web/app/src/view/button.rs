@@ -19,7 +19,7 @@ pub fn button(
     button_with_disabled(cx, false, class, id, icon_name, key, msg)
 }
 
-/// Like `button`, but can be disabled.
+/// Like `button`, but the button is disabled if `disabled` is true.
 pub fn button_with_disabled(
     cx: ViewContext<'_>,
     disabled: bool,

@@ -29,7 +29,9 @@ pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let why = reason.map(|why| cx.t(why.key())).unwrap_or_default();
     let item = menu::menu_item(cx, id, view.icon, label, view.shortcut, msg, &why);
     match reason.and_then(|why| why.why_topic(command.store())) {
-        Some(topic) => html! { <div class="mi-why">{ item }{ why::why_button(cx, topic) }</div> },
+        Some(topic) => html! {
+            <div class="mi-why">{ item }{ why::render_why_button(cx, topic) }</div>
+        },
         None => item,
     }
 }

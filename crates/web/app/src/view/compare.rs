@@ -5,7 +5,7 @@ use types::{frame::FactFrame, time::VirtualTime};
 use yew::prelude::*;
 
 use crate::{
-    i18n::{facts, format::seconds},
+    i18n::{facts, format::format_seconds},
     state::comparison::{ComparedRun, Comparison},
     update::PastMsg,
     view::{button::button, context::ViewContext, dock::lanes, icons::icon, stage},
@@ -19,14 +19,14 @@ pub fn render_comparison(cx: ViewContext<'_>) -> Option<Html> {
     Some(html! {
         <main class="compare" data-testid="compare">
             <h1 class="heard">{ cx.t("compare-open") }</h1>
-            { render_run(cx, comparison, with_bug, cx.t("compare-bug"), title) }
-            { render_divider(cx, comparison) }
-            { render_run(cx, comparison, correct, cx.t("compare-correct"), None) }
+            { render_compared_run(cx, comparison, with_bug, cx.t("compare-bug"), title) }
+            { render_difference_and_slider(cx, comparison) }
+            { render_compared_run(cx, comparison, correct, cx.t("compare-correct"), None) }
         </main>
     })
 }
 
-fn render_run(
+fn render_compared_run(
     cx: ViewContext<'_>,
     comparison: &Comparison,
     run: &ComparedRun,
@@ -50,7 +50,7 @@ fn render_run(
 }
 
 /// Renders the first difference between the runs, and the slider that seeks in both.
-fn render_divider(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
+fn render_difference_and_slider(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let (begin, end) = comparison.span();
     let ms = |at: VirtualTime| (at.get() / 1_000).to_string();
     let move_to = cx.on_input(|text: String| {
@@ -61,7 +61,7 @@ fn render_divider(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
         <div class="cp-between">
             { render_difference(cx, comparison) }
             <label class="cp-slider">
-                <span>{ seconds(comparison.now().get()) }{ " s" }</span>
+                <span>{ format_seconds(comparison.now().get()) }{ " s" }</span>
                 <input type="range" data-testid="compare-time" min={ms(begin)} max={ms(end)}
                     step="100" value={ms(comparison.now())} aria-label={cx.t("past-label")}
                     oninput={move_to} />
@@ -84,7 +84,7 @@ fn render_difference(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
         description.unwrap_or_else(|| html! { { cx.t("compare-nothing") } })
     };
     let [with_bug, correct] = &difference.facts;
-    let at = seconds(difference.at.get());
+    let at = format_seconds(difference.at.get());
     html! {
         <div class="cp-first" data-testid="compare-difference">
             <b>{ cx.tr("compare-first", [("at", at.into())]) }</b>

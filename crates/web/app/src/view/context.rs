@@ -16,11 +16,11 @@ use crate::{
 pub struct ViewContext<'a> {
     /// The state to show.
     pub state: &'a State,
-    /// The texts in the current language.
+    /// The translations for the current language.
     pub locale: &'a Locale,
-    /// The term explanations, or `None` until the user first opens one.
+    /// The glossary, or `None` until the user first opens a glossary tooltip.
     pub terms: Option<&'a Locale>,
-    /// The style sheet and texts of *Run your own Raft*.
+    /// The style sheet and translations of the *Run your own Raft* page.
     pub lab: &'a Assets,
     /// Dispatches user actions.
     pub send: &'a Callback<Msg>,
@@ -129,7 +129,7 @@ impl ViewContext<'_> {
     }
 }
 
-/// The CSS class for a term's color.
+/// The CSS class that sets the color of a Raft term.
 #[must_use]
 pub fn term_class(term: types::raft::Term) -> &'static str {
     ["t0", "t1", "t2", "t3", "t4", "t5"][(term.get() % 6) as usize]
@@ -140,7 +140,7 @@ pub fn term_pill(term: types::raft::Term) -> Html {
     html! { <span class={classes!("tpill", term_class(term))}>{ term.get() }</span> }
 }
 
-/// The text of a boolean ARIA or data attribute.
+/// Converts a boolean to the string value of an ARIA or `data-*` attribute.
 #[must_use]
 pub const fn bool_attr(on: bool) -> &'static str {
     if on { "true" } else { "false" }

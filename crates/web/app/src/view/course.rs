@@ -20,7 +20,7 @@ use crate::{
 
 /// Renders the test's description, its steps, and the bug that makes it fail.
 pub fn render_test_panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
-    let now = cx.state.test_step();
+    let now = cx.state.current_test_step();
     let begins = open.run.as_ref().map(|run| run.step_starts.as_slice());
     let begins = begins.unwrap_or_default();
     let go = |to: Option<usize>, id: &'static str, key: &str| {
@@ -45,7 +45,7 @@ pub fn render_test_panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest
                     { cx.state.text(&step.text) }
                     if let Some(why) = failure {
                         <b>{ cx.t("course-fails") }</b>
-                        <code lang="en">{ render_failure(why) }</code>
+                        <code lang="en">{ render_failure_message(why) }</code>
                     }
                 </button>
             </li>
@@ -79,7 +79,7 @@ pub fn render_test_panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest
 
 /// Renders a test's failure message. If the message starts with a quoted `Append` value, every
 /// occurrence of that value is highlighted.
-fn render_failure(why: &str) -> Html {
+fn render_failure_message(why: &str) -> Html {
     let quoted = why.strip_prefix('"').and_then(|why| why.split_once('"'));
     let Some((append, _)) = quoted else {
         return why.to_owned().into();
@@ -115,7 +115,7 @@ fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
 /// step in the panel instead.
 pub fn render_step_caption(cx: ViewContext<'_>) -> Option<Html> {
     let (_, test) = cx.state.shown_test()?;
-    let step = cx.state.test_step()?;
+    let step = cx.state.current_test_step()?;
     let count = cx.tr(
         "course-step",
         [

@@ -25,7 +25,7 @@ use crate::{
         lesson,
         overlay::banner,
         ruler,
-        run_heading::scene_text,
+        run_heading::scene_caption,
         stage, topbar, verdict,
     },
 };
@@ -38,12 +38,12 @@ const LOG_COLUMNS: u64 = 14;
 /// Renders the embedded page.
 pub fn render_embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
-    // Without a custom title or caption, use those of the scene.
+    // The scene provides the default title and caption.
     let scene = options.scenario.or(cx.state.scene);
     let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
     let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
     let title = options.title.clone().or_else(of_file).or_else(of_scene);
-    let caption = options.caption.clone().or_else(|| scene_text(cx));
+    let caption = options.caption.clone().or_else(|| scene_caption(cx));
     html! {
         <div class="app embed">
             <header class="em-top">
@@ -51,7 +51,7 @@ pub fn render_embed(cx: ViewContext<'_>) -> Html {
                 <b>{ title.unwrap_or_else(|| cx.t("brand-name")) }</b>
                 <span class="em-sub">{ cluster_summary(cx) }</span>
                 <span class="spacer"></span>
-                { verdict::render_chips(cx) }
+                { verdict::render_check_chips(cx) }
                 { topbar::theme_button(cx) }
                 { icon_button(cx, "ib", "help-open", "help", cx.t("shortcuts-title"),
                     Msg::Open(Overlay::Shortcuts)) }
@@ -130,10 +130,10 @@ fn render_playback_controls(cx: ViewContext<'_>) -> Html {
                 { topbar::speed_buttons(cx, &SPEEDS) }
             </div>
             { topbar::render_clock(cx) }
-            { topbar::slowdown_note(cx) }
+            { topbar::render_slowdown_note(cx) }
             <span class="spacer"></span>
             { render_goal(cx) }
-            { topbar::status_pill(cx) }
+            { topbar::render_status_pill(cx) }
             { command_buttons::tool_button(cx, commands::RESET.command(), false) }
         </>
     }
@@ -164,7 +164,7 @@ fn render_full_page_link(cx: ViewContext<'_>) -> Html {
         format!("&at={}", decimals(at.get() as f64 / 1e6, 6))
     });
     let address = match (setup.options.scenario, &setup.lesson) {
-        _ if cx.state.setup.is_continued() => {
+        _ if cx.state.setup.continues_recording() => {
             browser::current_run_url(setup.options.recording.as_deref())
         }
         _ if let Some(file) = &setup.options.file => setup.exercise_url(file),

@@ -1,4 +1,5 @@
-//! Tooltips that explain a glossary term in one sentence and give its name in other systems.
+//! Glossary tooltips. Each explains a term in one sentence and lists what other Raft
+//! implementations call it.
 
 use yew::prelude::*;
 
@@ -11,12 +12,12 @@ use crate::{
 };
 
 /// Renders the glossary term `key`, which shows its explanation on hover, focus or touch.
-pub fn explained_term(cx: ViewContext<'_>, key: &'static str) -> Html {
-    labeled_term(key, cx.t(key))
+pub fn glossary_term(cx: ViewContext<'_>, key: &'static str) -> Html {
+    glossary_term_with_label(key, cx.t(key))
 }
 
-/// Like `explained_term`, with a custom label.
-pub fn labeled_term(key: &'static str, text: String) -> Html {
+/// Like `glossary_term`, with a custom label.
+pub fn glossary_term_with_label(key: &'static str, text: String) -> Html {
     html! {
         <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ text }</span>
     }
@@ -43,7 +44,7 @@ pub fn render_explanation(cx: ViewContext<'_>) -> Html {
 fn explanation_and_source(cx: ViewContext<'_>, topic: &Topic) -> Option<(String, Option<String>)> {
     match topic {
         Topic::Term(key) => {
-            let terms = cx.terms.filter(|terms| terms.has(key))?;
+            let terms = cx.terms.filter(|terms| terms.has_message(key))?;
             Some((terms.t(key), terms.attribute(key, "source")))
         }
         Topic::Entry(store, index) => {

@@ -49,7 +49,7 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
                     </p>
                 } else if let Some(answer) = &finder.answer {
                     { render_filters(cx, answer) }
-                    { render_status(cx, answer) }
+                    { render_match_status(cx, answer) }
                     { render_symptoms(cx, answer) }
                 } else {
                     <p class="fi-status mut" role="status">{ cx.t("finder-loading") }</p>
@@ -61,14 +61,15 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
     dialog::render_modal(cx, "finder", cx.t("finder-title"), content)
 }
 
-/// Renders the offer to run the user's own code. Embeds cannot run it and link to the full page.
+/// Renders a prompt to run the user's own Raft code. An embed cannot run user code, so it links to
+/// the full page instead.
 fn render_own_raft_offer(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dg-foot fi-own">
             <span>{ cx.t("finder-own-raft") }</span>
             if cx.state.setup.embed {
                 <a class="btn primary" data-testid="finder-own-raft" target="_blank" rel="noopener"
-                    href={format!("?own_raft=1&lang={}", cx.state.appearance.lang.name())}>
+                    href={format!("?own_raft=1&lang={}", cx.state.appearance.lang.tag())}>
                     { icon("full") }{ cx.t("own-raft-title") }
                 </a>
             } else {
@@ -115,7 +116,7 @@ fn render_filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
 }
 
 /// Renders a status line that reports whether a known error message matched and what to do next.
-fn render_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_match_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let next = match (answer.course, answer.outcome) {
         (None, Outcome::Empty | Outcome::NoMatch) => "finder-select-course",
         (None, _) => "finder-several-courses",
@@ -172,12 +173,12 @@ fn render_symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
                     <span>{ render_code_spans(&found.meaning) }</span>
                 </div>
             </button>
-            if is_open { { render_checklist(cx, found) } }
+            if is_open { { render_cause_checklist(cx, found) } }
         </li>
     }
 }
 
-fn render_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
+fn render_cause_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
     let has_several = found.causes.len() > 1;
     let causes = found.causes.iter().enumerate();
     html! {
@@ -350,7 +351,7 @@ pub fn render_demo_guide(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("guide-label")}>
             { icon("bolt") }
             <p><b>{ render_code_spans(&guide.title) }</b><small>{ place }</small></p>
-            <ol>{ for steps.map(|(nth, step)| step_button(cx, guide, nth, *step)) }</ol>
+            <ol>{ for steps.map(|(nth, step)| render_demo_step_button(cx, guide, nth, *step)) }</ol>
             <p class={classes!("gd-effect", is_done.then_some("is-on"))}>
                 { render_code_spans(&guide.demo.effect) }
             </p>
@@ -360,7 +361,7 @@ pub fn render_demo_guide(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Html {
+fn render_demo_step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Html {
     let why = match cx.state.demo_step_msgs(nth) {
         Some(Err(why)) => Some(cx.t(why.key())),
         _ => None,

@@ -14,8 +14,8 @@ use crate::{
 };
 
 /// Renders a dropdown of all injectable bugs, with the selected bug's symptom below it.
-pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html {
-    if cx.state.is_guessing() {
+pub fn render_bug_dropdown(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html {
+    if cx.state.is_guessing_bug() {
         return Html::default();
     }
     let chosen = cx.state.injected_bug(store);
@@ -61,11 +61,11 @@ fn is_bug_change_pending(store: &StoreFrame, chosen: Option<&str>) -> bool {
 }
 
 /// Renders the badge that marks a store with an injected bug.
-pub fn bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn render_bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(name) = store
         .rules_in_force
         .as_ref()
-        .filter(|_| is_alive(&store.life) && !cx.state.is_guessing())
+        .filter(|_| is_alive(&store.life) && !cx.state.is_guessing_bug())
     else {
         return Html::default();
     };

@@ -21,7 +21,9 @@ pub fn render_heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
     let leave = cx.t("exercise-leave");
     html! {
         <section class="guide is-run" data-testid="file" aria-label={cx.t("run-label")}>
-            <p><b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scene_text(cx) }</span></p>
+            <p>
+                <b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scene_caption(cx) }</span>
+            </p>
             if cx.state.shows_recording() {
                 { render_chapters(cx) }
             } else {

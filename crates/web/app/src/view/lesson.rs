@@ -55,7 +55,7 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
             <h2>{ cx.state.text(&view.lesson.title) }</h2>
             { render_progress(cx, view) }
             <div class="ls-body" key={view.step} data-testid="lesson-step"
-                data-step={view.step.to_string()} data-state={state_name(view.state)}
+                data-step={view.step.to_string()} data-state={step_state_name(view.state)}
                 aria-live="polite" aria-busy={bool_attr(is_preparing)}>
                 if is_preparing {
                     // Hide the step's text until the cluster has reached the start of the step.
@@ -72,8 +72,8 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
                         </p>
                     }
                     { render_performed_actions(cx, view) }
-                    if is_last { { render_ending(cx, view) } }
-                    { render_help(cx, view) }
+                    if is_last { { render_lesson_ending(cx, view) } }
+                    { render_step_help(cx, view) }
                 }
             </div>
             <div class="ls-foot">
@@ -89,7 +89,7 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-const fn state_name(state: StepState) -> &'static str {
+const fn step_state_name(state: StepState) -> &'static str {
     match state {
         StepState::Preparing => "preparing",
         StepState::Reading => "reading",
@@ -177,7 +177,7 @@ fn render_performed_actions(cx: ViewContext<'_>, view: &LessonView) -> Html {
 
 /// Renders the button that performs the current step for the reader. If the step takes too long,
 /// also offers to restart it.
-fn render_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_step_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let StepState::Open {
         is_scripted,
         is_late,
@@ -216,7 +216,7 @@ fn render_next_button(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 /// Renders the end of a lesson: further reading, an exercise, and a link to the next lesson.
-fn render_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_lesson_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("lesson-alone") }</h3>

@@ -26,7 +26,7 @@ pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
             <header class="mo-top">
                 { topbar::cluster_button(cx) }
                 <span class="spacer"></span>
-                { topbar::status_pill(cx) }
+                { topbar::render_status_pill(cx) }
                 { icon_button(cx, "ib", "search-open", "search", cx.t("search-title"),
                     Msg::Open(Overlay::Search)) }
             </header>
@@ -106,8 +106,10 @@ fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
     let is_partitioning = cx.state.partition.tool == Tool::Partition;
     html! {
         <footer class="mo-bar">
-            if !cx.state.hides_verdicts() { { verdict::render_chips(cx) } }
-            <div class="mo-line">{ topbar::render_clock(cx) }{ topbar::slowdown_note(cx) }</div>
+            if !cx.state.should_hide_verdicts() { { verdict::render_check_chips(cx) } }
+            <div class="mo-line">
+                { topbar::render_clock(cx) }{ topbar::render_slowdown_note(cx) }
+            </div>
             <div class="mo-btns">
                 { command_buttons::tool_button(cx, commands::PARTITION.command(), is_partitioning) }
                 { topbar::step_button(cx) }

@@ -67,7 +67,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
     let content = if cx.state.presenter.on {
         presenter::render_presenter_view(cx)
     } else if cx.state.setup.own_raft {
-        lab::render_route(cx)
+        lab::render_lab_view(cx)
     } else if cx.state.setup.embed {
         embed::render_embed(cx)
     } else if cx.state.window.small {

@@ -56,7 +56,7 @@ fn render_headline(cx: ViewContext<'_>) -> Html {
         return answer.into();
     }
     let is_point = cx.state.is_at_scene_key_moment_or_end();
-    let Some(text) = run_heading::scene_text(cx).filter(|_| is_point) else {
+    let Some(text) = run_heading::scene_caption(cx).filter(|_| is_point) else {
         return latest_event_text(cx).into();
     };
     let point = text.split_inclusive(['.', '。']).next().unwrap_or_default();
@@ -77,7 +77,9 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
     };
     match &line.what {
         What::Action(action) => done(&variants::describe_action(action)),
-        What::Links { blocked, unblocked } => done(&variants::describe_links(blocked, unblocked)),
+        What::Links { blocked, unblocked } => {
+            done(&variants::describe_link_change(blocked, unblocked))
+        }
         What::Fact(fact) => {
             let store = fact.store.to_string();
             if let FactBody::Raft(RaftFact::RoleChanged {

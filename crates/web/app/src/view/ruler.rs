@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
-        format::{self, clip, display_bytes, format_size},
+        format::{self, display_bytes, format_size, truncate},
         variants,
     },
     state::{
@@ -29,7 +29,7 @@ use crate::{
     },
 };
 
-/// The key range of a region.
+/// Formats a region's key range for display.
 #[must_use]
 pub fn format_key_range(cx: ViewContext<'_>, region: &Region) -> String {
     if region.start.is_empty() && region.end.is_empty() {
@@ -41,7 +41,7 @@ pub fn format_key_range(cx: ViewContext<'_>, region: &Region) -> String {
 
 fn truncated_key_bounds(region: &Region) -> (String, String) {
     let (start, end) = format::display_bounds(&region.start, &region.end);
-    (clip(&start, 16), clip(&end, 16))
+    (truncate(&start, 16), truncate(&end, 16))
 }
 
 /// Renders the key space with its header and the scheduler.
@@ -113,7 +113,7 @@ fn render_region_list(cx: ViewContext<'_>, frame: &Frame) -> Html {
             data-testid="region-list"
             aria-label={cx.t("ruler-label")} aria-orientation="horizontal"
             aria-activedescendant={region_element_id(frame.region.id)} onkeydown={walk}>
-            { for frame.regions.iter().map(|item| render_segment(cx, frame, item)) }
+            { for frame.regions.iter().map(|item| render_region_segment(cx, frame, item)) }
         </div>
     }
 }
@@ -122,7 +122,7 @@ fn region_element_id(region: RegionId) -> String {
     format!("region-{}", region.get())
 }
 
-fn render_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Html {
+fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Html {
     let region = &item.region;
     let selected = region.id == frame.region.id;
     let leader = item.leader.filter(|leader| is_leader_alive(cx, *leader));

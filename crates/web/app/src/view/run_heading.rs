@@ -31,7 +31,7 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
                 <p>
                     <b>{ cx.t(&format!("scene-{scene}")) }</b>
                     <span>
-                        { scene_text(cx).unwrap_or_default() }
+                        { scene_caption(cx).unwrap_or_default() }
                         if cx.state.scene_part() == Some(ScenePart::Subject) {
                             { " " }{ cx.t(&format!("scene-{scene}-next")) }
                         }
@@ -49,7 +49,7 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
 
 /// The caption for the current part of the scene. Returns `None` if no scene is open or the scene
 /// has not reached its key event yet.
-pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
+pub fn scene_caption(cx: ViewContext<'_>) -> Option<String> {
     if let Some(file) = cx.state.shown_file() {
         let caption = file
             .caption
@@ -73,7 +73,7 @@ pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
 fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let (text, other) = match bug.has_bug {
         true => (
-            html! { <>{ store_hint(cx, bug) }{ " " }{ render_code_spans(&bug.effect) }</> },
+            html! { <>{ bug_store_hint(cx, bug) }{ " " }{ render_code_spans(&bug.effect) }</> },
             "shown-bug-off",
         ),
         false => (cx.t("shown-bug-is-off").into(), "shown-bug-on"),
@@ -101,7 +101,7 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
 }
 
 /// A hint that names the store on which the bug's effect is visible.
-fn store_hint(cx: ViewContext<'_>, bug: &ShownBug) -> String {
+fn bug_store_hint(cx: ViewContext<'_>, bug: &ShownBug) -> String {
     let store = cx.state.affected_store(bug);
     let say = |store: StoreId| cx.tr("shown-bug-look", [("store", store.to_string().into())]);
     store.map(say).unwrap_or_default()

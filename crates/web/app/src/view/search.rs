@@ -39,7 +39,7 @@ struct Hit {
     id: String,
     icon_name: &'static str,
     text: String,
-    /// A note about the result, or why it is disabled.
+    /// Secondary text: a note about the result, or the reason why it is disabled.
     more: String,
     key: &'static str,
     msg: Option<Msg>,
@@ -58,11 +58,12 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 
 /// Renders the search dialog.
 pub fn render_dialog(cx: ViewContext<'_>) -> Html {
-    let (commands, lessons, symptoms) = (command_hits(cx), lesson_hits(cx), symptom_hits(cx));
+    let (commands, lessons, symptoms) =
+        (search_commands(cx), search_lessons(cx), search_symptoms(cx));
     let (scenes, tests) = match cx.state.setup.embed {
         // Scenes and course tests open another run, which an embed cannot do.
         true => Default::default(),
-        false => (scene_hits(cx), test_hits(cx)),
+        false => (search_scenes(cx), search_course_tests(cx)),
     };
     let before_lessons = commands.len() + scenes.len();
     let before_tests = before_lessons + lessons.len();
@@ -75,7 +76,8 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
         .chain(&lessons)
         .chain(&tests)
         .chain(&symptoms);
-    // Until the user types something, Enter opens only a result that the arrow keys selected.
+    // While the query is empty, Enter does nothing unless the user has selected a result with the
+    // arrow keys.
     let is_chosen = at > 0 || !cx.state.forms.search.text.trim().is_empty();
     let chosen = all.clone().nth(at).filter(|_| is_chosen);
     let chosen = chosen.and_then(|hit| hit.msg.clone());
@@ -147,7 +149,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
 
 /// The commands that best match the query. Enabled commands come first. Ties favor the selected
 /// store.
-fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let mut stores = cx.state.stores();
     small_sort::sort_by_key(&mut stores, |store| Some(*store) != cx.state.selected);
@@ -203,7 +205,7 @@ fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
 }
 
 /// The built-in scenes that match the query.
-fn scene_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let hit = |id: &'static str| {
         let text = cx.t(&format!("scene-{id}"));
@@ -222,7 +224,7 @@ fn scene_hits(cx: ViewContext<'_>) -> Vec<Hit> {
 }
 
 /// The lessons whose title or paper reference matches the query.
-fn lesson_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+fn search_lessons(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let hit = |(nth, lesson): (usize, &Entry)| {
         let (text, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.paper));
@@ -241,7 +243,7 @@ fn lesson_hits(cx: ViewContext<'_>) -> Vec<Hit> {
 }
 
 /// The matching course tests.
-fn test_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+fn search_course_tests(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let hit = |(nth, test): (usize, &CourseTest)| {
         let names = format!("{} {}", test.name, test.other_names.join(" "));
@@ -262,7 +264,7 @@ fn test_hits(cx: ViewContext<'_>) -> Vec<Hit> {
 
 /// The symptoms that match the query. If the user must select a course first, returns a single
 /// result that opens the symptom finder.
-fn symptom_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+fn search_symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
     let finder = &cx.state.finder;
     let query = &cx.state.forms.search.text;
     let is_current = !query.trim().is_empty() && finder.text == *query;

@@ -22,14 +22,14 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
             { render_operation_counts(cx) }
-            { render_workload(cx, frame) }
+            { render_workload_operation_count(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
                 <b>{ frame.messages.len() }</b>
-                { explanation::explained_term(cx, "status-in-flight") }
+                { explanation::glossary_term(cx, "status-in-flight") }
             </span>
             <span class="st-cell" data-testid="event" data-value={frame.event.to_string()}>
-                { explanation::explained_term(cx, "status-event") }
+                { explanation::glossary_term(cx, "status-event") }
                 <b>{ group_digits(frame.event.seq) }</b>
                 if frame.event.segment > 1 {
                     <small>
@@ -40,16 +40,16 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
             </span>
             <span class="spacer"></span>
             <span class="st-cell mut" data-testid="seed" data-value={settings.seed.to_string()}>
-                { explanation::explained_term(cx, "status-seed") }<b>{ settings.seed }</b>
+                { explanation::glossary_term(cx, "status-seed") }<b>{ settings.seed }</b>
             </span>
             <span class="st-cell mut" data-testid="run-hash"
                 data-value={format!("{:016x}", frame.run_hash)}
                 title={format!("{} {:016x}", cx.t("status-hash-explained"), frame.run_hash)}>
-                { explanation::explained_term(cx, "status-hash") }
+                { explanation::glossary_term(cx, "status-hash") }
                 <b>{ format!("{:08x}", frame.run_hash >> 32) }</b>
             </span>
-            { render_disks(cx) }
-            { verdict::render_chips(cx) }
+            { render_disk_kind(cx) }
+            { verdict::render_check_chips(cx) }
         </footer>
     }
 }
@@ -93,7 +93,7 @@ fn render_operation_counts(cx: ViewContext<'_>) -> Html {
 
 /// Renders the number of completed workload operations. The history check includes them along with
 /// the user's operations.
-fn render_workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_workload_operation_count(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let done = frame.load.done;
     html! {
         if done > 0 || frame.load.running.is_some() {
@@ -104,7 +104,7 @@ fn render_workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
     }
 }
 
-fn render_disks(cx: ViewContext<'_>) -> Html {
+fn render_disk_kind(cx: ViewContext<'_>) -> Html {
     let Some(kind) = &cx.state.disks else {
         return Html::default();
     };

@@ -34,7 +34,7 @@ extern "C" {
     fn name(this: &NamedBlob) -> String;
 }
 
-/// The page's query without `view`, or `None` if the URL selects another route.
+/// The URL's query string without the `view` parameter, or `None` if the URL selects another route.
 pub(super) fn submissions_query() -> Option<String> {
     let search = browser::window().location().search().ok()?;
     let params = UrlSearchParams::new_with_str(&search).ok()?;
@@ -84,11 +84,11 @@ impl Component for SubmissionsPage {
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
-        let lang = browser::initial_lang(&browser::read_setup());
-        browser::set_root_attribute("lang", lang.name());
+        let lang = browser::initial_lang(&browser::parse_url_setup());
+        browser::set_root_attribute("lang", lang.tag());
         let link = ctx.link().clone();
         let on_texts = move |text| link.send_message(Msg::Texts(text));
-        browser::fetch(format!("submissions.{}.ftl", lang.name()), on_texts);
+        browser::fetch(format!("submissions.{}.ftl", lang.tag()), on_texts);
         let link = ctx.link().clone();
         browser::listen_for_drops(Box::new(move |files| read_files(&link, &files, false)));
         Self {
@@ -109,10 +109,10 @@ impl Component for SubmissionsPage {
             Msg::Texts(Some(text)) => {
                 self.texts = Some(Locale::parse(self.lang, &text));
                 browser::document().set_title(&self.text("title"));
-                with_element("boot", |boot| boot.remove());
+                with_input("boot", |boot| boot.remove());
             }
             Msg::Click(Click::Check) => self.start_check(ctx.link()),
-            Msg::Click(Click::Choose) => with_element("file", |input| input.click()),
+            Msg::Click(Click::Choose) => with_input("file", |input| input.click()),
             Msg::Click(Click::Remove) => (self.file, self.focus) = (None, Some("choose")),
             Msg::Click(Click::Copy) => copy_to_clipboard(ctx.link().clone(), &self.report.table),
             Msg::Click(Click::Edit(id)) => {
@@ -124,7 +124,7 @@ impl Component for SubmissionsPage {
                 self.show_form(String::new());
             }
             Msg::List(bytes) => {
-                self.append_to_list(&bytes);
+                self.append_submission_file(&bytes);
                 self.show_form(String::new());
             }
             Msg::Response(Ok(report)) => {
@@ -210,7 +210,7 @@ impl SubmissionsPage {
 
     /// Decodes a file and appends it to the list of submissions. Spreadsheets export UTF-8, UTF-16,
     /// or the legacy encoding of their locale.
-    fn append_to_list(&self, bytes: &[u8]) {
+    fn append_submission_file(&self, bytes: &[u8]) {
         let encoding = match bytes {
             [0xff, 0xfe, ..] => "utf-16le".to_owned(),
             _ if str::from_utf8(bytes).is_ok() => "utf-8".to_owned(),
@@ -236,7 +236,7 @@ impl SubmissionsPage {
                 true,
             );
             // Clear the input, so that choosing the same file again fires a `change` event.
-            with_element("file", |input| input.set_value(""));
+            with_input("file", |input| input.set_value(""));
         });
         let file = self.file.as_ref().map(|file| file.name.clone());
         html! {
@@ -421,7 +421,7 @@ fn input_by_id(id: &str) -> Option<HtmlInputElement> {
     element.map(JsCast::unchecked_into)
 }
 
-fn with_element(id: &str, action: fn(&HtmlInputElement)) {
+fn with_input(id: &str, action: fn(&HtmlInputElement)) {
     input_by_id(id).iter().for_each(action);
 }
 
@@ -431,8 +431,8 @@ fn input_value(id: &str) -> String {
         .unwrap_or_default()
 }
 
-/// Reads the given files. A file is the exercise if `is_exercise` is set or its extension is `toml`
-/// or `raftrec`. Any other file is a list of submissions.
+/// Reads the given files. A file is treated as the exercise definition if `is_exercise` is set or
+/// its extension is `toml` or `raftrec`, and as a list of submissions otherwise.
 fn read_files(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
     for file in Array::from(files).iter() {
         let (file, link): (NamedBlob, _) = (file.unchecked_into(), link.clone());

@@ -20,8 +20,8 @@ use crate::{
     },
 };
 
-/// The speeds that have a button, in thousandths of real time. Shortcuts and the search offer the
-/// others.
+/// The speeds that have a button, in thousandths of real time. Other speeds are available through
+/// keyboard shortcuts and the search dialog.
 const SPEEDS: [u32; 4] = [100, 500, 1_000, 4_000];
 
 /// Renders the top bar.
@@ -32,12 +32,12 @@ pub fn render_top_bar(cx: ViewContext<'_>) -> Html {
             <div class="transport" role="group" aria-label={cx.t("transport-label")}>
                 { play_button(cx) }
                 { step_button(cx) }
-                { run_until_button(cx) }
+                { render_run_until_button(cx) }
                 { speed_buttons(cx, &SPEEDS) }
             </div>
             { render_clock(cx) }
-            { status_pill(cx) }
-            { slowdown_note(cx) }
+            { render_status_pill(cx) }
+            { render_slowdown_note(cx) }
             <span class="spacer"></span>
             { search::open_button(cx) }
             { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "share-open",
@@ -48,7 +48,7 @@ pub fn render_top_bar(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders the button that opens the menu for running the cluster until a chosen event occurs.
-fn run_until_button(cx: ViewContext<'_>) -> Html {
+fn render_run_until_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::UntilMenu);
     let text = cx.t("until-menu");
     html! {
@@ -171,7 +171,7 @@ pub fn speed_cycle_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The virtual time display.
+/// Renders the clock that shows the virtual time.
 pub fn render_clock(cx: ViewContext<'_>) -> Html {
     html! {
         // The painter updates the text, so that it stays in sync with the animation.
@@ -182,13 +182,13 @@ pub fn render_clock(cx: ViewContext<'_>) -> Html {
 }
 
 /// A note that virtual time runs slower than requested.
-pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
+pub fn render_slowdown_note(cx: ViewContext<'_>) -> Html {
     let Some(slow) = cx.state.slowdown() else {
         return Html::default();
     };
     let reached = format_measured_speed(slow.permille);
     let text = match slow.held_by {
-        Some(owed) => cx.format(&variants::describe_blocker(owed)),
+        Some(owed) => cx.format(&variants::describe_pending_io(owed)),
         None => cx.tr("slow", [("reached", reached.clone().into())]),
     };
     let asked = format_speed(cx.state.speed());
@@ -200,7 +200,7 @@ pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders a one-word cluster status, such as running, paused or loading.
-pub fn status_pill(cx: ViewContext<'_>) -> Html {
+pub fn render_status_pill(cx: ViewContext<'_>) -> Html {
     let running = cx.state.is_running();
     let (state, class, key) = match (&cx.state.phase, running) {
         (Phase::Open, _) if cx.state.is_preparing_step() || cx.state.is_opening_run() => {

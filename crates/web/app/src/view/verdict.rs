@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Renders the status chips of the checks.
-pub fn render_chips(cx: ViewContext<'_>) -> Html {
+pub fn render_check_chips(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
@@ -32,11 +32,11 @@ pub fn render_chips(cx: ViewContext<'_>) -> Html {
     html! {
         <span class="checks" role="group" aria-label={cx.t("checks-label")}>
             if is_live {
-                { stalled_replica_chip(cx, frame) }
-                { history_chip(cx, &frame.checks.history) }
+                { render_stalled_replica_chip(cx, frame) }
+                { render_linearizability_chip(cx, &frame.checks.history) }
             }
             if is_live || cx.state.violation.is_some() {
-                { invariants_chip(cx, frame) }
+                { render_invariants_chip(cx, frame) }
             }
         </span>
     }
@@ -72,7 +72,7 @@ fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
 }
 
 /// Renders a warning chip if a replica has stopped catching up even though no fault blocks it.
-fn stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let Some(stall) = cx.state.stalls.longest_stall(frame.now) else {
         return Html::default();
     };
@@ -108,7 +108,7 @@ fn stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     )
 }
 
-fn invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let checks = &frame.checks;
     let broken = checks.broken.as_ref().map(|broken| broken.invariant);
     let shown = cx
@@ -145,7 +145,7 @@ fn invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     )
 }
 
-fn history_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
+fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
     let count = |key: &str, count: u64| cx.tr(key, [("count", Arg::Count(count))]);
     let (class, text) = match &check.verdict {
         HistoryVerdict::Linearizable if check.behind > 0 => {
@@ -191,7 +191,7 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
             cx.state.violation.as_deref()?,
         )),
         (Verdict::History, HistoryVerdict::Broken(unplaced)) => {
-            Some(history_violation_panel(cx, unplaced.as_ref()))
+            Some(render_non_linearizable_panel(cx, unplaced.as_ref()))
         }
         (Verdict::Why, _) => why::render_panel(cx),
         (Verdict::History, _) => None,
@@ -224,13 +224,13 @@ pub(super) fn render_panel_layout(
 }
 
 /// A row of a panel with a name and a value.
-pub(super) fn detail_row(id: &'static str, label: String, value: String) -> Html {
+pub(super) fn render_detail_row(id: &'static str, label: String, value: String) -> Html {
     html! {
         <div data-field={id} data-value={value.clone()}><dt>{ label }</dt><dd>{ value }</dd></div>
     }
 }
 
-fn history_violation_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> Html {
+fn render_non_linearizable_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> Html {
     let line = |placed: &HistoryOp| {
         html! {
             <li><code>{ verdicts::format_operation(placed) }</code></li>
@@ -246,8 +246,9 @@ fn history_violation_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> H
                 { cx.locale.attribute("invariant-linearizable", "rule").unwrap_or_default() }
             </p>
             <dl class="kv">
-                { detail_row("key", cx.t("verdict-key"), display_key(unplaced.cf, &unplaced.key)) }
-                { detail_row("client", cx.t("verdict-client"),
+                { render_detail_row("key", cx.t("verdict-key"),
+                    display_key(unplaced.cf, &unplaced.key)) }
+                { render_detail_row("client", cx.t("verdict-client"),
                     unplaced.operation.client.to_string()) }
             </dl>
             <h3>{ cx.t("verdict-not-placed") }</h3>

@@ -12,10 +12,10 @@ use super::{
     button::button,
     context::ViewContext,
     icons::icon,
-    verdict::{detail_row, render_panel_layout},
+    verdict::{render_detail_row, render_panel_layout},
 };
 use crate::{
-    i18n::{Message, facts, format::seconds, injected_bugs, variants, verdicts},
+    i18n::{Message, facts, format::format_seconds, injected_bugs, variants, verdicts},
     state::feed::{Line, What},
     update::{PastMsg, StoreMsg, TimeMsg},
 };
@@ -26,7 +26,7 @@ const MAX_TRACE_STEPS: usize = 60;
 /// Renders the violation panel.
 pub fn render_panel(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let key = verdicts::invariant_key(violation.invariant);
-    let at = seconds(violation.moment.at.get());
+    let at = format_seconds(violation.moment.at.get());
     let caption = cx.tr("verdict-at", [("at", at.into())]);
     let state = cx.state;
     let happened = verdicts::describe_violation(
@@ -88,7 +88,7 @@ fn render_causes(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> H
             What::Action(action) => (cx.actor_name(), variants::describe_action(action)),
             What::Links { blocked, unblocked } => (
                 cx.actor_name(),
-                variants::describe_links(blocked, unblocked),
+                variants::describe_link_change(blocked, unblocked),
             ),
             What::Fact(fact) => (
                 fact.store.to_string(),
@@ -103,7 +103,7 @@ fn render_causes(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> H
             { for reasons.iter().map(line) }
             if let Some(step) = last {
                 { render_event(cx, step.store.to_string(),
-                    &verdicts::describe_step(&step.seen, &frame.region),
+                    &verdicts::describe_trace_event(&step.seen, &frame.region),
                     step.moment.at, true) }
             }
         </ol>
@@ -123,7 +123,7 @@ fn render_event(
             <b>{ actor }</b>
             <span>{ cx.format(text) }</span>
             <button type="button" class="why-at" title={cx.t("feed-show")}
-                onclick={cx.on(PastMsg::GoTo(Goal::Time(at)))}>{ seconds(at.get()) }</button>
+                onclick={cx.on(PastMsg::GoTo(Goal::Time(at)))}>{ format_seconds(at.get()) }</button>
         </li>
     }
 }
@@ -146,22 +146,27 @@ fn render_details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> 
         <details class="cd-all" data-testid="verdict-details">
             <summary>{ icon("chevron") }{ cx.t("verdict-details") }</summary>
             <dl class="kv">
-                { detail_row("invariant", cx.t("verdict-invariant"), format!("{letter}{number}")) }
-                { detail_row("store", cx.t("verdict-who"), violation.store.to_string()) }
-                { detail_row("event", cx.t("field-event"), violation.moment.event.to_string()) }
-                { detail_row("term", cx.t("field-term"), violation.term.get().to_string()) }
-                { detail_row("index", cx.t("column-index"), violation.index.to_string()) }
-                { detail_row("region", cx.t("heading-region"), violation.region.to_string()) }
+                { render_detail_row("invariant", cx.t("verdict-invariant"),
+                    format!("{letter}{number}")) }
+                { render_detail_row("store", cx.t("verdict-who"), violation.store.to_string()) }
+                { render_detail_row("event", cx.t("field-event"),
+                    violation.moment.event.to_string()) }
+                { render_detail_row("term", cx.t("field-term"), violation.term.get().to_string()) }
+                { render_detail_row("index", cx.t("column-index"), violation.index.to_string()) }
+                { render_detail_row("region", cx.t("heading-region"),
+                    violation.region.to_string()) }
             </dl>
             <p class="cd-note">{ note }</p>
-            <ol class="cd-steps">{ for steps.iter().map(|one| render_step(cx, frame, one)) }</ol>
+            <ol class="cd-steps">
+                { for steps.iter().map(|one| render_trace_step(cx, frame, one)) }
+            </ol>
         </details>
     }
 }
 
-fn render_step(cx: ViewContext<'_>, frame: &Frame, step: &TraceStep) -> Html {
-    let text = cx.format(&verdicts::describe_step(&step.seen, &frame.region));
-    let at = seconds(step.moment.at.get());
+fn render_trace_step(cx: ViewContext<'_>, frame: &Frame, step: &TraceStep) -> Html {
+    let text = cx.format(&verdicts::describe_trace_event(&step.seen, &frame.region));
+    let at = format_seconds(step.moment.at.get());
     html! {
         <li>
             <button type="button" class="cd-who"

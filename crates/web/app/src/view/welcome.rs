@@ -1,4 +1,4 @@
-//! The first-visit welcome. It sits beside the running cluster and never covers it.
+//! The welcome card for first-time visitors. It is shown beside the running cluster, not over it.
 
 use protocol::{OtherRun, SCENES};
 use yew::prelude::*;
@@ -10,7 +10,7 @@ use crate::{
     view::{context::ViewContext, icons::icon, lab, own_log},
 };
 
-/// Renders the welcome, or returns `None` if it is not shown.
+/// Renders the welcome card, or returns `None` if it is not shown.
 pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
     if !cx.state.shows_welcome() {
         return None;

@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::{
     i18n::{
         facts,
-        format::{clip, seconds},
+        format::{format_seconds, truncate},
         variants,
     },
     state::{is_alive, page::Verdict, why::Why},
@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// The *Why?* button for `topic`.
-pub fn why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
+pub fn render_why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
     html! {
         <button type="button" class="why-ask" data-testid="why-this"
             onclick={on_click(cx, PastMsg::WhyTopic(topic))}>{ cx.t("why-ask") }</button>
@@ -59,7 +59,7 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
             <header class="cd-head">
                 { icon("help") }
                 <div>
-                    <small>{ cx.t("why-label") }</small><h2>{ question_text(cx, frame, why) }</h2>
+                    <small>{ cx.t("why-label") }</small><h2>{ format_question(cx, frame, why) }</h2>
                 </div>
                 { icon_button(cx, "ib sm", "why-close", "x", cx.t("close"),
                     PageMsg::ShowVerdict(None)) }
@@ -80,11 +80,11 @@ pub fn conclusion_text(cx: ViewContext<'_>) -> Option<String> {
     })
 }
 
-fn question_text(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
+fn format_question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
     if let WhyTopic::Operation(id) = why.topic {
         let operation = frame.operations.iter().find(|one| one.id == id);
         let command = operation.map(|one| variants::command_text(&one.command));
-        let command = clip(&command.unwrap_or_default(), 40);
+        let command = truncate(&command.unwrap_or_default(), 40);
         return cx.tr("why-operation", [("command", command.into())]);
     }
     let region = &frame.region;
@@ -168,8 +168,8 @@ fn describe_topic_status(
     Some(explanation::describe_entry(cx, &story))
 }
 
-/// A note that explains why a region's first election is not for term 1, or `None` if logs start
-/// empty.
+/// Returns a note that explains why a region's first election is not for term 1. Returns `None` if
+/// the cluster starts with empty logs, because its terms then start at 1.
 fn first_term_note(cx: ViewContext<'_>, frame: &Frame) -> Option<String> {
     let begins_at_one = frame.settings.dialect().empty_log_at_start;
     (!begins_at_one).then(|| cx.t("why-first-term"))
@@ -206,8 +206,7 @@ fn describe_log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
     }
 }
 
-/// Returns who caused the event `reason`, its description, its time, and the target for seeking to
-/// it.
+/// Returns the actor, the description, the time and the seek target of the event `reason`.
 fn describe_event(
     cx: ViewContext<'_>,
     frame: &Frame,
@@ -237,7 +236,7 @@ fn render_reason(cx: ViewContext<'_>, frame: &Frame, reason: &TimelineItem) -> H
         <li>
             <p><b>{ actor }</b>{ " " }{ text }</p>
             <button type="button" class="why-at" title={cx.t("why-go")}
-                onclick={cx.on(PastMsg::GoTo(goal))}>{ seconds(at.get()) }</button>
+                onclick={cx.on(PastMsg::GoTo(goal))}>{ format_seconds(at.get()) }</button>
         </li>
     }
 }

@@ -28,7 +28,7 @@ const RETRY_DELAY_US: u64 = 1_000_000;
 #[derive(Debug)]
 pub(super) struct Autosave {
     segment: u32,
-    next_chunk: u32,
+    next_chunk_seq: u32,
     /// Chunks not yet known to be saved, oldest first. Without a database, this holds all chunks.
     pub(super) chunks: VecDeque<Chunk>,
     is_requested: bool,
@@ -38,8 +38,8 @@ pub(super) struct Autosave {
     /// The last saved state and when it was saved, in real microseconds.
     last: Option<(SavedCluster, u64)>,
     reported_error: Option<String>,
-    /// An identity token. A save that completes after the cluster was replaced sees a different
-    /// token and discards its result.
+    /// Identifies this instance. An asynchronous save compares tokens when it completes, and
+    /// discards its result if the cluster was replaced in the meantime.
     token: Rc<()>,
 }
 
@@ -47,7 +47,7 @@ impl Autosave {
     pub(super) fn new(segment: u32) -> Self {
         Self {
             segment,
-            next_chunk: 0,
+            next_chunk_seq: 0,
             chunks: VecDeque::new(),
             is_requested: true,
             busy: false,
@@ -68,9 +68,9 @@ impl Autosave {
 
     /// Returns when to next check whether a save is due, in real microseconds, or `None` if no
     /// timer is needed.
-    pub(super) fn deadline(&self, running: bool, visible: bool) -> Option<u64> {
+    pub(super) fn next_check_us(&self, running: bool, visible: bool) -> Option<u64> {
         let last = self.last.as_ref().filter(|_| !self.is_requested);
-        let due = last.map_or(0, |(_, saved_us)| saved_us + idle_interval_us(visible));
+        let due = last.map_or(0, |(_, saved_us)| saved_us + idle_save_interval_us(visible));
         ((running || self.is_requested) && !self.busy).then_some(due.max(self.next_us))
     }
 
@@ -84,15 +84,17 @@ impl Autosave {
             run_hash: last.run_hash,
             ..cluster.clone()
         };
-        !self.is_requested && real_us < saved_us + idle_interval_us(visible) && as_last == *last
+        !self.is_requested
+            && real_us < saved_us + idle_save_interval_us(visible)
+            && as_last == *last
     }
 
     /// Returns the sequence number of the next chunk.
-    pub(super) const fn next_chunk(&self) -> u32 {
-        self.next_chunk
+    pub(super) const fn next_chunk_seq(&self) -> u32 {
+        self.next_chunk_seq
     }
 
-    /// Starts the recording with the encoded chunks of earlier segments.
+    /// Inserts the encoded chunks of earlier segments at the start of the recording.
     pub(super) fn prepend_segments(&mut self, earlier: Vec<u8>) {
         self.chunks.push_back(Chunk::from_earlier_segments(earlier));
     }
@@ -100,15 +102,15 @@ impl Autosave {
     fn push_chunk(&mut self, chunk: Bytes) {
         self.chunks.push_back(Chunk {
             segment: self.segment,
-            n: self.next_chunk,
+            n: self.next_chunk_seq,
             bytes: chunk,
         });
-        self.next_chunk += 1;
+        self.next_chunk_seq += 1;
     }
 }
 
 /// Returns the save interval when only the clock has changed, in real microseconds.
-const fn idle_interval_us(visible: bool) -> u64 {
+const fn idle_save_interval_us(visible: bool) -> u64 {
     if visible {
         IDLE_SAVE_INTERVAL_US
     } else {
@@ -117,8 +119,8 @@ const fn idle_interval_us(visible: bool) -> u64 {
 }
 
 impl Live {
-    /// Saves the cluster if a save is due. Must be called between rounds, so that the saved state
-    /// is consistent.
+    /// Saves the cluster if a save is due. Must be called between simulation rounds, so that the
+    /// saved state is consistent.
     pub(super) fn save_if_due(&mut self, real_us: u64) {
         let (running, visible) = (self.is_advancing(), self.is_visible());
         let autosave = &mut self.autosave;
@@ -127,7 +129,7 @@ impl Live {
             return;
         }
         autosave.next_us = real_us + MIN_SAVE_INTERVAL_US;
-        let saved = self.conductor.saved();
+        let saved = self.conductor.saved_state();
         if autosave.can_defer_save(&saved, real_us, visible) {
             return;
         }
@@ -147,13 +149,13 @@ impl Live {
             host.with_live(|live| {
                 // Ignore the result if the cluster was replaced during the save.
                 if token.ptr_eq(&Rc::downgrade(&live.autosave.token)) {
-                    live.on_saved(&result, chunks.len());
+                    live.on_save_finished(&result, chunks.len());
                 }
             });
         });
     }
 
-    fn on_saved(&mut self, result: &Result<(), DiskError>, chunks: usize) {
+    fn on_save_finished(&mut self, result: &Result<(), DiskError>, chunks: usize) {
         let autosave = &mut self.autosave;
         autosave.busy = false;
         match result {
@@ -190,7 +192,8 @@ impl Live {
     pub(super) async fn save_before_handover(&mut self) {
         self.flush_chunk();
         if let Some(db) = self.handle.writable_db() {
-            let result = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
+            let result =
+                ClusterDb::save(db, &self.conductor.saved_state(), &self.autosave.chunks).await;
             if let Err(error) = result {
                 port::log_error(&format!("the cluster was not saved: {error}"));
             }

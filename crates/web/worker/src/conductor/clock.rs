@@ -157,90 +157,90 @@ impl Meter {
 mod tests {
     use super::*;
 
-    const fn at(us: u64) -> VirtualTime {
+    const fn at_us(us: u64) -> VirtualTime {
         VirtualTime::new(us)
     }
 
     #[test]
     fn virtual_time_scales_without_rounding_error() {
-        let mut clock = Clock::new(at(500), 0, false);
-        assert_eq!(clock.read(at(500), 100), at(600));
-        clock.set_speed(10, at(600), 100);
+        let mut clock = Clock::new(at_us(500), 0, false);
+        assert_eq!(clock.read(at_us(500), 100), at_us(600));
+        clock.set_speed(10, at_us(600), 100);
         for real_us in 101..=1_100 {
-            clock.read(at(600), real_us);
+            clock.read(at_us(600), real_us);
         }
-        assert_eq!(clock.read(at(600), 1_100), at(610));
-        clock.set_speed(10_000, at(610), 1_100);
-        assert_eq!(clock.read(at(610), 1_200), at(1_610));
+        assert_eq!(clock.read(at_us(600), 1_100), at_us(610));
+        clock.set_speed(10_000, at_us(610), 1_100);
+        assert_eq!(clock.read(at_us(610), 1_200), at_us(1_610));
     }
 
     #[test]
     fn paused_clock_resumes_from_same_time() {
-        let mut clock = Clock::new(at(0), 0, false);
-        clock.set_running(false, at(0), 1_000);
-        assert_eq!(clock.read(at(0), 9_000_000), at(1_000));
-        clock.set_running(true, at(0), 9_000_000);
-        assert_eq!(clock.read(at(0), 9_000_500), at(1_500));
+        let mut clock = Clock::new(at_us(0), 0, false);
+        clock.set_running(false, at_us(0), 1_000);
+        assert_eq!(clock.read(at_us(0), 9_000_000), at_us(1_000));
+        clock.set_running(true, at_us(0), 9_000_000);
+        assert_eq!(clock.read(at_us(0), 9_000_500), at_us(1_500));
     }
 
     #[test]
     fn long_gaps_and_lag_are_capped() {
-        let mut clock = Clock::new(at(0), 0, false);
-        assert_eq!(clock.read(at(0), 3_600_000_000), at(MAX_GAP_US));
+        let mut clock = Clock::new(at_us(0), 0, false);
+        assert_eq!(clock.read(at_us(0), 3_600_000_000), at_us(MAX_GAP_US));
         for second in 3_600..3_700 {
-            clock.read(at(0), second * 1_000_000);
+            clock.read(at_us(0), second * 1_000_000);
         }
-        assert_eq!(clock.read(at(0), 3_700_000_000), at(MAX_LAG_US));
+        assert_eq!(clock.read(at_us(0), 3_700_000_000), at_us(MAX_LAG_US));
     }
 
     #[test]
     fn clock_keeps_lag_while_running_and_caps_it_on_pause() {
-        let mut clock = Clock::new(at(0), 0, false);
+        let mut clock = Clock::new(at_us(0), 0, false);
         for tenth in 1..=8 {
-            clock.read(at(0), tenth * 100_000);
+            clock.read(at_us(0), tenth * 100_000);
         }
-        assert_eq!(clock.target(), at(800_000));
-        clock.set_running(false, at(0), 800_000);
-        assert_eq!(clock.target(), at(MAX_GAP_US));
+        assert_eq!(clock.target(), at_us(800_000));
+        clock.set_running(false, at_us(0), 800_000);
+        assert_eq!(clock.target(), at_us(MAX_GAP_US));
     }
 
     #[test]
     fn hidden_page_allows_one_second_between_reads() {
-        let mut clock = Clock::new(at(0), 0, false);
+        let mut clock = Clock::new(at_us(0), 0, false);
         clock.set_hidden(true);
-        assert_eq!(clock.read(at(0), 1_100_000), at(1_100_000));
+        assert_eq!(clock.read(at_us(0), 1_100_000), at_us(1_100_000));
         clock.set_hidden(false);
-        assert_eq!(clock.read(at(1_100_000), 2_200_000), at(1_350_000));
+        assert_eq!(clock.read(at_us(1_100_000), 2_200_000), at_us(1_350_000));
     }
 
     #[test]
     fn paused_clock_follows_manual_steps() {
-        let mut clock = Clock::new(at(0), 0, false);
-        clock.set_running(false, at(0), 0);
-        assert_eq!(clock.read(at(70_000), 10), at(70_000));
+        let mut clock = Clock::new(at_us(0), 0, false);
+        clock.set_running(false, at_us(0), 0);
+        assert_eq!(clock.read(at_us(70_000), 10), at_us(70_000));
     }
 
     #[test]
-    fn due_us_returns_time_when_event_is_due() {
-        let mut clock = Clock::new(at(0), 0, false);
-        clock.set_speed(3_000, at(0), 0);
-        let due = clock.due_us(at(100));
+    fn due_us_returns_earliest_real_time_for_event() {
+        let mut clock = Clock::new(at_us(0), 0, false);
+        clock.set_speed(3_000, at_us(0), 0);
+        let due = clock.due_us(at_us(100));
         assert_eq!(due, 34);
-        assert!(clock.read(at(0), due) >= at(100));
-        assert_eq!(clock.due_us(at(50)), due);
+        assert!(clock.read(at_us(0), due) >= at_us(100));
+        assert_eq!(clock.due_us(at_us(50)), due);
     }
 
     #[test]
     fn meter_reports_speed_over_last_second() {
         let mut meter = Meter::default();
-        assert_eq!(meter.speed_permille(at(0), 0), 0);
+        assert_eq!(meter.speed_permille(at_us(0), 0), 0);
         for step in 0..40_u64 {
-            meter.record(at(step * 100_000), step * 100_000);
+            meter.record(at_us(step * 100_000), step * 100_000);
         }
         for step in 0..40_u64 {
-            let (virt, real_us) = (at(4_000_000 + step * 50_000), 4_000_000 + step * 100_000);
+            let (virt, real_us) = (at_us(4_000_000 + step * 50_000), 4_000_000 + step * 100_000);
             meter.record(virt, real_us);
         }
-        assert_eq!(meter.speed_permille(at(6_000_000), 8_000_000), 500);
+        assert_eq!(meter.speed_permille(at_us(6_000_000), 8_000_000), 500);
     }
 }

@@ -55,7 +55,7 @@ pub(crate) struct ClusterDb {
 
 impl ClusterDb {
     pub(crate) async fn open(name: &str) -> Result<Self, DiskError> {
-        let database = Database::create(name, SCHEMA_VERSION, &TABLES).await?;
+        let database = Database::open_or_create(name, SCHEMA_VERSION, &TABLES).await?;
         Ok(Self {
             name: name.to_owned(),
             database: RefCell::new(Rc::new(database)),
@@ -69,7 +69,7 @@ impl ClusterDb {
     /// Reconnects to the database. Browsers can close a connection at any time, for example when
     /// the user clears site data.
     async fn reopen(&self) -> Result<(), DiskError> {
-        let database = Database::create(&self.name, SCHEMA_VERSION, &TABLES).await?;
+        let database = Database::open_or_create(&self.name, SCHEMA_VERSION, &TABLES).await?;
         self.database.replace(Rc::new(database));
         Ok(())
     }
@@ -85,7 +85,7 @@ impl ClusterDb {
         if row.is_undefined() {
             return Ok(None);
         }
-        let bytes = decode_bytes(&row).ok_or_else(|| OpenError::Corrupt {
+        let bytes = decode_bytes_field(&row).ok_or_else(|| OpenError::Corrupt {
             reason: "the saved cluster has no data".to_owned(),
         })?;
         match SavedCluster::decode(&bytes) {
@@ -109,12 +109,12 @@ impl ClusterDb {
     }
 
     async fn get_row(&self, key: &str) -> Result<JsValue, DiskError> {
-        let transaction = self.database().read(&[CLUSTER_TABLE])?;
+        let transaction = self.database().begin_read(&[CLUSTER_TABLE])?;
         let request = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(key)))
             .map_err(|error| to_save_error(&error))?;
-        transaction.end().await?;
+        transaction.wait_for_commit().await?;
         request.result().map_err(|error| to_save_error(&error))
     }
 
@@ -137,14 +137,14 @@ impl ClusterDb {
         saved: &SavedCluster,
         chunks: &VecDeque<Chunk>,
     ) -> Result<(), DiskError> {
-        let transaction = self.database().write(&TABLES, Durability::Relaxed)?;
-        let row = encode_row(saved);
+        let transaction = self.database().begin_write(&TABLES, Durability::Relaxed)?;
+        let row = encode_cluster_row(saved);
         let last = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(SAVED_KEY)))
             .map_err(|error| to_save_error(&error))?;
         let last = last.await.map_err(|error| to_save_error(&error))?;
-        if last.and_then(|last| decode_segment(&last)) > Some(saved.segment) {
+        if last.and_then(|last| decode_segment_number(&last)) > Some(saved.segment) {
             transaction.abort();
             return Err(DiskError::Refused {
                 what: "save the cluster",
@@ -158,7 +158,7 @@ impl ClusterDb {
                 .map_err(|error| to_save_error(&error))?;
             put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)
         })?;
-        transaction.end().await
+        transaction.wait_for_commit().await
     }
 
     /// Saves a new cluster and its recording, replacing any existing data.
@@ -167,7 +167,7 @@ impl ClusterDb {
         saved: &SavedCluster,
         run: &[Chunk],
     ) -> Result<(), DiskError> {
-        self.replace_all(Some((SAVED_KEY, &encode_row(saved))), run)
+        self.replace_all(Some((SAVED_KEY, &encode_cluster_row(saved))), run)
             .await
     }
 
@@ -202,7 +202,7 @@ impl ClusterDb {
         row: Option<(&str, &JsValue)>,
         chunks: &[Chunk],
     ) -> Result<(), DiskError> {
-        let transaction = self.database().write(&TABLES, Durability::Relaxed)?;
+        let transaction = self.database().begin_write(&TABLES, Durability::Relaxed)?;
         transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
@@ -217,18 +217,18 @@ impl ClusterDb {
                 .put(value, Some(&JsValue::from_str(key)));
             put.map(drop).map_err(|error| to_save_error(&error))
         })?;
-        transaction.end().await
+        transaction.wait_for_commit().await
     }
 
     /// Reads all segments of the recording, merged with the possibly unsaved chunks in `newest`.
     pub(super) async fn load_recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
-        let transaction = self.database().read(&[RECORDING_TABLE])?;
+        let transaction = self.database().begin_read(&[RECORDING_TABLE])?;
         let table = transaction.table(RECORDING_TABLE)?;
         let keys = table.get_all_keys(None, None);
         let keys = keys.map_err(|error| to_save_error(&error))?;
         let values = table.get_all(None, None);
         let values = values.map_err(|error| to_save_error(&error))?;
-        transaction.end().await?;
+        transaction.wait_for_commit().await?;
         let array = |result: Result<JsValue, idb::Error>| -> Result<Array, DiskError> {
             Ok(result
                 .map_err(|error| to_save_error(&error))?
@@ -263,8 +263,8 @@ fn put_chunks<'a>(
     Ok(())
 }
 
-fn encode_row(saved: &SavedCluster) -> JsValue {
-    let row = js::object(&[
+fn encode_cluster_row(saved: &SavedCluster) -> JsValue {
+    let row = js::new_object(&[
         ("segment", JsValue::from(saved.segment)),
         ("now_us", JsValue::from_f64(saved.now.get() as f64)),
         ("bytes", Uint8Array::from(saved.encode().as_slice()).into()),
@@ -272,7 +272,7 @@ fn encode_row(saved: &SavedCluster) -> JsValue {
     row.into()
 }
 
-fn decode_segment(row: &JsValue) -> Option<u32> {
+fn decode_segment_number(row: &JsValue) -> Option<u32> {
     let segment = js_sys::Reflect::get(row, &JsValue::from_str("segment")).ok()?;
     Some(segment.as_f64()? as u32)
 }
@@ -283,7 +283,7 @@ fn decode_chunk_key(key: &JsValue) -> Option<(u32, u32)> {
     Some((part(0)?, part(1)?))
 }
 
-fn decode_bytes(row: &JsValue) -> Option<Vec<u8>> {
+fn decode_bytes_field(row: &JsValue) -> Option<Vec<u8>> {
     let bytes = js_sys::Reflect::get(row, &JsValue::from_str("bytes")).ok()?;
     Some(bytes.dyn_ref::<Uint8Array>()?.to_vec())
 }

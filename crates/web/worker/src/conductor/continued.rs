@@ -28,7 +28,7 @@ const YIELD_INTERVAL_US: u64 = 30_000;
 
 /// Resumes a cluster from `recording`. If the replay fails and there is no saved cluster to
 /// preserve, falls back to a new cluster with `settings`.
-pub(super) fn open(
+pub(super) fn resume_from_recording(
     host: Rc<ConductorWorker>,
     handle: Rc<ClusterHandle>,
     recording: Rc<[u8]>,
@@ -56,7 +56,7 @@ pub(super) fn open(
             }
             Err(reason) => {
                 host.recording.take();
-                host.create(handle, settings).await;
+                host.create_cluster(handle, settings).await;
                 host.with_live(|live| live.notify_script_result(Err(reason)));
             }
         }
@@ -128,6 +128,6 @@ impl Live {
         };
         self.flush_chunk();
         let chunks = self.autosave.chunks.make_contiguous();
-        db.create(&self.conductor.saved(), chunks).await
+        db.create(&self.conductor.saved_state(), chunks).await
     }
 }

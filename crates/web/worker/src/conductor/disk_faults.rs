@@ -3,7 +3,7 @@
 
 use gloo_timers::future::TimeoutFuture;
 use protocol::{ClusterName, DiskKind, Notice};
-use raftstore::image::{MemoryDisk, with_flipped_bit};
+use raftstore::image::{MemoryDisk, row_with_flipped_bit};
 use types::{
     disk::{DiskWrite, RowOp},
     id::{Cycle, Incarnation, StoreId},
@@ -86,7 +86,8 @@ impl Live {
         }
     }
 
-    /// Injects a fault into the disk of `store`. The store restarts with the ID `replacement`.
+    /// Injects a fault into the disk of `store`. `replacement` is the store ID under which the
+    /// store starts afterward.
     pub(super) fn inject_disk_fault(
         &mut self,
         store: StoreId,
@@ -94,7 +95,7 @@ impl Live {
         fault: DiskFault,
     ) {
         if self.handle.disks != DiskKind::IndexedDb {
-            // `self.memory` applies faults to in-memory disks.
+            // The disk is in memory, and `self.memory` applies the fault to it.
             if matches!(fault, DiskFault::Wipe) {
                 self.disk_faults.unreadable.remove(&store);
             }
@@ -140,13 +141,13 @@ async fn apply_fault(
     replacement: StoreId,
     fault: DiskFault,
 ) -> Result<(), DiskError> {
-    let name = locks::store_name(cluster, store);
+    let name = locks::store_storage_name(cluster, store);
     let _lock = lock_disk(&name).await?;
     match fault {
         DiskFault::FlipBit(nth) => {
             // Do not create a missing disk: the store must not start from an empty one.
             let disk = Disk::upgrade(&name).await?;
-            let Some(row) = with_flipped_bit(&disk.load().await?, nth) else {
+            let Some(row) = row_with_flipped_bit(&disk.load().await?, nth) else {
                 return Ok(());
             };
             let ops = vec![RowOp::Put(row)];
@@ -154,9 +155,9 @@ async fn apply_fault(
             disk.write(&DiskWrite { cycle, ops }).await
         }
         DiskFault::Wipe => {
-            Disk::create(&name).await?.wipe().await?;
+            Disk::open_or_create(&name).await?.wipe().await?;
             if replacement != store {
-                Disk::create(&locks::store_name(cluster, replacement)).await?;
+                Disk::open_or_create(&locks::store_storage_name(cluster, replacement)).await?;
             }
             Ok(())
         }

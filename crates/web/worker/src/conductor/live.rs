@@ -6,8 +6,8 @@
 use std::rc::{Rc, Weak};
 
 use cluster::{
-    Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest, check_rules,
-    report_late,
+    Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest,
+    check_injected_bug_supported, report_late,
 };
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
@@ -26,11 +26,11 @@ use super::{
     ConductorWorker, PAGE,
     autosave::Autosave,
     clock::{Clock, Meter},
-    clock_running_after,
     disk_faults::{DiskFault, DiskFaults},
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
+    running_state_after,
     script::{ScriptProgress, Scripts},
     send_notice, to_store_message,
 };
@@ -39,8 +39,8 @@ use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 /// How long to wait for a store or disk before reporting its response as overdue, in real
 /// microseconds.
 const STORE_TIMEOUT_US: u64 = 100_000;
-/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens. Waiting longer blocks nothing yet, and a
-/// store that timed out would make the run differ for the same seed.
+/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens. It is long because a timeout would make
+/// the run nondeterministic, and waiting does no harm before the first event.
 const STARTUP_TIMEOUT_US: u64 = 3_000_000;
 /// Interval between event batches, in real microseconds. All events that became due in the interval
 /// run together and produce one UI frame, because a timer wakeup costs more than processing the
@@ -62,13 +62,13 @@ const FRAME_INTERVAL_US: u64 = 15_000;
 const BUSY_FRAME_INTERVAL_US: u64 = 2 * BATCH_INTERVAL_US;
 /// Minimum interval between frames on a hidden page, in real microseconds.
 const HIDDEN_FRAME_INTERVAL_US: u64 = 5_000_000;
-/// Replaces [`HIDDEN_FRAME_INTERVAL_US`] once the events buffered for the next frame reach half of
-/// its capacity.
+/// Replaces [`HIDDEN_FRAME_INTERVAL_US`] once the event buffer of the next frame is half full.
 const HIDDEN_BUSY_FRAME_INTERVAL_US: u64 = 1_000_000;
-/// Delay before the page shows what is blocking the clock, in real microseconds.
-const STALL_NOTICE_US: u64 = 10_000;
-/// Replaces [`STALL_NOTICE_US`] while the cluster opens.
-const STARTUP_STALL_NOTICE_US: u64 = 1_000_000;
+/// How long a store or disk must block virtual time before the page shows a notice about it, in
+/// real microseconds.
+const STALL_NOTICE_DELAY_US: u64 = 10_000;
+/// Replaces [`STALL_NOTICE_DELAY_US`] while the cluster opens.
+const STARTUP_STALL_NOTICE_DELAY_US: u64 = 1_000_000;
 /// How long a simulated cluster runs before yielding to handle page messages, in real microseconds.
 /// Its stores respond synchronously, so it would otherwise never yield.
 const YIELD_INTERVAL_US: u64 = 30_000;
@@ -87,13 +87,15 @@ pub(super) struct Live {
     /// disks, which must outlive those workers.
     pub(super) memory: MemoryHost<Server>,
     pub(super) disk_faults: DiskFaults,
-    /// Writers that have run out of browser storage: stores, or the cluster itself (`None`).
+    /// The stores whose writes fail because browser storage is full. `None` stands for the
+    /// conductor, which saves the cluster.
     pub(super) full_writers: SortedSet<Option<StoreId>>,
     pub(super) clock: Clock,
     meter: Meter,
     /// Number of pending single-step requests.
     steps: u32,
-    /// The responses that block the clock, and when each wait began, in real microseconds.
+    /// The outstanding store and disk responses that block virtual time, each with the time at
+    /// which the wait began, in real microseconds.
     waits: SortedMap<PendingIo, u64>,
     frames: Frames,
     /// Time of the last action, or of the last store activity other than a heartbeat.
@@ -173,7 +175,7 @@ impl Live {
         }
     }
 
-    pub(super) fn handle(&self) -> Rc<ClusterHandle> {
+    pub(super) fn cluster_handle(&self) -> Rc<ClusterHandle> {
         Rc::clone(&self.handle)
     }
 
@@ -238,7 +240,7 @@ impl Live {
     }
 
     pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
-        let known = check_rules::<Server>(&RULE_REGISTRIES, &action);
+        let known = check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action);
         let result = known.and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
         self.last_activity_at = self.conductor.now();
@@ -271,7 +273,7 @@ impl Live {
             Run::Step => self.steps += u32::from(!self.clock.is_running()),
             Run::Play | Run::Pause | Run::Until(_) => {}
         }
-        if let Some(running) = clock_running_after(run) {
+        if let Some(running) = running_state_after(run) {
             self.conductor.set_stop_event(match run {
                 Run::Until(until) => Some(until),
                 Run::Play | Run::Pause | Run::Step | Run::Speed(_) => None,
@@ -319,8 +321,8 @@ impl Live {
             FromStore::StorageFull => self.set_storage_full(Some(store), true),
             FromStore::DiskRefused { reason } => send_notice(Notice::DiskRefused { store, reason }),
             FromStore::Ended(stop) => self.on_store_worker_exit(store, stop),
-            FromStore::View(question, view) => self.queries.on_view(question, view),
-            FromStore::Hash(question, hash) => self.queries.on_hash(question, hash),
+            FromStore::View(question, view) => self.queries.on_view_response(question, view),
+            FromStore::Hash(question, hash) => self.queries.on_hash_response(question, hash),
         }
         self.drive();
     }
@@ -434,7 +436,7 @@ impl Live {
     /// Does all work that is ready, then sets the timer for the next wakeup.
     pub(super) fn drive(&mut self) {
         let real_us = port::real_us();
-        self.queries.expire(real_us);
+        self.queries.expire_overdue(real_us);
         if self.is_advancing() && real_us >= self.next_batch_us {
             self.begin_batch(real_us);
         }
@@ -445,14 +447,14 @@ impl Live {
             let can_yield = self.is_simulated && !self.conductor.is_round_open();
             self.is_busy = can_yield && port::real_us() >= real_us + YIELD_INTERVAL_US;
         }
-        self.send_frame(real_us, FRAME_INTERVAL_US);
-        self.set_timer(real_us);
+        self.send_frame_if_due(real_us, FRAME_INTERVAL_US);
+        self.set_wakeup_timer(real_us);
     }
 
     /// Schedules a call to `drive` after already queued messages have been handled.
     pub(super) fn drive_soon(&mut self) {
         self.is_busy = true;
-        self.set_timer(port::real_us());
+        self.set_wakeup_timer(port::real_us());
     }
 
     fn begin_batch(&mut self, real_us: u64) {
@@ -486,7 +488,7 @@ impl Live {
         // Save and send frames here, between rounds. Under load, a round is almost always open by
         // the time `drive` returns.
         self.save_if_due(real_us);
-        self.send_frame(real_us, BUSY_FRAME_INTERVAL_US);
+        self.send_frame_if_due(real_us, BUSY_FRAME_INTERVAL_US);
         // All store hashes must describe the same state, so do not start a round until every store
         // has sent its hash.
         if self.poll_hashes(real_us) {
@@ -502,9 +504,10 @@ impl Live {
             // A resumed cluster starts its stores even while paused, so that they can be inspected.
             ScriptProgress::None if self.conductor.is_restarting() => self
                 .conductor
-                .next(self.conductor.next_at().unwrap_or_default()),
+                .next(self.conductor.next_event_time().unwrap_or_default()),
             ScriptProgress::None => {
-                // Clear waits left over from the last round before the pause.
+                // The cluster is paused, so clear the pending waits that the last round left
+                // behind.
                 self.waits.clear();
                 self.next_at = None;
                 return false;
@@ -613,9 +616,9 @@ impl Live {
     }
 
     /// Sends a frame if the state has changed and `interval_us` has elapsed since the last one.
-    fn send_frame(&mut self, real_us: u64, interval_us: u64) {
+    fn send_frame_if_due(&mut self, real_us: u64, interval_us: u64) {
         if self
-            .next_frame_at(interval_us)
+            .next_frame_us(interval_us)
             .is_none_or(|at| real_us < at)
         {
             return;
@@ -637,13 +640,13 @@ impl Live {
     pub(super) fn send_frame_now(&mut self) {
         (self.frames.credit, self.frames.stale) = (true, true);
         self.frames.sent_us = None;
-        self.send_frame(port::real_us(), 0);
+        self.send_frame_if_due(port::real_us(), 0);
     }
 
     /// Returns when the next frame may be sent, in real microseconds, or `None` if nothing has
     /// changed or the page has not processed the last frame. While a round is open, the frame is
     /// delayed briefly so that the round can finish.
-    fn next_frame_at(&self, interval_us: u64) -> Option<u64> {
+    fn next_frame_us(&self, interval_us: u64) -> Option<u64> {
         let frames = &self.frames;
         let round = self.conductor.is_round_open();
         // Never send a frame during a simulated round. Such rounds finish quickly, and during the
@@ -660,7 +663,7 @@ impl Live {
         };
         let next = frames.sent_us.map_or(0, |left| left + interval_us);
         let since = self.waits.values().min().filter(|_| round);
-        Some(since.map_or(next, |since| next.max(since + STALL_NOTICE_US)))
+        Some(since.map_or(next, |since| next.max(since + STALL_NOTICE_DELAY_US)))
     }
 
     fn playback_pace(&self, real_us: u64) -> Pace {
@@ -669,9 +672,9 @@ impl Live {
         // While a cluster opens, loading disks is normal and not shown as a delay.
         let is_opening = self.conductor.event().seq == 0;
         let shown_us = if is_opening {
-            STARTUP_STALL_NOTICE_US
+            STARTUP_STALL_NOTICE_DELAY_US
         } else {
-            STALL_NOTICE_US
+            STALL_NOTICE_DELAY_US
         };
         let held = held.filter(|(_, since)| real_us.saturating_sub(**since) >= shown_us);
         let reached = self.meter.speed_permille(self.conductor.now(), real_us);
@@ -686,7 +689,7 @@ impl Live {
 
     /// Sets the wakeup timer. An existing earlier timer is kept, because one spurious wakeup is
     /// cheaper than resetting the timer after every response.
-    fn set_timer(&mut self, real_us: u64) {
+    fn set_wakeup_timer(&mut self, real_us: u64) {
         let Some(wake) = self.next_wakeup_us() else {
             self.timer = None;
             return;
@@ -719,7 +722,7 @@ impl Live {
         let between = !self.conductor.is_round_open();
         let saving = self
             .autosave
-            .deadline(self.is_advancing(), self.is_visible());
+            .next_check_us(self.is_advancing(), self.is_visible());
         let next = self.next_at.map(|at| self.clock.due_us(at));
         let wants_frame = self.frames.visible && self.frames.credit;
         let batch = if wants_frame {
@@ -729,11 +732,11 @@ impl Live {
         };
         let is_ticking = self.is_advancing() && self.waits.is_empty();
         let wakes = [
-            self.queries.deadline(),
+            self.queries.earliest_deadline_us(),
             late,
             saving.filter(|_| between),
             batch.filter(|_| is_ticking),
-            self.next_frame_at(FRAME_INTERVAL_US),
+            self.next_frame_us(FRAME_INTERVAL_US),
         ];
         wakes.into_iter().flatten().min()
     }

@@ -46,15 +46,15 @@ const DEFAULT_NODE_COUNT: usize = 6;
 /// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory
 /// disks.
 pub fn run(is_simulated: bool) {
-    start(is_simulated, None);
+    start_conductor(is_simulated, None);
 }
 
 /// Like [`run`] with simulated stores, and with support for resuming from a recording.
 pub fn run_with_resume_support() {
-    start(true, Some(continued::open));
+    start_conductor(true, Some(continued::resume_from_recording));
 }
 
-fn start(is_simulated: bool, resume: Option<ResumeFn>) {
+fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
     port::set_panic_hook(|message| {
         let message = message.to_owned();
         PAGE.send(&FromConductor::Fatal { message });
@@ -140,7 +140,7 @@ impl ConductorWorker {
                     is_paused,
                 },
             ) => {
-                let handle = live.handle();
+                let handle = live.cluster_handle();
                 *phase = Phase::opening(is_paused);
                 drop(phase);
                 self.reset_cluster(handle, settings);
@@ -177,10 +177,14 @@ impl ConductorWorker {
                 *phase = Phase::opening(is_paused);
                 self.recording.replace(recording.map(Rc::from));
                 let host = Rc::clone(self);
-                spawn_local(async move { host.open(cluster, settings, take_over).await });
+                spawn_local(async move { host.open_cluster(cluster, settings, take_over).await });
             }
             (Phase::Failed(handle), ToConductor::Query { id, query }) => {
-                spawn_local(queries::query_failed_cluster(Rc::clone(handle), id, query));
+                spawn_local(queries::answer_query_from_saved_data(
+                    Rc::clone(handle),
+                    id,
+                    query,
+                ));
             }
             (_, ToConductor::Credit) | (Phase::TakenOver, _) => {}
             (Phase::Waiting | Phase::Failed(_), _) => send_notice(Notice::Refused {
@@ -192,7 +196,7 @@ impl ConductorWorker {
     fn reset_cluster(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         self.pool.borrow_mut().terminate_all();
         let host = Rc::clone(self);
-        spawn_local(async move { host.recreate(handle, settings).await });
+        spawn_local(async move { host.recreate_cluster(handle, settings).await });
     }
 
     /// Enters the `Live` phase and handles the queued page messages.
@@ -267,7 +271,7 @@ fn to_store_message(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
 
 /// Returns whether the clock is running after the command `run`, or `None` if the command neither
 /// starts nor pauses it.
-const fn clock_running_after(run: Run) -> Option<bool> {
+const fn running_state_after(run: Run) -> Option<bool> {
     match run {
         Run::Play | Run::Until(_) => Some(true),
         Run::Pause => Some(false),

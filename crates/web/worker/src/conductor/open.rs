@@ -124,7 +124,7 @@ struct OpenElsewhere;
 
 impl ConductorWorker {
     /// Opens a cluster for the page, and reports the result.
-    pub(super) async fn open(
+    pub(super) async fn open_cluster(
         self: &Rc<Self>,
         cluster: ClusterName,
         settings: Settings,
@@ -156,9 +156,9 @@ impl ConductorWorker {
                 let conductor = Conductor::resume(saved);
                 self.launch_cluster(handle, conductor, true).await;
             }
-            Ok(None) => match find_leftover_disks(&handle).await {
-                Ok(Leftovers::None) => self.create(handle, settings).await,
-                Ok(Leftovers::Deleted) => self.recreate(handle, settings).await,
+            Ok(None) => match check_for_leftover_disks(&handle).await {
+                Ok(Leftovers::None) => self.create_cluster(handle, settings).await,
+                Ok(Leftovers::Deleted) => self.recreate_cluster(handle, settings).await,
                 Ok(Leftovers::Orphans) => self.report_open_failure(
                     handle,
                     OpenError::Corrupt {
@@ -179,21 +179,25 @@ impl ConductorWorker {
         };
         match db.load_recording(&[]).await {
             // The branch's tab was closed before anything was recorded, so start a new cluster.
-            Ok(run) if run.is_empty() => self.create(handle, settings).await,
+            Ok(run) if run.is_empty() => self.create_cluster(handle, settings).await,
             Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
             Err(error) => self.report_open_failure(handle, to_open_error(&error)),
         }
     }
 
     /// Deletes the saved cluster, wipes every disk and creates a new cluster.
-    pub(super) async fn recreate(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+    pub(super) async fn recreate_cluster(
+        self: &Rc<Self>,
+        handle: Rc<ClusterHandle>,
+        settings: Settings,
+    ) {
         if let Err(error) = settings.validate() {
             return self.report_open_failure(handle, error.into());
         }
         // Delete the saved cluster first. If we are interrupted, the next start finds no cluster
         // and wipes the disks.
         let Some(db) = handle.db.clone() else {
-            return self.create(handle, settings).await;
+            return self.create_cluster(handle, settings).await;
         };
         let wiped = match db.mark_deleted().await {
             Ok(()) => wipe_all_disks(&handle.cluster).await,
@@ -203,14 +207,18 @@ impl ConductorWorker {
             // Wiping may have freed enough space to use the default backend again.
             Ok(()) => {
                 let handle = handle.with_disk_kind(self.default_disk_kind());
-                self.create(handle, settings).await;
+                self.create_cluster(handle, settings).await;
             }
             Err(error) => self.report_open_failure(handle, to_open_error(&error)),
         }
     }
 
     /// Creates a cluster, or resumes from a recording. There must be no saved cluster or disks.
-    pub(super) async fn create(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+    pub(super) async fn create_cluster(
+        self: &Rc<Self>,
+        handle: Rc<ClusterHandle>,
+        settings: Settings,
+    ) {
         if let (Some(resume), Some(recording)) = (self.resume, &*self.recording.borrow()) {
             return resume(Rc::clone(self), handle, Rc::clone(recording), settings);
         }
@@ -235,8 +243,8 @@ impl ConductorWorker {
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.
             let saved = match resumed {
-                true => db.save(&conductor.saved(), &VecDeque::new()).await,
-                false => db.create(&conductor.saved(), &[]).await,
+                true => db.save(&conductor.saved_state(), &VecDeque::new()).await,
+                false => db.create(&conductor.saved_state(), &[]).await,
             };
             match saved {
                 Ok(()) => {}
@@ -263,7 +271,7 @@ impl ConductorWorker {
         self.enter_live_phase(live);
     }
 
-    /// Returns the disk backend to use if the browser allows it.
+    /// Returns the preferred disk backend. The caller falls back to memory if it is unavailable.
     fn default_disk_kind(&self) -> DiskKind {
         match self.pool.borrow().is_simulated() {
             true => DiskKind::Simulated,
@@ -301,7 +309,7 @@ impl ConductorWorker {
             Ok(None) => return Ok(Err(OpenElsewhere)),
             Err(error) => return Ok(Ok(without_db(memory_fallback(&error)))),
         };
-        match ClusterDb::open(&locks::cluster_name(&name)).await {
+        match ClusterDb::open(&locks::cluster_storage_name(&name)).await {
             Ok(db) => Ok(Ok(ClusterHandle {
                 cluster: name,
                 disks,
@@ -322,7 +330,7 @@ impl ConductorWorker {
         cluster: &ClusterName,
         take_over: bool,
     ) -> Result<Option<(ClusterName, Lock)>, DiskError> {
-        let name = locks::cluster_name(cluster);
+        let name = locks::cluster_storage_name(cluster);
         let Some(lock) = self.acquire_lock_with_handover(&name, take_over).await? else {
             return Ok(None);
         };
@@ -333,7 +341,7 @@ impl ConductorWorker {
         }
         let on_stolen = || {
             let host = Rc::clone(self);
-            move || host.hand_over(false)
+            move || host.hand_over_cluster(false)
         };
         claim_unused_name("cluster", on_stolen).await.map(Some)
     }
@@ -345,7 +353,7 @@ impl ConductorWorker {
     ) -> Result<Option<Lock>, locks::LockError> {
         let on_stolen = || {
             let host = Rc::clone(self);
-            move || host.hand_over(false)
+            move || host.hand_over_cluster(false)
         };
         if !take_over {
             let probe = TabProbe::new(name);
@@ -375,7 +383,7 @@ impl ConductorWorker {
         if handle.db.is_none() {
             return;
         }
-        let Ok(inner) = BroadcastChannel::new(&locks::cluster_name(&handle.cluster)) else {
+        let Ok(inner) = BroadcastChannel::new(&locks::cluster_storage_name(&handle.cluster)) else {
             return;
         };
         let host = Rc::downgrade(self);
@@ -387,7 +395,7 @@ impl ConductorWorker {
                     // and also concludes that the cluster is in use.
                     let _ = sender.post_message(&JsValue::from_str(PROBE_REPLY));
                 }
-                (Some(TAKEOVER_REQUEST), Some(host)) => host.hand_over(true),
+                (Some(TAKEOVER_REQUEST), Some(host)) => host.hand_over_cluster(true),
                 _ => {}
             }
         });
@@ -402,7 +410,7 @@ impl ConductorWorker {
     /// Hands the cluster over to another tab: terminates the stores, saves the cluster, and
     /// releases the lock. `requested` is `false` if the lock was stolen, in which case nothing is
     /// saved.
-    fn hand_over(self: &Rc<Self>, requested: bool) {
+    fn hand_over_cluster(self: &Rc<Self>, requested: bool) {
         self.pool.borrow_mut().terminate_all();
         let before = self.phase.replace(Phase::TakenOver);
         spawn_local(async move {
@@ -411,10 +419,10 @@ impl ConductorWorker {
                     if requested {
                         live.save_before_handover().await;
                     }
-                    Some(live.handle())
+                    Some(live.cluster_handle())
                 }
                 Phase::Failed(handle) => Some(handle),
-                // `open` will see `Phase::TakenOver` and release the cluster.
+                // `open_cluster` will see `Phase::TakenOver` and release the cluster.
                 Phase::Waiting | Phase::Opening(_) => None,
                 Phase::TakenOver => return,
             };
@@ -427,7 +435,7 @@ impl ConductorWorker {
     }
 }
 
-async fn find_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskError> {
+async fn check_for_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskError> {
     match &handle.db {
         Some(db) => find_leftovers(&handle.cluster, db).await,
         None => Ok(Leftovers::None),
@@ -448,7 +456,7 @@ fn memory_fallback(error: &DiskError) -> DiskKind {
 
 /// Loads a store's disk into memory.
 async fn load_into_memory(cluster: &ClusterName, store: StoreId) -> Result<MemoryDisk, Stop> {
-    let name = locks::store_name(cluster, store);
+    let name = locks::store_storage_name(cluster, store);
     let image = async {
         let _lock = lock_disk(&name).await?;
         let disk = Disk::open(&name, Durability::Relaxed).await?;

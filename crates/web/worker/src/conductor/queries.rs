@@ -53,13 +53,13 @@ fn send_answer(id: RequestId, result: Result<Answer, QueryError>) {
 }
 
 impl PendingQueries {
-    fn next_id(&mut self) -> Question {
+    fn allocate_query_id(&mut self) -> Question {
         self.last = self.last.wrapping_add(1);
         self.last
     }
 
     /// Handles a store's response to a state query.
-    pub(super) fn on_view(&mut self, question: Question, view: Option<Box<StoreView>>) {
+    pub(super) fn on_view_response(&mut self, question: Question, view: Option<Box<StoreView>>) {
         if let Some(PendingView { id, store, .. }) = self.views.remove(&question) {
             let view = view.map(Answer::Store);
             send_answer(id, view.ok_or(QueryError::Unresponsive { store }));
@@ -67,7 +67,7 @@ impl PendingQueries {
     }
 
     /// Handles a store's response to a hash query.
-    pub(super) fn on_hash(&mut self, question: Question, hash: Option<u64>) {
+    pub(super) fn on_hash_response(&mut self, question: Question, hash: Option<u64>) {
         let Some(hashes) = &mut self.hashes else {
             return;
         };
@@ -88,7 +88,7 @@ impl PendingQueries {
     }
 
     /// Fails the state queries that have timed out, and stops waiting for overdue hashes.
-    pub(super) fn expire(&mut self, real_us: u64) {
+    pub(super) fn expire_overdue(&mut self, real_us: u64) {
         let late = self.views.extract_if(|_, view| view.deadline_us <= real_us);
         for (_, PendingView { id, store, .. }) in late {
             send_answer(id, Err(QueryError::Unresponsive { store }));
@@ -101,7 +101,7 @@ impl PendingQueries {
     }
 
     /// Returns the earliest query deadline, in real microseconds.
-    pub(super) fn deadline(&self) -> Option<u64> {
+    pub(super) fn earliest_deadline_us(&self) -> Option<u64> {
         let views = self.views.values().map(|view| view.deadline_us);
         let hashes = self.hashes.iter().map(|hashes| hashes.deadline_us);
         views.chain(hashes).min()
@@ -115,7 +115,7 @@ impl Live {
             Query::Store(store) | Query::Rows(store) if !self.has_store(store) => {
                 send_answer(id, Err(QueryError::NoSuchStore { store }));
             }
-            Query::Store(store) => self.query_view(id, store),
+            Query::Store(store) => self.query_store_view(id, store),
             Query::Rows(store) => self.query_rows(id, store),
             Query::Hashes => self.queries.queued.push_back(id),
             Query::Recording => self.query_recording(id),
@@ -123,9 +123,9 @@ impl Live {
         }
     }
 
-    fn query_view(&mut self, id: RequestId, store: StoreId) {
+    fn query_store_view(&mut self, id: RequestId, store: StoreId) {
         let running = self.conductor.running_stores();
-        let question = self.queries.next_id();
+        let question = self.queries.allocate_query_id();
         let is_running = running.iter().any(|(running, _)| *running == store);
         let simulated = self.memory.node(store).and_then(Server::store);
         if let Some(simulated) = simulated.filter(|_| is_running) {
@@ -152,9 +152,9 @@ impl Live {
                 send_answer(id, Ok(show(self.memory.open_disk(store).image())));
             }
             DiskKind::IndexedDb => {
-                let handle = self.handle();
+                let handle = self.cluster_handle();
                 spawn_local(async move {
-                    let image = load_image(&handle, store).await;
+                    let image = load_disk_image(&handle, store).await;
                     send_answer(id, image.map(show).map_err(|error| to_query_error(&error)));
                 });
             }
@@ -170,7 +170,7 @@ impl Live {
                 send_answer(id, Ok(Answer::Disks(disks.collect())));
             }
             DiskKind::IndexedDb => {
-                let handle = self.handle();
+                let handle = self.cluster_handle();
                 spawn_local(async move {
                     let disks = load_disks(&handle, &stores).await.map(Answer::Disks);
                     send_answer(id, disks.map_err(|error| to_query_error(&error)));
@@ -179,8 +179,9 @@ impl Live {
         }
     }
 
-    /// Records whether a store, or the cluster itself (`None`), is out of browser storage. Notifies
-    /// the page when the first writer runs out and when the last one recovers.
+    /// Records whether the writes of `writer` fail because browser storage is full. `None` stands
+    /// for the conductor. Notifies the page when the first writer runs out and when the last one
+    /// recovers.
     pub(super) fn set_storage_full(&mut self, writer: Option<StoreId>, is_full: bool) {
         let was_full = !self.full_writers.is_empty();
         match is_full {
@@ -198,7 +199,7 @@ impl Live {
         let host = self.host.clone();
         spawn_local(async move {
             if let Some(cluster) = delete
-                && let Err(error) = stored_clusters::delete(&cluster).await
+                && let Err(error) = stored_clusters::delete_cluster(&cluster).await
             {
                 port::log_error(&format!("{cluster:?} was not deleted: {error}"));
             }
@@ -223,7 +224,7 @@ impl Live {
     fn read_recording(&mut self) -> impl Future<Output = Result<Vec<u8>, DiskError>> + use<> {
         self.flush_chunk();
         let unsaved: Vec<_> = self.autosave.chunks.iter().cloned().collect();
-        let handle = self.handle();
+        let handle = self.cluster_handle();
         async move {
             match &handle.db {
                 Some(db) => db.load_recording(&unsaved).await,
@@ -237,7 +238,7 @@ impl Live {
 
     /// Dispatches queued jobs to the replay worker. Must be called between rounds.
     pub(super) fn dispatch_replay_jobs(&mut self) {
-        while let Some((id, job)) = self.replay.next_job() {
+        while let Some((id, job)) = self.replay.dequeue_job() {
             self.flush_chunk();
             if self.replay.has_recording() {
                 self.replay.begin_job(id, job);
@@ -245,7 +246,7 @@ impl Live {
             }
             let recording = self.read_recording();
             self.replay
-                .mark_recording_loading(self.autosave.next_chunk());
+                .mark_recording_loading(self.autosave.next_chunk_seq());
             let host = self.host.clone();
             spawn_local(async move {
                 let recording = recording.await;
@@ -277,7 +278,7 @@ impl Live {
             };
             let (mut open, mut collected) = (SortedMap::new(), Vec::new());
             for (store, incarnation) in self.conductor.running_stores() {
-                let question = self.queries.next_id();
+                let question = self.queries.allocate_query_id();
                 let pending = StoreHash {
                     store,
                     incarnation,
@@ -314,7 +315,11 @@ impl Live {
 }
 
 /// Answers a query from the saved data of a cluster that failed to open.
-pub(super) async fn query_failed_cluster(handle: Rc<ClusterHandle>, id: RequestId, query: Query) {
+pub(super) async fn answer_query_from_saved_data(
+    handle: Rc<ClusterHandle>,
+    id: RequestId,
+    query: Query,
+) {
     let result = match (query, &handle.db) {
         (Query::Recording, Some(db)) => db.load_recording(&[]).await.map(Answer::Recording),
         (Query::Disks, Some(_)) => {
@@ -332,13 +337,16 @@ async fn load_disks(
 ) -> Result<Vec<(StoreId, DiskImage)>, DiskError> {
     let mut disks = Vec::new();
     for &store in stores {
-        disks.push((store, load_image(handle, store).await?));
+        disks.push((store, load_disk_image(handle, store).await?));
     }
     Ok(disks)
 }
 
-async fn load_image(handle: &Rc<ClusterHandle>, store: StoreId) -> Result<DiskImage, DiskError> {
-    let name = locks::store_name(&handle.cluster, store);
+async fn load_disk_image(
+    handle: &Rc<ClusterHandle>,
+    store: StoreId,
+) -> Result<DiskImage, DiskError> {
+    let name = locks::store_storage_name(&handle.cluster, store);
     let disk = Disk::open(&name, Durability::Relaxed).await?;
     disk.load().await
 }

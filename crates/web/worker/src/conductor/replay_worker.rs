@@ -82,7 +82,7 @@ struct NewChunks {
 
 impl NewChunks {
     /// Drains the chunks into an incremental update for the worker.
-    fn take(&mut self) -> JobRecording {
+    fn take_update(&mut self) -> JobRecording {
         let next = self.next;
         let chunks = std::mem::take(&mut self.chunks);
         self.next += chunks.len() as u32;
@@ -137,8 +137,8 @@ impl ReplayWorker {
     }
 
     /// Periodically queues a job that replays newly recorded events, so that seeks can start from a
-    /// nearby keyframe. Before the first seek, the job is queued only if the worker is already
-    /// running and the cluster is not simulated, since a page can embed many simulated clusters.
+    /// nearby keyframe. Until the user first seeks, this does not start the worker. It also skips
+    /// simulated clusters until then, because a page can embed many of them.
     pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
@@ -183,7 +183,8 @@ impl ReplayWorker {
         self.recording = Loaded::None;
     }
 
-    /// Buffers a new chunk of this cluster's recording if the worker has the preceding ones.
+    /// Buffers a new chunk of this cluster's recording for the worker. Does nothing unless the
+    /// worker has the preceding chunks.
     pub(super) fn buffer_chunk(&mut self, chunk: &Bytes) {
         if let Loaded::Reading(new) | Loaded::Own(new) = &mut self.recording {
             new.chunks.push(chunk.clone());
@@ -202,7 +203,7 @@ impl ReplayWorker {
     }
 
     /// Dequeues the next job, if one can start now.
-    pub(super) fn next_job(&mut self) -> Option<(RequestId, ReplayJob)> {
+    pub(super) fn dequeue_job(&mut self) -> Option<(RequestId, ReplayJob)> {
         if matches!(self.recording, Loaded::Reading(_)) {
             return None;
         }
@@ -219,7 +220,7 @@ impl ReplayWorker {
             self.open_other_run(FOLLOW_REQUEST_ID, run);
         }
         let recording = match &mut self.recording {
-            Loaded::Own(new) => new.take(),
+            Loaded::Own(new) => new.take_update(),
             _ => JobRecording::Known,
         };
         self.send_job(id, job, recording);

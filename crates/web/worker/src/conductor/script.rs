@@ -9,7 +9,8 @@ use super::{PAGE, live::Live};
 /// The scripts in progress.
 #[derive(Debug, Default)]
 pub(super) struct Scripts {
-    /// The script that leads to the scenario's key moment, or `None` once it has finished.
+    /// The script that sets up the situation that the scenario demonstrates (its key moment), or
+    /// `None` once it has finished.
     before: Option<Script>,
     /// The script that runs after the key moment.
     after: Option<Script>,
@@ -83,7 +84,7 @@ impl Live {
         // Keep the events and message arrivals for the next frame that is sent to the page.
         self.facts.append(&mut frame.facts);
         self.arrived.append(&mut frame.arrived);
-        let next_at = self.conductor.next_at();
+        let next_at = self.conductor.next_event_time();
         let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
         let step = script.next(&frame);
         let prefix = script.error_prefix();

@@ -46,16 +46,20 @@ impl Database {
     ///
     /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
     /// if the request fails.
-    pub async fn create(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
+    pub async fn open_or_create(
+        name: &str,
+        version: u32,
+        tables: &[&str],
+    ) -> Result<Self, DiskError> {
         Self::open_at_version(name, version, tables, Some(&[])).await
     }
 
-    /// Like [`Database::create`], but never creates a missing database.
+    /// Like [`Database::open_or_create`], but never creates a missing database.
     ///
     /// # Errors
     ///
     /// Returns [`DiskError::NoDatabase`] if it is missing, and otherwise the same errors as
-    /// `create`.
+    /// `open_or_create`.
     pub async fn upgrade(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
         Self::open_at_version(name, version, tables, None).await
     }
@@ -187,8 +191,12 @@ impl Database {
     /// # Errors
     ///
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
-    pub fn write(&self, tables: &[&str], durability: Durability) -> Result<Transaction, DiskError> {
-        let options = js::object(&[("durability", JsValue::from_str(durability.name()))]);
+    pub fn begin_write(
+        &self,
+        tables: &[&str],
+        durability: Durability,
+    ) -> Result<Transaction, DiskError> {
+        let options = js::new_object(&[("durability", JsValue::from_str(durability.name()))]);
         self.begin_transaction(tables, "readwrite", &options)
     }
 
@@ -197,8 +205,8 @@ impl Database {
     /// # Errors
     ///
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
-    pub fn read(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
-        self.begin_transaction(tables, "readonly", &js::object(&[]))
+    pub fn begin_read(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
+        self.begin_transaction(tables, "readonly", &js::new_object(&[]))
     }
 
     fn begin_transaction(
@@ -224,7 +232,7 @@ impl Database {
 }
 
 /// An open transaction. It auto-commits as soon as no request is pending, so issue all requests
-/// first and then await only [`Transaction::end`].
+/// first and then await only [`Transaction::wait_for_commit`].
 #[derive(Debug)]
 pub struct Transaction {
     inner: IdbTransaction,
@@ -272,7 +280,7 @@ impl Transaction {
     ///
     /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if the transaction was aborted, in
     /// which case nothing was changed.
-    pub async fn end(self) -> Result<(), DiskError> {
+    pub async fn wait_for_commit(self) -> Result<(), DiskError> {
         // Use the promise's `resolve` and `reject` functions as event handlers, so that the browser
         // can never call a dropped Rust closure.
         let result = Promise::new(&mut |resolve, reject| {
@@ -326,13 +334,13 @@ impl Disk {
     ///
     /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
     /// if the request fails.
-    pub async fn create(name: &str) -> Result<Self, DiskError> {
+    pub async fn open_or_create(name: &str) -> Result<Self, DiskError> {
         let first = [initial_row()];
         let database = Database::open_at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
         Self::from_database(database, Durability::default())
     }
 
-    /// Like [`Disk::create`], but never creates a missing database.
+    /// Like [`Disk::open_or_create`], but never creates a missing database.
     ///
     /// # Errors
     ///
@@ -377,7 +385,7 @@ impl Disk {
     /// Returns [`DiskError::BadRow`] for an invalid row, [`DiskError::Emptied`] if the database was
     /// cleared externally, or [`DiskError::Refused`] if the read fails.
     pub async fn load(&self) -> Result<DiskImage, DiskError> {
-        let transaction = self.database.read(&TABLES)?;
+        let transaction = self.database.begin_read(&TABLES)?;
         let mut requests = Vec::new();
         for table in Table::ALL {
             let rows = transaction.table(table.name())?;
@@ -389,7 +397,7 @@ impl Disk {
                 .map_err(|error| to_disk_error("read", &error))?;
             requests.push((table, keys, values));
         }
-        transaction.end().await?;
+        transaction.wait_for_commit().await?;
         let mut image = DiskImage::default();
         for (table, keys, values) in &requests {
             let keys = read_result_array(keys)?;
@@ -415,16 +423,16 @@ impl Disk {
     ///
     /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if nothing was written.
     pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
-        let mut tables: Vec<&str> = write.ops.iter().map(|op| table_of(op).name()).collect();
+        let mut tables: Vec<&str> = write.ops.iter().map(|op| target_table(op).name()).collect();
         sort::ascending(&mut tables);
         tables.dedup();
-        let transaction = self.database.write(&tables, self.durability)?;
+        let transaction = self.database.begin_write(&tables, self.durability)?;
         transaction.issue_requests(|| {
             let mut ops = write.ops.iter();
-            ops.try_for_each(|op| issue_op(&transaction, op))
+            ops.try_for_each(|op| issue_row_op(&transaction, op))
         })?;
         transaction.commit();
-        transaction.end().await
+        transaction.wait_for_commit().await
     }
 
     /// Resets the disk to its initial state.
@@ -441,17 +449,17 @@ impl Disk {
     }
 
     async fn replace_all(&self, row: Option<&Row>) -> Result<(), DiskError> {
-        let transaction = self.database.write(&TABLES, self.durability)?;
+        let transaction = self.database.begin_write(&TABLES, self.durability)?;
         transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
                 cleared.map_err(|error| to_disk_error("clear", &error))?;
             }
             row.map_or(Ok(()), |row| {
-                issue_op(&transaction, &RowOp::Put(row.clone()))
+                issue_row_op(&transaction, &RowOp::Put(row.clone()))
             })
         })?;
-        transaction.end().await
+        transaction.wait_for_commit().await
     }
 
     /// Test hook: writes `count` to the marker row.
@@ -462,8 +470,8 @@ impl Disk {
     pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
         let transaction = self
             .database
-            .write(&[Table::Meta.name()], self.durability)?;
-        let value = js::object(&[("count", JsValue::from(count))]);
+            .begin_write(&[Table::Meta.name()], self.durability)?;
+        let value = js::new_object(&[("count", JsValue::from(count))]);
         let key = JsValue::from_str(MARKER_ROW_KEY);
         transaction.issue_requests(|| {
             let put = transaction
@@ -471,11 +479,11 @@ impl Disk {
                 .put(&value, Some(&key));
             put.map(drop).map_err(|error| to_disk_error("put", &error))
         })?;
-        transaction.end().await
+        transaction.wait_for_commit().await
     }
 }
 
-const fn table_of(op: &RowOp) -> Table {
+const fn target_table(op: &RowOp) -> Table {
     match op {
         RowOp::Put(Row { key, .. }) | RowOp::Delete(key) | RowOp::DeleteRange { from: key, .. } => {
             key.table()
@@ -483,8 +491,8 @@ const fn table_of(op: &RowOp) -> Table {
     }
 }
 
-fn issue_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
-    let table = transaction.table(table_of(op).name())?;
+fn issue_row_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
+    let table = transaction.table(target_table(op).name())?;
     match op {
         RowOp::Put(row) => table
             .put(&value_to_js(row), Some(&key_to_js(&row.key)))

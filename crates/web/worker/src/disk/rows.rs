@@ -72,7 +72,7 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
             _ => return Err(format!("{key:?} is not a key of this table")),
         },
         Table::RaftLog => {
-            let [region, first] = key_parts(key)?;
+            let [region, first] = parse_key_parts(key)?;
             RowKey::RaftLog {
                 region: parse_region_id(&region)?,
                 first: LogIndex::try_from(parse_u64(&first)?).map_err(|error| error.to_string())?,
@@ -88,7 +88,7 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
             region: parse_region_key(key)?,
         },
         Table::Sessions => {
-            let [region, client] = key_parts(key)?;
+            let [region, client] = parse_key_parts(key)?;
             RowKey::Session {
                 region: parse_region_id(&region)?,
                 client: ClientId::try_from(parse_u64(&client)?)
@@ -97,14 +97,14 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
         }
         Table::Scheduler => RowKey::Scheduler(parse_scheduler_key(key)?),
         Table::Snapshots => {
-            let [region, part] = key_parts(key)?;
+            let [region, part] = parse_key_parts(key)?;
             RowKey::Snapshot {
                 region: parse_region_id(&region)?,
                 part: u32::try_from(parse_u64(&part)?).map_err(|error| error.to_string())?,
             }
         }
         Table::Data => {
-            let [cf, user_key] = key_parts(key)?;
+            let [cf, user_key] = parse_key_parts(key)?;
             RowKey::Data {
                 cf: parse_column_family(&cf)?,
                 key: parse_bytes(&user_key)?,
@@ -115,7 +115,7 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
 }
 
 fn parse_scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
-    let [kind, id] = key_parts(key)?;
+    let [kind, id] = parse_key_parts(key)?;
     let (kind, id) = (parse_u64(&kind)?, parse_u64(&id)?);
     let found = match kind {
         0 if id == 0 => Ok(SchedulerKey::Ids),
@@ -196,11 +196,11 @@ fn parse_region_id(value: &JsValue) -> Result<RegionId, String> {
 }
 
 fn parse_region_key(key: &JsValue) -> Result<RegionId, String> {
-    let [region] = key_parts(key)?;
+    let [region] = parse_key_parts(key)?;
     parse_region_id(&region)
 }
 
-fn key_parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
+fn parse_key_parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
     let invalid = || format!("{key:?} is not a {N}-part key");
     let array: &Array = key.dyn_ref().ok_or_else(invalid)?;
     array.to_vec().try_into().map_err(|_| invalid())

@@ -1,12 +1,14 @@
 use super::*;
-use crate::test_cluster::{TestCluster, expect_violation, index, log_position, peer, voters};
+use crate::test_cluster::{
+    TestCluster, conf_with_voters, expect_violation, index, log_position, peer,
+};
 use types::raft::{CommitEvidence, MessageBody, RaftFact, Role, Snapshot, Term};
 use types::view::FactBody;
 
 fn joint_config(incoming: &[u64], outgoing: &[u64]) -> ConfState {
     ConfState {
-        outgoing: voters(outgoing).voters,
-        ..voters(incoming)
+        outgoing: conf_with_voters(outgoing).voters,
+        ..conf_with_voters(incoming)
     }
 }
 
@@ -39,13 +41,13 @@ fn restore_snapshot_on_peer_4(cluster: &mut TestCluster) {
 #[test]
 fn single_voter_and_joint_changes_are_allowed() {
     let mut cluster = cluster_with_new_peers();
-    cluster.change_membership(1, &[2, 3], &voters(&[1, 2, 3, 4]));
+    cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2, 3, 4]));
     cluster.replicate(1, 4);
-    cluster.change_membership(1, &[2, 3, 4], &voters(&[1, 2, 4]));
+    cluster.change_membership(1, &[2, 3, 4], &conf_with_voters(&[1, 2, 4]));
     cluster.change_membership(1, &[2, 4], &joint_config(&[2, 4, 5], &[1, 2, 4]));
     cluster.replicate(1, 5);
     cluster.elect(2, 2, &[1, 4, 5]);
-    cluster.change_membership(2, &[1, 4, 5], &voters(&[2, 4, 5]));
+    cluster.change_membership(2, &[1, 4, 5], &conf_with_voters(&[2, 4, 5]));
     let counts = cluster.checker.counts();
     assert_eq!(counts.conf_changes, 4);
     assert_eq!((counts.joint_phases, counts.joint_leader_changes), (1, 1));
@@ -55,7 +57,7 @@ fn single_voter_and_joint_changes_are_allowed() {
 fn restarted_peer_reports_membership_at_applied_index() {
     let mut cluster = cluster_with_new_peers();
     let before = cluster.conf.clone();
-    cluster.change_membership(1, &[2, 3], &voters(&[1, 2]));
+    cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
     cluster.persist(2);
     cluster.restart(2);
     cluster
@@ -63,7 +65,7 @@ fn restarted_peer_reports_membership_at_applied_index() {
         .expect("the change is not applied yet");
     cluster.apply(2);
     cluster
-        .report_conf_change(2, &voters(&[1, 2]))
+        .report_conf_change(2, &conf_with_voters(&[1, 2]))
         .expect("the change may be reapplied");
     cluster.compact(2);
     cluster.restart(2);
@@ -73,7 +75,7 @@ fn restarted_peer_reports_membership_at_applied_index() {
         Invariant::Membership
     );
     cluster
-        .report_conf_change(2, &voters(&[1, 2]))
+        .report_conf_change(2, &conf_with_voters(&[1, 2]))
         .expect("the change is applied");
 }
 
@@ -81,15 +83,15 @@ fn restarted_peer_reports_membership_at_applied_index() {
 fn canceled_conf_change_is_treated_as_no_op() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2], EntryKind::ConfChange);
-    cluster.change_membership(1, &[2], &voters(&[1, 2]));
+    cluster.change_membership(1, &[2], &conf_with_voters(&[1, 2]));
     // Peer 3 applies both entries at once, and reports one change.
     cluster.replicate(1, 3);
     cluster.advance_follower_commit(3, 5);
     cluster.apply(3);
     cluster
-        .report_conf_change(3, &voters(&[1, 2]))
+        .report_conf_change(3, &conf_with_voters(&[1, 2]))
         .expect("the second entry made this change");
-    cluster.change_membership(1, &[2, 3], &voters(&[1, 2, 3]));
+    cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2, 3]));
     assert_eq!(cluster.checker.counts().conf_changes, 2);
 }
 
@@ -109,14 +111,14 @@ fn first_membership_report_may_skip_canceled_change() {
     cluster.advance_follower_commit(2, 5);
     cluster.apply(2);
     cluster
-        .report_conf_change(2, &voters(&[1, 2]))
+        .report_conf_change(2, &conf_with_voters(&[1, 2]))
         .expect("the first report is trusted");
     cluster.apply(1);
     cluster
-        .report_conf_change(1, &voters(&[1, 2]))
+        .report_conf_change(1, &conf_with_voters(&[1, 2]))
         .expect("the second entry made this change");
-    cluster.conf = voters(&[1, 2]);
-    cluster.change_membership(1, &[2], &voters(&[1]));
+    cluster.conf = conf_with_voters(&[1, 2]);
+    cluster.change_membership(1, &[2], &conf_with_voters(&[1]));
 }
 
 #[test]
@@ -127,7 +129,7 @@ fn detects_removal_without_conf_change() {
         cluster.report_fact(id, FactBody::PeerRemoved { peer: peer(id) })
     };
     assert_eq!(expect_violation(leave(&cluster, 3)), Invariant::Membership);
-    cluster.change_membership(1, &[2], &voters(&[1, 2]));
+    cluster.change_membership(1, &[2], &conf_with_voters(&[1, 2]));
     assert_eq!(expect_violation(leave(&cluster, 2)), Invariant::Membership);
     leave(&cluster, 3).expect("peer 3 was removed");
     leave(&cluster, 4).expect("an empty peer is always valid");
@@ -141,7 +143,7 @@ fn detects_removal_without_conf_change() {
 fn detects_two_voters_changed_at_once() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
-    let invalid = voters(&[1, 2, 4]);
+    let invalid = conf_with_voters(&[1, 2, 4]);
     assert_eq!(
         expect_violation(cluster.report_conf_change(1, &invalid)),
         Invariant::Membership
@@ -165,14 +167,17 @@ fn detects_invalid_joint_transitions() {
         Invariant::Membership
     );
     cluster.change_membership(1, &[2, 3], &joint_config(&[1, 2], &[1, 2, 3]));
-    assert_eq!(change(&cluster, &voters(&[1, 2, 3])), Invariant::Membership);
+    assert_eq!(
+        change(&cluster, &conf_with_voters(&[1, 2, 3])),
+        Invariant::Membership
+    );
     assert_eq!(
         change(&cluster, &joint_config(&[1], &[1, 2, 3])),
         Invariant::Membership
     );
     let with_learner = ConfState {
         learners: vec![peer(3)],
-        ..voters(&[1, 2])
+        ..conf_with_voters(&[1, 2])
     };
     assert_eq!(change(&cluster, &with_learner), Invariant::Membership);
 }
@@ -183,7 +188,7 @@ fn detects_learner_that_is_also_voter() {
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     let invalid = ConfState {
         learners: vec![peer(3)],
-        ..voters(&[1, 2, 3])
+        ..conf_with_voters(&[1, 2, 3])
     };
     assert_eq!(
         expect_violation(cluster.report_conf_change(1, &invalid)),
@@ -196,10 +201,10 @@ fn detects_different_memberships_at_same_index() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     cluster
-        .report_conf_change(1, &voters(&[1, 2]))
+        .report_conf_change(1, &conf_with_voters(&[1, 2]))
         .expect("the first report is trusted");
     assert_eq!(
-        expect_violation(cluster.report_conf_change(2, &voters(&[1, 3]))),
+        expect_violation(cluster.report_conf_change(2, &conf_with_voters(&[1, 3]))),
         Invariant::Membership
     );
 }
@@ -208,10 +213,10 @@ fn detects_different_memberships_at_same_index() {
 fn detects_membership_change_without_entry() {
     let mut cluster = cluster_with_new_peers();
     cluster
-        .report_conf_change(1, &voters(&[1, 2, 3]))
+        .report_conf_change(1, &conf_with_voters(&[1, 2, 3]))
         .expect("an unchanged membership should pass");
     assert_eq!(
-        expect_violation(cluster.report_conf_change(1, &voters(&[1, 2]))),
+        expect_violation(cluster.report_conf_change(1, &conf_with_voters(&[1, 2]))),
         Invariant::Membership
     );
 }
@@ -220,7 +225,7 @@ fn detects_membership_change_without_entry() {
 fn snapshot_must_carry_membership_at_its_index() {
     let mut cluster = cluster_with_new_peers();
     let before = cluster.conf.clone();
-    let after = voters(&[1, 2, 3, 4]);
+    let after = conf_with_voters(&[1, 2, 3, 4]);
     cluster.change_membership(1, &[2, 3], &after);
     restore_snapshot_on_peer_4(&mut cluster);
     let mut wrong = cluster.clone();
@@ -281,7 +286,7 @@ fn new_leader_must_apply_inherited_change_first() {
 #[test]
 fn detects_non_voter_candidate() {
     let mut cluster = cluster_with_new_peers();
-    cluster.change_membership(1, &[2, 3], &voters(&[1, 2]));
+    cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
     let mut outsider = cluster.clone();
     assert_eq!(
         expect_violation(outsider.report_role(3, Role::Candidate, 1)),

@@ -159,7 +159,7 @@ impl Trial {
 /// Returns the first [`Failure`].
 pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
     let mut trial_run = TrialRun::new(trial);
-    let outcome = trial_run.execute();
+    let outcome = trial_run.run_all_phases();
     outcome.map_err(|reason| trial_run.failure(reason))
 }
 
@@ -170,7 +170,7 @@ pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
 pub fn state_lines(trial: &Trial) -> String {
     let mut trial_run = TrialRun::new(trial);
     trial_run.state_lines = Some(StateLines::default());
-    // The lines are valid even if the run ends early.
+    // Ignore a failure, because the lines logged up to that point are still valid.
     drop(trial_run.run_faults());
     let lines = trial_run.state_lines.take();
     lines.map(|lines| lines.text).unwrap_or_default()
@@ -188,10 +188,10 @@ struct TrialRun {
     /// Crashed stores that must not be restarted while convergence with a minimal quorum is
     /// checked.
     kept_down: Vec<StoreId>,
-    /// The steps taken during the fault phase, with their times. `None` marks a time at which the
-    /// simulation paused.
+    /// The steps taken during the fault phase, with their times. An entry without a step records
+    /// only that the simulation paused at that time.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
-    /// When the group was healed.
+    /// The time at which all faults ended, or `None` during the fault phase.
     healed_at: Option<VirtualTime>,
     /// Number of times each kind of fault took effect before healing.
     effective_faults: BTreeMap<FaultKind, u64>,
@@ -233,7 +233,7 @@ impl TrialRun {
         self.sim.conductor().now()
     }
 
-    fn execute(&mut self) -> Result<Outcome, Reason> {
+    fn run_all_phases(&mut self) -> Result<Outcome, Reason> {
         self.run_faults()?;
         self.record_fault_phase_end();
         self.heal_and_converge()?;
@@ -358,13 +358,16 @@ impl TrialRun {
         let observed = self.sim.take_observed();
         if let Some(lines) = &mut self.state_lines {
             lines.record(&self.sim, &observed);
-            return observed.iter().find_map(stop_reason).map_or(Ok(()), Err);
+            return observed
+                .iter()
+                .find_map(failure_reason_if_stopped)
+                .map_or(Ok(()), Err);
         }
         self.metrics.record(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut last = None;
         for event in &observed {
-            if let Some(reason) = stop_reason(event) {
+            if let Some(reason) = failure_reason_if_stopped(event) {
                 return Err(reason);
             }
             if last != Some(event.store) {
@@ -396,7 +399,7 @@ impl TrialRun {
         let region = self.sim.conductor().region().id;
         let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);
         let result = self.sim.node(store).and_then(|node| {
-            progress_probe::with_progress(region, node.raft(), limits, |progress| {
+            progress_probe::with_follower_progress(region, node.raft(), limits, |progress| {
                 checker.observe(moment, store, Observation::Progress(progress))
             })
         });
@@ -404,7 +407,7 @@ impl TrialRun {
     }
 }
 
-fn stop_reason(event: &Observed) -> Option<Reason> {
+fn failure_reason_if_stopped(event: &Observed) -> Option<Reason> {
     let HostEvent::Stopped(stop) = &event.host_event else {
         return None;
     };

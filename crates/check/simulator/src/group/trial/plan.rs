@@ -119,7 +119,7 @@ impl TrialPlan {
             config.script.extend(random_drift_script(trial, &settings));
             config.script.sort_by_key(|(at, _)| *at);
         }
-        let setup = random_setup(trial, &settings, &mut rng);
+        let setup = random_group_setup(trial, &settings, &mut rng);
         let step_kinds = random_step_kinds(trial.preset, &mut rng);
         let step_pause = rng.between(60, 300);
         let submit_pause = rng.between(8, 30);
@@ -175,7 +175,7 @@ fn random_drift_script(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, 
     script
 }
 
-fn random_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
+fn random_group_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     let changes = trial.preset != Preset::Mit6824;
     let first = rng.between(3, settings.stores.min(5));
     let apply_at_once = rng.between(1, 8);

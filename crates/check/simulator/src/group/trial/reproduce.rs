@@ -57,7 +57,7 @@ impl TrialRun {
 #[must_use]
 pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
     let mut trial_run = TrialRun::new(trial);
-    let reason = trial_run.execute().err()?;
+    let reason = trial_run.run_all_phases().err()?;
     let fixed = FixedTrial {
         run: trial_run.to_reproduction(),
         settles: trial_run.healed_at.is_some(),

@@ -14,10 +14,10 @@ use types::{
 use super::{Reason, TrialRun};
 
 /// How long a healed group may take to converge, in minimum election timeouts.
-const CONVERGE_TIMEOUTS: u64 = 120;
+const CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 120;
 /// How long a group may take to converge with a bare quorum (just enough running voters to form a
 /// majority), in minimum election timeouts.
-const BARE_QUORUM_TIMEOUTS: u64 = 40;
+const BARE_QUORUM_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 40;
 /// Number of times that a trial checks convergence with only a minimal majority of voters running.
 const BARE_QUORUM_ROUNDS: u32 = 3;
 /// Interval at which the simulated operator polls the group.
@@ -25,46 +25,48 @@ const POLL_INTERVAL_MS: u64 = 20;
 /// Number of polls between operator actions.
 const POLLS_PER_ACTION: u64 = 10;
 
-const FINAL_KEY: Bytes = Bytes::from_static(b"fresh");
+const FINAL_WRITE_KEY: Bytes = Bytes::from_static(b"fresh");
 
 impl TrialRun {
-    /// Heals all faults and checks that the group converges: first without a write, then with one,
-    /// and then repeatedly with a bare quorum in which only one store is up to date.
+    /// Ends all faults and checks that the group converges, both before and after a new write. Then
+    /// repeats the check with only a minimal majority running, in which a single store is up to
+    /// date.
     pub(super) fn heal_and_converge(&mut self) -> Result<(), Reason> {
         self.heal();
         // MIT 6.824 leaders do not append a no-op entry after an election, so only a write commits
         // entries from earlier terms.
         if self.trial.preset != Preset::Mit6824 {
-            self.wait_for_convergence(None, CONVERGE_TIMEOUTS)?;
+            self.wait_for_convergence(None, CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS)?;
         }
-        let value = self.next_value();
-        self.wait_for_convergence(Some(&value), CONVERGE_TIMEOUTS)?;
+        let value = self.next_unique_value();
+        self.wait_for_convergence(Some(&value), CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS)?;
         for _ in 0..BARE_QUORUM_ROUNDS {
             self.converge_with_bare_quorum()?;
-            let value = self.next_value();
-            self.wait_for_convergence(Some(&value), CONVERGE_TIMEOUTS)?;
+            let value = self.next_unique_value();
+            self.wait_for_convergence(Some(&value), CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS)?;
         }
         Ok(())
     }
 
-    /// Waits until the group has converged and applied `value`, if given.
+    /// Waits until the group has converged. If `value` is given, the group must also have applied a
+    /// write of that value.
     ///
     /// Some groups apply only a few entries at a time, so the timeout restarts whenever the slowest
     /// member makes progress on the entries that existed when the wait began.
     fn wait_for_convergence(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
         let time_limit = timeouts * self.election_timeout_us();
         let mut end = self.now().plus(time_limit);
-        let nodes = self.stores().into_iter();
+        let nodes = self.store_ids().into_iter();
         let nodes = nodes.filter_map(|store| self.sim.node(store));
         let backlog = nodes.map(|node| node.raft().log().last_index()).max();
-        let mut applied = self.min_applied();
+        let mut applied = self.min_applied_index();
         for poll in 0.. {
             if poll % POLLS_PER_ACTION == 0 {
                 self.drive_convergence(value);
             }
             let until = self.now().plus(POLL_INTERVAL_MS * US_PER_MS);
             self.advance_to(until)?;
-            let now_applied = self.min_applied();
+            let now_applied = self.min_applied_index();
             if now_applied > applied && now_applied < backlog {
                 applied = now_applied;
                 end = self.now().plus(time_limit);
@@ -73,15 +75,17 @@ impl TrialRun {
                 Some(Ok(())) => break,
                 _ if self.now() < end => {}
                 Some(Err(reason)) => return Err(reason),
-                None => return self.check_converged(LogIndex::new(MAX_SAFE), &self.members()),
+                None => {
+                    return self.check_converged(LogIndex::new(MAX_SAFE), &self.member_stores());
+                }
             }
         }
         Ok(())
     }
 
     /// The applied index of the slowest member.
-    fn min_applied(&self) -> Option<LogIndex> {
-        let members = self.members().into_iter();
+    fn min_applied_index(&self) -> Option<LogIndex> {
+        let members = self.member_stores().into_iter();
         let nodes = members.filter_map(|store| self.sim.node(store));
         nodes.map(|node| node.raft().applied_index()).min()
     }
@@ -108,13 +112,13 @@ impl TrialRun {
         }
         let behind = others.split_off(spare);
         let ahead = self
-            .stores()
+            .store_ids()
             .into_iter()
             .filter(|store| !behind.contains(store));
         let ways = ahead.flat_map(|from| behind.iter().map(move |other| (from, *other)));
         let ways = ways.collect();
         self.act(Action::Block { ways });
-        let value = self.next_value();
+        let value = self.next_unique_value();
         self.drive_convergence(Some(&value));
         self.wait_ms(self.election_timeout_us() / 2 / US_PER_MS)?;
         others.pop();
@@ -124,8 +128,8 @@ impl TrialRun {
         }
         self.act(Action::Block { ways: Vec::new() });
         self.kept_down = others;
-        let value = self.next_value();
-        self.wait_for_convergence(Some(&value), BARE_QUORUM_TIMEOUTS)?;
+        let value = self.next_unique_value();
+        self.wait_for_convergence(Some(&value), BARE_QUORUM_LIMIT_IN_ELECTION_TIMEOUTS)?;
         self.kept_down.clear();
         Ok(())
     }
@@ -137,7 +141,7 @@ impl TrialRun {
     }
 
     fn start_all_stores(&mut self) {
-        for store in self.stores() {
+        for store in self.store_ids() {
             if self.kept_down.contains(&store) {
                 continue;
             }
@@ -151,7 +155,7 @@ impl TrialRun {
         // Repeat the write, because a new leader that does not append a no-op entry needs a write
         // to commit entries from earlier terms.
         if let Some(value) = value.cloned() {
-            let command = Command::put(FINAL_KEY, value);
+            let command = Command::put(FINAL_WRITE_KEY, value);
             self.act(Action::Submit { command, via: None });
         }
         let Some((leader, raft)) = self.leader() else {
@@ -164,7 +168,7 @@ impl TrialRun {
             let change = ConfChange::leave_joint();
             self.send_admin_command(leader, AdminCommand::ChangePeers { change });
         }
-        for store in self.stores() {
+        for store in self.store_ids() {
             if self.kept_down.contains(&store) {
                 continue;
             }
@@ -176,11 +180,11 @@ impl TrialRun {
         }
     }
 
-    /// Whether any member still has the removed store in its configuration. If not, the store is
-    /// only disruptive: its elections can end every term before the leader commits anything.
+    /// Whether any member still has the store `removed` in its configuration. If none does, the
+    /// store can only disrupt the group, by starting elections before the leader can commit.
     fn is_in_any_configuration(&self, removed: StoreId) -> bool {
         let peer = PeerId::new(removed.get());
-        let members = self.members().into_iter();
+        let members = self.member_stores().into_iter();
         let mut members = members.filter_map(|store| self.sim.node(store));
         members.any(|member| member.raft().conf_state().contains(peer))
     }
@@ -189,7 +193,7 @@ impl TrialRun {
     fn leader_applied_index_after_write(&self, value: &Bytes) -> Option<LogIndex> {
         let (store, raft) = self.leader()?;
         let data = self.sim.node(store)?.data();
-        let found = data.get(&(ColumnFamily::Default, FINAL_KEY)) == Some(value);
+        let found = data.get(&(ColumnFamily::Default, FINAL_WRITE_KEY)) == Some(value);
         found.then(|| raft.applied_index())
     }
 
@@ -199,13 +203,13 @@ impl TrialRun {
             Some(value) => self.leader_applied_index_after_write(value)?,
             None => self.leader()?.1.commit(),
         };
-        Some(self.check_converged(written, &self.members()))
+        Some(self.check_converged(written, &self.member_stores()))
     }
 
     /// Returns the stores in the leader's configuration, or all stores if there is no leader.
     /// Stores that are kept down are excluded.
-    fn members(&self) -> Vec<StoreId> {
-        let mut stores = self.stores();
+    fn member_stores(&self) -> Vec<StoreId> {
+        let mut stores = self.store_ids();
         stores.retain(|store| !self.kept_down.contains(store));
         if let Some((_, raft)) = self.leader() {
             let conf_state = raft.conf_state();

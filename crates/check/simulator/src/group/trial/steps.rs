@@ -36,8 +36,8 @@ pub(super) struct StepEffects {
 }
 
 impl StepEffects {
-    /// Increments the value counter if `action` is a put. A rerun of recorded steps calls this so
-    /// that it generates the same values afterward as the original run.
+    /// Increments the counter of written values if `action` is a put. Replaying recorded steps
+    /// calls this to keep the counter in sync with the original run.
     pub(super) fn count_put(&mut self, action: &Action) {
         if let Action::Submit {
             command: Command::Put { .. },
@@ -52,13 +52,13 @@ impl StepEffects {
 impl TrialRun {
     /// Returns the store ID and the Raft node of the leader with the highest term.
     pub(super) fn leader(&self) -> Option<(StoreId, &RawNode<Instrumented>)> {
-        let stores = self.stores().into_iter();
+        let stores = self.store_ids().into_iter();
         let nodes = stores.filter_map(|store| Some((store, self.sim.node(store)?.raft())));
         let leaders = nodes.filter(|(_, raft)| raft.role() == Role::Leader);
         leaders.max_by_key(|(_, raft)| raft.term())
     }
 
-    pub(super) fn stores(&self) -> Vec<StoreId> {
+    pub(super) fn store_ids(&self) -> Vec<StoreId> {
         let stores = self.sim.conductor().settings().stores;
         (1..=stores).map(StoreId::new).collect()
     }
@@ -73,7 +73,7 @@ impl TrialRun {
     pub(super) fn take_random_step(&mut self) {
         self.revert_expired_faults();
         let kind = self.rng.pick(&self.plan.step_kinds);
-        let stores = self.stores();
+        let stores = self.store_ids();
         let some_store = self.rng.pick(&stores);
         let (Some(kind), Some(store)) = (kind, some_store) else {
             return;
@@ -124,7 +124,7 @@ impl TrialRun {
         let keep = self.rng.below(6);
         let all = self.rng.chance(300);
         let leader = self.leader().map(|(store, _)| store);
-        let stores = if all { self.stores() } else { vec![store] };
+        let stores = if all { self.store_ids() } else { vec![store] };
         for store in stores.into_iter().chain(leader) {
             self.send_admin_command(store, AdminCommand::CompactLog { keep });
         }
@@ -141,7 +141,10 @@ impl TrialRun {
             return;
         };
         let target = StoreId::new(to.get());
-        let others = self.stores().into_iter().filter(|other| *other != target);
+        let others = self
+            .store_ids()
+            .into_iter()
+            .filter(|other| *other != target);
         match transferee {
             Transferee::Connected => {}
             Transferee::CannotReceive => {
@@ -200,7 +203,7 @@ impl TrialRun {
             self.rng.between(2, 3)
         };
         let mut rest: Vec<PeerId> = self
-            .stores()
+            .store_ids()
             .iter()
             .map(|id| PeerId::new(id.get()))
             .collect();
@@ -236,23 +239,23 @@ impl TrialRun {
         change
     }
 
-    /// Submits a random command. The client locates the leader.
+    /// Submits a random client command, leaving it to the client to find the leader.
     pub(super) fn submit_random_command(&mut self) {
         let key = Bytes::from(format!("k{}", self.rng.below(4)));
         let writes = self.rng.chance(self.plan.write_permille);
         let command = match self.rng.below(7) {
             _ if !writes => Command::get(key),
             0 => Command::delete(key),
-            _ => Command::put(key, self.next_value()),
+            _ => Command::put(key, self.next_unique_value()),
         };
         // Send reads to a random store, since followers may serve them.
-        let stores = self.stores();
+        let stores = self.store_ids();
         let random_store = self.rng.pick(&stores);
         let via = random_store.filter(|_| matches!(command, Command::Get { .. }));
         self.act(Action::Submit { command, via });
     }
 
-    pub(super) fn next_value(&mut self) -> Bytes {
+    pub(super) fn next_unique_value(&mut self) -> Bytes {
         self.effects.values += 1;
         Bytes::from(format!("v{}", self.effects.values))
     }

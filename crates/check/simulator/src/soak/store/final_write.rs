@@ -1,4 +1,4 @@
-//! The write that a healed group must accept.
+//! Tracks the final write that a Raft group must accept after all faults have ended.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ pub(super) type LeaderState = (Term, LogIndex);
 /// after the write requires another write.
 #[derive(Debug, Default)]
 pub(super) struct FinalWrite {
-    /// Write attempts under the current leader.
+    /// The IDs of the write attempts made since the current leader was elected.
     pub(super) tried: BTreeSet<OperationId>,
     done: Option<LeaderState>,
     /// The term of the last known leader.

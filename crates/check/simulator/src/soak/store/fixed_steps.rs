@@ -61,8 +61,8 @@ impl Plan {
 }
 
 impl SoakRun {
-    /// Returns the faults injected so far as a list of steps. The last step is a pause that lasts
-    /// until the healing phase, or until one millisecond from now if that phase has not begun.
+    /// Returns the faults injected so far as a list of steps that ends with a pause. The pause ends
+    /// when the healing phase began. If that phase has not begun, it ends one millisecond from now.
     pub(super) fn to_reproduction(&self) -> Reproduction {
         let (end, until) = match self.effective_faults {
             Some(_) => (self.plan.until, self.plan.until),

@@ -49,13 +49,13 @@ impl SoakRun {
         let mut in_core = Memberships::new();
         for store in &self.plan.core {
             for (region, raft) in self.peers_on_store(*store) {
-                insert_if_newer(&mut in_core, region, raft.conf_state());
+                insert_membership_if_newer(&mut in_core, region, raft.conf_state());
             }
         }
         let mut all = in_core.clone();
         for store in self.store_ids() {
             for state in self.region_states(store) {
-                insert_if_newer(&mut all, &state.region, &state.conf_state);
+                insert_membership_if_newer(&mut all, &state.region, &state.conf_state);
             }
         }
         // The scheduler still has a record of a region whose replicas have all lost their disks.
@@ -181,7 +181,7 @@ impl SoakRun {
 
 /// Stores the membership of `region` in `all` unless `all` already has the same or a newer epoch.
 /// Uninitialized regions, which have no peers, are ignored.
-fn insert_if_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
+fn insert_membership_if_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);
     let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));

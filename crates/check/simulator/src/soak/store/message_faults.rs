@@ -14,9 +14,9 @@ use crate::FaultKind;
 use cluster::rng::Rng;
 
 /// The `(min, max)` interval between message faults.
-const INTERVAL_MS: (u64, u64) = (40, 400);
+const FAULT_INTERVAL_RANGE_MS: (u64, u64) = (40, 400);
 /// The `(min, max)` time for which a message is held or delayed.
-const DURATION_MS: (u64, u64) = (1, 1_500);
+const DELAY_RANGE_MS: (u64, u64) = (1, 1_500);
 
 /// Holds, drops, delays and duplicates single messages.
 #[derive(Debug)]
@@ -51,9 +51,9 @@ impl SoakRun {
         if let Some(steps) = self.plan.fixed_steps.take() {
             return self.run_steps(steps);
         }
-        let is_idle = self.message_faults.kinds.is_empty() && self.operator.is_idle();
+        let is_idle = self.message_faults.kinds.is_empty() && self.operator.has_no_commands();
         while !is_idle && self.now() < self.plan.until {
-            let pause = self.message_faults.random_in_range(INTERVAL_MS) * US_PER_MS;
+            let pause = self.message_faults.random_in_range(FAULT_INTERVAL_RANGE_MS) * US_PER_MS;
             self.advance_to(self.now().plus(pause).min(self.plan.until))?;
             self.chosen_steps.push((self.now(), None));
             self.inject_message_fault();
@@ -79,7 +79,7 @@ impl SoakRun {
         let mut messages = self.sim.conductor_mut().frame().messages;
         messages.retain(|message: &MessageFrame| message.held.is_none());
         let message = self.message_faults.rng.pick(&messages);
-        let ms = self.message_faults.random_in_range(DURATION_MS);
+        let ms = self.message_faults.random_in_range(DELAY_RANGE_MS);
         let (Some(kind), Some(message)) = (kind, message) else {
             return;
         };

@@ -52,7 +52,7 @@ const MAX_TRACE_OPERATIONS: usize = 30;
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
 pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report: &mut SeedReport) {
     let mut soak_run = SoakRun::with_bug(Plan::for_seed(seed, profile, bug), bug);
-    let end = soak_run.execute();
+    let end = soak_run.run_fault_and_healing_phases();
     soak_run.fill_report(report);
     let failed = match end {
         Ok(End::Converged) => soak_run.check_history(report),
@@ -68,7 +68,7 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
 }
 
 /// Runs the fault phase of a multi-raft seed and returns the run hash and the state hash.
-pub(crate) fn end_hashes(seed: u64) -> (u64, u64) {
+pub(crate) fn run_and_state_hashes(seed: u64) -> (u64, u64) {
     let mut plan = Plan::generate(seed, Profile::MultiRaft);
     // WebAssembly cannot catch panics.
     plan.config.host.catch_panics = false;
@@ -107,8 +107,8 @@ struct SoakRun {
     returned_stores: u64,
     /// A counter that makes each value written by the verification clients unique.
     written_values: u64,
-    /// The steps taken during the fault phase, with their times. `None` marks a time at which the
-    /// simulation paused.
+    /// The steps taken during the fault phase, with their times. An entry without a step records
+    /// only that the simulation paused at that time.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// The sequence number of the event at which the run is aborted. The shrinker sets this limit.
     stops_at: u64,
@@ -180,7 +180,7 @@ impl SoakRun {
         self.sim.conductor().moment()
     }
 
-    fn execute(&mut self) -> Result<End, Reason> {
+    fn run_fault_and_healing_phases(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.count_replaced_stores();
@@ -199,7 +199,7 @@ impl SoakRun {
 
     /// Returns the IDs of all current stores, excluding the scheduler.
     fn store_ids(&self) -> Vec<StoreId> {
-        let stores = self.sim.conductor().saved().stores.into_iter();
+        let stores = self.sim.conductor().saved_state().stores.into_iter();
         let ids = stores.map(|store| store.id);
         ids.filter(|id| *id != StoreId::SCHEDULER).collect()
     }
@@ -220,7 +220,7 @@ impl SoakRun {
 
     /// Runs the fault and healing phases, then checks that the client history is linearizable.
     fn run_and_check(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
-        self.execute()?;
+        self.run_fault_and_healing_phases()?;
         let history = self.sim.conductor_mut().take_history();
         self.client_history.add(history);
         self.check_history(report)
@@ -285,14 +285,14 @@ impl SoakRun {
             .clone()
             .unwrap_or_else(|| crate::effective_faults(&self.sim));
         if let Some(crashes) = effective_faults.remove(&FaultKind::SnapshotCrash) {
-            // The host has a single counter for snapshot crashes. In a store run, they all involve
-            // region snapshots.
+            // The host counts all crashes during snapshot installation as `SnapshotCrash`. In a
+            // store run, these are always region snapshots, so report them as `StoreSnapshotCrash`.
             effective_faults.insert(FaultKind::StoreSnapshotCrash, crashes);
         }
         report.add_fault_counts(&effective_faults);
         report.add_fault_counts(&self.message_faults.counts);
         let entries_lost = self.sim.counts().entries_lost;
-        report.add_common_counts(
+        report.add_common_rare_event_counts(
             &self.checker.counts(),
             self.metrics.split_votes(),
             entries_lost,
@@ -336,7 +336,8 @@ impl SoakRun {
         }
     }
 
-    /// Counts the finished operators that are still in the scheduler's history.
+    /// Counts the scheduler operators that finished and have not been evicted from the scheduler's
+    /// history.
     fn count_finished_operators(&self) -> u64 {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());

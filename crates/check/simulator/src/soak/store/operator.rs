@@ -56,7 +56,7 @@ impl Operator {
         }
     }
 
-    pub(super) fn is_idle(&self) -> bool {
+    pub(super) fn has_no_commands(&self) -> bool {
         self.region_commands.is_empty()
     }
 
@@ -114,22 +114,25 @@ impl SoakRun {
         match command {
             RegionCommand::Split => self.split_region(&leader),
             RegionCommand::Move => {
-                let (from, to) = (self.random_peer(&leader), self.store_without_peer(&leader));
+                let (from, to) = (
+                    self.random_peer(&leader),
+                    self.random_store_without_peer(&leader),
+                );
                 if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
-                    self.send_request(OperatorRequest::MovePeer { region, from, to });
+                    self.send_operator_request(OperatorRequest::MovePeer { region, from, to });
                     if self.operator.rng.chance(300) {
                         self.split_region(&leader);
                     }
                 }
             }
             RegionCommand::Add if leader.region.peers.len() <= 3 => {
-                if let Some(store) = self.store_without_peer(&leader) {
-                    self.send_request(OperatorRequest::AddPeer { region, store });
+                if let Some(store) = self.random_store_without_peer(&leader) {
+                    self.send_operator_request(OperatorRequest::AddPeer { region, store });
                 }
             }
             RegionCommand::Remove if leader.region.peers.len() > 3 => {
                 if let Some(PeerMeta { store, .. }) = self.random_peer(&leader) {
-                    self.send_request(OperatorRequest::RemovePeer { region, store });
+                    self.send_operator_request(OperatorRequest::RemovePeer { region, store });
                 }
             }
             RegionCommand::Add | RegionCommand::Remove => {}
@@ -155,14 +158,14 @@ impl SoakRun {
             }
             RegionCommand::ToggleOffline => self.toggle_offline(),
             RegionCommand::Balance => self.toggle_balancing(),
-            RegionCommand::Cancel => self.send_request(OperatorRequest::Cancel { region }),
+            RegionCommand::Cancel => self.send_operator_request(OperatorRequest::Cancel { region }),
         }
     }
 
     /// Brings all offline stores back online.
     pub(super) fn bring_stores_online(&mut self) {
         while let Some(store) = self.operator.offline.pop() {
-            self.send_request(OperatorRequest::BringOnline { store });
+            self.send_operator_request(OperatorRequest::BringOnline { store });
         }
     }
 
@@ -171,7 +174,7 @@ impl SoakRun {
         self.act(Action::Admin { store, request });
     }
 
-    fn send_request(&mut self, request: OperatorRequest) {
+    fn send_operator_request(&mut self, request: OperatorRequest) {
         self.act(Action::Operator { request });
     }
 
@@ -186,7 +189,7 @@ impl SoakRun {
     }
 
     /// Picks a random store that has no peer of the region.
-    fn store_without_peer(&mut self, leader: &RegionLeader) -> Option<StoreId> {
+    fn random_store_without_peer(&mut self, leader: &RegionLeader) -> Option<StoreId> {
         let mut stores = self.store_ids();
         stores.retain(|store| leader.region.peer_on(*store).is_none());
         self.operator.rng.pick(&stores)
@@ -198,7 +201,7 @@ impl SoakRun {
         let key = format!("k{:03}", self.operator.rng.below(keys));
         let key = self.operator.rng.chance(600).then(|| key.into());
         if self.operator.rng.chance(500) {
-            self.send_request(OperatorRequest::Split { region, key });
+            self.send_operator_request(OperatorRequest::Split { region, key });
         } else {
             let step = OperatorStep::Split { key };
             self.send_admin_command(leader.store, region, AdminCommand::Step(step));
@@ -212,7 +215,7 @@ impl SoakRun {
         };
         if self.operator.rng.chance(500) {
             let to = to.store;
-            self.send_request(OperatorRequest::TransferLeader { region, to });
+            self.send_operator_request(OperatorRequest::TransferLeader { region, to });
         } else {
             let to = to.id;
             self.send_admin_command(leader.store, region, AdminCommand::TransferLeader { to });
@@ -223,7 +226,7 @@ impl SoakRun {
     fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
         let (Some(old), Some(store)) = (
             self.random_follower(leader),
-            self.store_without_peer(leader),
+            self.random_store_without_peer(leader),
         ) else {
             return;
         };
@@ -244,7 +247,7 @@ impl SoakRun {
         let stores = self.store_ids();
         if let Some(store) = self.operator.rng.pick(&stores) {
             self.operator.offline.push(store);
-            self.send_request(OperatorRequest::TakeOffline { store });
+            self.send_operator_request(OperatorRequest::TakeOffline { store });
         }
     }
 

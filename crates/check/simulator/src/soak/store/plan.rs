@@ -165,7 +165,7 @@ fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     let disk_ms_min = rng.between(0, 3);
     Settings {
         seed: seed & MAX_SAFE,
-        preset: pick(&Preset::ALL, rng),
+        preset: pick_random(&Preset::ALL, rng),
         stores: rng.between(3, 7),
         tick_ms: rng.between(10, 30),
         heartbeat_ticks: rng.between(2, 4),
@@ -179,7 +179,7 @@ fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     }
 }
 
-fn pick<T: Copy>(all: &[T], rng: &mut Rng) -> T {
+fn pick_random<T: Copy>(all: &[T], rng: &mut Rng) -> T {
     all[rng.index(all.len())]
 }
 
@@ -203,7 +203,7 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
         split_check_ticks: rng.between(1, 6),
         region_heartbeat_ticks: rng.between(1, 4),
         store_heartbeat_ticks: rng.between(2, 10),
-        read_mode: pick(&ReadMode::ALL, rng),
+        read_mode: pick_random(&ReadMode::ALL, rng),
         log_gc_entries: rng.between(10, 200),
         max_raft_state_bytes: if rng.chance(300) {
             rng.between(500, 4_000)

@@ -28,16 +28,17 @@ use super::{
 
 /// Appended to a region's start key to form the key of the final write. That key lies within the
 /// region, and no workload client uses it.
-const FINAL_KEY_SUFFIX: &[u8] = b"\0fresh";
+const FINAL_WRITE_KEY_SUFFIX: &[u8] = b"\0fresh";
 /// How long healed regions may take to converge, in minimum election timeouts. This is longer than
 /// for one group, because the replicas on dead stores are replaced one by one.
-const CONVERGE_TIMEOUTS: u64 = 400;
+const CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 400;
 /// Settings that cause continuous splits and rebalancing. They are disabled during healing so that
 /// regions can converge.
 const REGION_CHANGE_SETTINGS: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
 
 impl SoakRun {
-    /// Disables all region changes except repairs.
+    /// Disables automatic splits and rebalancing. The scheduler can still repair regions that lost
+    /// replicas.
     pub(super) fn stop_region_changes(&mut self) {
         for name in REGION_CHANGE_SETTINGS {
             let (name, value) = (name.to_owned(), 0);
@@ -55,7 +56,7 @@ impl SoakRun {
         for poll in 0.. {
             self.advance_one_poll()?;
             let latest = self.latest_regions();
-            self.write_to_regions(&latest, &mut writes, poll);
+            self.attempt_final_writes(&latest, &mut writes, poll);
             match self.check_cluster_converged(&latest, &writes) {
                 Ok(()) => break,
                 Err(_) if self.now() < end => {}
@@ -74,7 +75,7 @@ impl SoakRun {
     /// Returns the convergence deadline for a phase that starts now.
     fn convergence_deadline(&self) -> VirtualTime {
         self.now()
-            .plus(CONVERGE_TIMEOUTS * self.election_timeout_us())
+            .plus(CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS * self.election_timeout_us())
     }
 
     pub(super) fn peers_on_store(
@@ -86,7 +87,7 @@ impl SoakRun {
     }
 
     /// Attempts the final write on each available region that has not completed it.
-    fn write_to_regions(
+    fn attempt_final_writes(
         &mut self,
         latest: &BTreeMap<RegionId, LatestRegion>,
         writes: &mut BTreeMap<RegionId, FinalWrite>,
@@ -94,12 +95,12 @@ impl SoakRun {
     ) {
         for (id, latest) in available_regions(latest) {
             let write = writes.entry(*id).or_default();
-            let is_acked =
-                write.acked_commit_index().is_none() && self.has_done_operation(*id, &write.tried);
+            let is_acked = write.acked_commit_index().is_none()
+                && self.has_completed_operation(*id, &write.tried);
             let leader = self.leader_of(*id).map(|(_, leader)| leader);
             write.update(leader, is_acked);
             if self.should_retry_write(*id, write, poll) {
-                let key: Bytes = [latest.region.start.as_ref(), FINAL_KEY_SUFFIX]
+                let key: Bytes = [latest.region.start.as_ref(), FINAL_WRITE_KEY_SUFFIX]
                     .concat()
                     .into();
                 write.tried.insert(self.submit_unique_put(*id, key));
@@ -168,7 +169,7 @@ impl SoakRun {
             result.map_err(Reason::Violation)?;
         }
         self.check_region_layout(latest)?;
-        self.check_scheduler(latest)
+        self.check_scheduler_up_to_date(latest)
     }
 
     /// Checks that every peer belongs to its region (M12) and that the regions cover all keys
@@ -212,7 +213,10 @@ impl SoakRun {
 
     /// Checks that the scheduler's view of each available region is up to date. It may be stale for
     /// an unavailable region and for regions split from one.
-    fn check_scheduler(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
+    fn check_scheduler_up_to_date(
+        &self,
+        latest: &BTreeMap<RegionId, LatestRegion>,
+    ) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
             return Err(stuck_reason(
@@ -260,7 +264,7 @@ impl SoakRun {
             };
             let end = self.convergence_deadline();
             let mut tried = BTreeSet::new();
-            while !self.has_done_operation(*region, &tried) {
+            while !self.has_completed_operation(*region, &tried) {
                 if self.now() >= end {
                     return Err(stuck_reason(
                         Some(*region),
@@ -268,9 +272,9 @@ impl SoakRun {
                         format!("no response to a read of {key:?}"),
                     ));
                 }
-                if !self.has_open_operation(*region, &tried) {
+                if !self.has_pending_operation(*region, &tried) {
                     let key = key.clone();
-                    tried.insert(self.submit(*region, Command::get(key)));
+                    tried.insert(self.submit_as_verifier(*region, Command::get(key)));
                 }
                 self.advance_one_poll()?;
             }

@@ -27,13 +27,13 @@ use cluster::SavedProcessState;
 
 /// How long the healed stores may take to converge, in minimum election timeouts. This allows for
 /// client timeouts, some failed elections, and resending long logs.
-const CONVERGE_TIMEOUTS: u64 = 120;
+const CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 120;
 /// Interval at which the cluster is polled.
 const POLL_INTERVAL_MS: u64 = 20;
 /// Minimum number of polls between retries of the final write.
-const POLLS_PER_WRITE: u64 = 25;
+const POLLS_BETWEEN_WRITE_RETRIES: u64 = 25;
 
-const FINAL_KEY: &[u8] = b"fresh";
+const FINAL_WRITE_KEY: &[u8] = b"fresh";
 
 impl SoakRun {
     /// Reverts all faults on the stores chosen for healing (the core). The other stores get a
@@ -85,7 +85,8 @@ impl SoakRun {
         }
     }
 
-    /// Returns the stores outside the core, including wiped ones that rejoined with a new ID.
+    /// Returns the stores that were not chosen for healing, including wiped ones that rejoined with
+    /// a new ID.
     fn stores_outside_core(&self) -> Vec<StoreId> {
         let stores = self.store_ids().into_iter();
         stores.filter(|id| !self.plan.core.contains(id)).collect()
@@ -94,33 +95,35 @@ impl SoakRun {
     /// Waits until the core has converged and accepted a final write, then reads every key. Failing
     /// to converge is a violation unless faults destroyed the quorum.
     pub(super) fn wait_for_convergence(&mut self) -> Result<End, Reason> {
-        let end = self.deadline_from(self.now());
+        let end = self.convergence_deadline_from(self.now());
         let region = self.sim.conductor().region().id;
         let mut final_write = FinalWrite::default();
         for poll in 0.. {
             if self.should_retry_write(region, &final_write, poll) {
-                let key = Bytes::from_static(FINAL_KEY);
+                let key = Bytes::from_static(FINAL_WRITE_KEY);
                 final_write
                     .tried
                     .insert(self.submit_unique_put(region, key));
             }
             self.advance_one_poll()?;
             let is_acked = final_write.acked_commit_index().is_none()
-                && self.has_done_operation(region, &final_write.tried);
+                && self.has_completed_operation(region, &final_write.tried);
             let leader = self.leader_of(region).map(|(_, leader)| leader);
             final_write.update(leader, is_acked);
             let written = final_write.acked_commit_index();
             if let Some(written) = written {
                 match self.check_converged(written) {
                     Ok(()) => break,
-                    Err(reason) if self.now() >= end => return self.fail_unless_expected(reason),
+                    Err(reason) if self.now() >= end => {
+                        return self.fail_unless_quorum_lost(reason);
+                    }
                     Err(_) => {}
                 }
             }
             if self.now() >= end && written.is_none() {
                 return match self.check_converged(LogIndex::new(MAX_SAFE)) {
                     Ok(()) => unreachable!("no log reaches the maximum index"),
-                    Err(reason) => self.fail_unless_expected(reason),
+                    Err(reason) => self.fail_unless_quorum_lost(reason),
                 };
             }
         }
@@ -129,20 +132,20 @@ impl SoakRun {
 
     /// Reads every key once more, so that the linearizability check (R16) detects lost writes.
     fn read_all_keys(&mut self, end: VirtualTime) -> Result<End, Reason> {
-        let end = self.deadline_from(end);
+        let end = self.convergence_deadline_from(end);
         let region = self.sim.conductor().region().id;
         for key in self.client_keys() {
             let mut tried = BTreeSet::new();
-            while !self.has_done_operation(region, &tried) {
+            while !self.has_completed_operation(region, &tried) {
                 if self.now() >= end {
                     let reason = self.check_converged(LogIndex::new(MAX_SAFE));
-                    return self.fail_unless_expected(
+                    return self.fail_unless_quorum_lost(
                         reason.expect_err("no log reaches the maximum index"),
                     );
                 }
-                if !self.has_open_operation(region, &tried) {
+                if !self.has_pending_operation(region, &tried) {
                     let key = key.clone();
-                    tried.insert(self.submit(region, Command::get(key)));
+                    tried.insert(self.submit_as_verifier(region, Command::get(key)));
                 }
                 self.advance_one_poll()?;
             }
@@ -161,8 +164,8 @@ impl SoakRun {
     }
 
     /// Returns the convergence deadline for a phase that starts at `from`.
-    fn deadline_from(&self, from: VirtualTime) -> VirtualTime {
-        from.plus(CONVERGE_TIMEOUTS * self.election_timeout_us())
+    fn convergence_deadline_from(&self, from: VirtualTime) -> VirtualTime {
+        from.plus(CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS * self.election_timeout_us())
     }
 
     /// The minimum election timeout, in microseconds.
@@ -179,20 +182,20 @@ impl SoakRun {
         final_write: &FinalWrite,
         poll: u64,
     ) -> bool {
-        let is_due = poll.is_multiple_of(POLLS_PER_WRITE);
+        let is_due = poll.is_multiple_of(POLLS_BETWEEN_WRITE_RETRIES);
         is_due
             && final_write.acked_commit_index().is_none()
-            && !self.has_open_operation(region, &final_write.tried)
+            && !self.has_pending_operation(region, &final_write.tried)
     }
 
     /// Submits a put with a unique value.
     pub(super) fn submit_unique_put(&mut self, region: RegionId, key: Bytes) -> OperationId {
         self.written_values += 1;
         let value = Bytes::from(format!("fresh {}", self.written_values));
-        self.submit(region, Command::put(key, value))
+        self.submit_as_verifier(region, Command::put(key, value))
     }
 
-    pub(super) fn submit(&mut self, region: RegionId, command: Command) -> OperationId {
+    pub(super) fn submit_as_verifier(&mut self, region: RegionId, command: Command) -> OperationId {
         let conductor = self.sim.conductor_mut();
         conductor.submit_as_client(verification_client(region), command)
     }
@@ -210,13 +213,21 @@ impl SoakRun {
         states.any(is_wanted)
     }
 
-    pub(super) fn has_done_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+    pub(super) fn has_completed_operation(
+        &self,
+        region: RegionId,
+        ids: &BTreeSet<OperationId>,
+    ) -> bool {
         self.has_operation_in_state(region, ids, |state| {
             matches!(state, OperationState::Done { .. })
         })
     }
 
-    pub(super) fn has_open_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+    pub(super) fn has_pending_operation(
+        &self,
+        region: RegionId,
+        ids: &BTreeSet<OperationId>,
+    ) -> bool {
         self.has_operation_in_state(region, ids, |state| *state == OperationState::Open)
     }
 
@@ -233,7 +244,7 @@ impl SoakRun {
 
     /// Ends the run as [`End::Unavailable`] if faults destroyed the quorum, and fails with `reason`
     /// otherwise.
-    fn fail_unless_expected(&self, reason: Reason) -> Result<End, Reason> {
+    fn fail_unless_quorum_lost(&self, reason: Reason) -> Result<End, Reason> {
         expected_unavailable(&self.voter_conditions()).map_or(Err(reason), |expected_unavailable| {
             Ok(End::Unavailable(expected_unavailable))
         })
@@ -245,11 +256,11 @@ impl SoakRun {
         stores.map(|store| self.store_condition(store)).collect()
     }
 
-    /// Returns a store's condition after the faults. A store that is missing or stopped for a
-    /// reason other than a fault may count as available, so that an outage caused by a bug is
+    /// Returns a store's condition after the fault phase. A healed store that stopped for a reason
+    /// other than an injected fault counts as available, so that an outage caused by a bug is
     /// reported as a failure.
     pub(super) fn store_condition(&self, id: StoreId) -> Condition {
-        let saved = self.sim.conductor().saved().stores;
+        let saved = self.sim.conductor().saved_state().stores;
         let Some(store) = saved.iter().find(|store| store.id == id) else {
             let is_wiped = self.plan.lost_disks.contains(&id);
             return if is_wiped {

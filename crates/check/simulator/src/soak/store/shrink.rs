@@ -127,8 +127,13 @@ impl ClusterSearch {
         Some(events)
     }
 
-    /// Returns `other` if it still reproduces the failure within the budget, and `run` otherwise.
-    fn keep_if_failing(&mut self, other: Reproduction, run: Reproduction) -> Reproduction {
+    /// Returns the candidate `other` if it still reproduces the failure. Returns the current `run`
+    /// if it does not, or if the budget of tries is used up.
+    fn choose_candidate_if_failing(
+        &mut self,
+        other: Reproduction,
+        run: Reproduction,
+    ) -> Reproduction {
         if self.tries < self.budget && self.events_until_failure(&other).is_some() {
             other
         } else {
@@ -152,7 +157,7 @@ impl ClusterSearch {
                     pause_us,
                     script_step,
                 });
-                return self.keep_if_failing(short, run);
+                return self.choose_candidate_if_failing(short, run);
             }
             remaining_us -= pause_us;
             short.steps.push(step.clone());
@@ -166,21 +171,21 @@ impl ClusterSearch {
             if run.steps[nth].script_step.is_some() {
                 let mut without_step = run.clone();
                 without_step.steps[nth].script_step = None;
-                run = self.keep_if_failing(without_step, run);
+                run = self.choose_candidate_if_failing(without_step, run);
             }
             if run.steps[nth].script_step.is_none() && nth + 1 < run.steps.len() {
                 let mut merged = run.clone();
                 let stop = merged.steps.remove(nth);
                 let pauses = [stop.pause_us, merged.steps[nth].pause_us];
                 merged.steps[nth].pause_us = Some(pauses.into_iter().flatten().sum());
-                run = self.keep_if_failing(merged, run);
+                run = self.choose_candidate_if_failing(merged, run);
             }
         }
         run
     }
 
-    /// Simplifies the cluster with all `changes` at once. If the run no longer fails, tries
-    /// each half separately.
+    /// Simplifies the cluster by applying all `changes` at once. If the run then no longer fails,
+    /// tries each half of `changes` separately.
     fn simplify_cluster(&mut self, run: &Reproduction, changes: &[fn(&mut Plan)]) {
         let mut plan = self.plan.clone();
         for simplify in changes {

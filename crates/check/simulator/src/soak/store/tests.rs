@@ -51,7 +51,7 @@ enum Loss {
     Wiped,
 }
 
-const LOSSES: [(Loss, ExpectedUnavailable); 4] = [
+const LOSS_CASES: [(Loss, ExpectedUnavailable); 4] = [
     (Loss::Crashed, ExpectedUnavailable::QuorumLost),
     (Loss::Full, ExpectedUnavailable::DisksFull),
     (Loss::Corrupt, ExpectedUnavailable::DisksCorrupt),
@@ -59,7 +59,7 @@ const LOSSES: [(Loss, ExpectedUnavailable); 4] = [
 ];
 
 impl SoakRun {
-    fn inject_loss(&mut self, store: StoreId, loss: Loss) {
+    fn make_store_unavailable(&mut self, store: StoreId, loss: Loss) {
         if !matches!(loss, Loss::Full) {
             self.act(Action::Crash { store });
         }
@@ -90,11 +90,11 @@ impl SoakRun {
 
 #[test]
 fn unavailability_is_expected_after_quorum_loss() {
-    for (seed, (loss, expected_unavailable)) in (0..).zip(LOSSES) {
+    for (seed, (loss, expected_unavailable)) in (0..).zip(LOSS_CASES) {
         let mut soak_run = healed_run(seed);
         let spare = soak_run.tolerated_failures();
         for store in soak_run.plan.core.clone().into_iter().take(spare + 1) {
-            soak_run.inject_loss(store, loss);
+            soak_run.make_store_unavailable(store, loss);
         }
         assert_eq!(
             soak_run.wait_for_convergence(),
@@ -106,12 +106,12 @@ fn unavailability_is_expected_after_quorum_loss() {
 
 #[test]
 fn cluster_converges_after_losing_minority() {
-    for (seed, (loss, _)) in (0..).zip(LOSSES) {
+    for (seed, (loss, _)) in (0..).zip(LOSS_CASES) {
         let mut soak_run = healed_run(seed);
         let spare = soak_run.tolerated_failures();
         let lost: Vec<StoreId> = soak_run.plan.core.iter().copied().take(spare).collect();
         for store in &lost {
-            soak_run.inject_loss(*store, loss);
+            soak_run.make_store_unavailable(*store, loss);
         }
         assert_eq!(
             expected_unavailable(&soak_run.voter_conditions()),
@@ -287,10 +287,10 @@ fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
 
 #[test]
 fn only_regions_without_quorum_may_stay_unavailable() {
-    for (loss, expected_unavailable) in LOSSES {
+    for (loss, expected_unavailable) in LOSS_CASES {
         let (mut soak_run, pair) = multi_region_run();
         for store in pair {
-            soak_run.inject_loss(store, loss);
+            soak_run.make_store_unavailable(store, loss);
         }
         for (voters, found) in region_availability(&soak_run) {
             let has_lost = pair.iter().all(|store| voters.contains(store));
@@ -316,7 +316,7 @@ fn only_regions_without_quorum_may_stay_unavailable() {
 fn region_without_quorum_does_not_mask_stuck_region() {
     let (mut soak_run, pair) = multi_region_run();
     for store in pair {
-        soak_run.inject_loss(store, Loss::Crashed);
+        soak_run.make_store_unavailable(store, Loss::Crashed);
     }
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
@@ -382,7 +382,7 @@ fn quorum_check_reads_crashed_disks_and_ignores_learners() {
         .expect("region is missing");
     for peer in before.region.peers {
         soak_run.plan.core.retain(|store| *store != peer.store);
-        soak_run.inject_loss(peer.store, Loss::Crashed);
+        soak_run.make_store_unavailable(peer.store, Loss::Crashed);
     }
     let latest = soak_run
         .latest_regions()

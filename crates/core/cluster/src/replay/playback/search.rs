@@ -4,7 +4,9 @@ use std::ops::RangeInclusive;
 
 use types::until::{Until, UntilEvent};
 
-use super::{Cursor, Keyframe, MAX_INSTANT, Node, Playback, SeekError, Target, check_engine};
+use super::{
+    Cursor, Keyframe, MAX_INSTANT, Node, Playback, SeekError, Target, check_engine_version,
+};
 
 impl<N: Node> Playback<N> {
     /// Seeks to the next or previous event that matches `until`.
@@ -66,7 +68,7 @@ impl<N: Node> Playback<N> {
         is_first: bool,
     ) -> Result<Option<u64>, SeekError> {
         let segment = &self.recording.segments[cursor.segment];
-        check_engine(segment)?;
+        check_engine_version(segment)?;
         let mut replayer = keyframe.into_replayer(segment, &self.setup);
         replayer.conductor.set_stop_event(Some(until));
         let mut found = None;

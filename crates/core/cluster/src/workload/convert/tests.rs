@@ -3,7 +3,7 @@ use types::{raft::Term, store::ReplyError};
 
 use super::*;
 
-fn b(text: &'static str) -> Bytes {
+fn to_bytes(text: &'static str) -> Bytes {
     Bytes::from_static(text.as_bytes())
 }
 
@@ -68,41 +68,41 @@ impl Script {
 }
 
 fn put(value: &'static str) -> Command {
-    Command::put(b("k"), b(value))
+    Command::put(to_bytes("k"), to_bytes(value))
 }
 
 fn get() -> Command {
-    Command::get(b("k"))
+    Command::get(to_bytes("k"))
 }
 
 fn get_result(value: Option<&'static str>) -> CommandResult {
     CommandResult::Get {
-        value: value.map(b),
+        value: value.map(to_bytes),
     }
 }
 
 fn compare_and_set(expected: Option<&'static str>, new: &'static str) -> Command {
     Command::CompareAndSet {
-        key: b("k"),
-        expected: expected.map(b),
-        new: b(new),
+        key: to_bytes("k"),
+        expected: expected.map(to_bytes),
+        new: to_bytes(new),
     }
 }
 
 fn cas_result(swapped: bool, found: Option<&'static str>) -> CommandResult {
     CommandResult::CompareAndSet {
         swapped,
-        found: found.map(b),
+        found: found.map(to_bytes),
     }
 }
 
 #[test]
 fn wrong_result_is_detected_for_each_command() {
     let append = Command::Append {
-        key: b("k"),
-        value: b("2"),
+        key: to_bytes("k"),
+        value: to_bytes("2"),
     };
-    let delete = Command::delete(b("k"));
+    let delete = Command::delete(to_bytes("k"));
     let steps = [
         (put("1"), CommandResult::Put, Some(CommandResult::Delete)),
         (append, CommandResult::Append, None),
@@ -147,8 +147,8 @@ fn wrong_result_is_detected_for_each_command() {
 fn batch_is_checked_per_key_and_column_family() {
     let change = |cf, value: Option<&'static str>| Change {
         cf,
-        key: b("k"),
-        value: value.map(b),
+        key: to_bytes("k"),
+        value: value.map(to_bytes),
     };
     let (raw, lock) = (ColumnFamily::Default, ColumnFamily::Lock);
     let changes = vec![
@@ -162,7 +162,14 @@ fn batch_is_checked_per_key_and_column_family() {
         let batch = script.invoke(0, 1, Command::Batch { changes });
         script.succeed(5, batch, CommandResult::Batch);
         for (at, cf, value) in [(10, raw, raw_value), (20, lock, lock_value)] {
-            let read = script.invoke(at, 1, Command::Get { cf, key: b("k") });
+            let read = script.invoke(
+                at,
+                1,
+                Command::Get {
+                    cf,
+                    key: to_bytes("k"),
+                },
+            );
             script.succeed(at + 5, read, get_result(value));
         }
         assert_eq!(script.convert().operations.len(), 4);
@@ -191,7 +198,7 @@ fn scans_and_failed_operations_are_omitted() {
 }
 
 #[test]
-fn unanswered_operation_stays_open() {
+fn unanswered_operation_has_no_return_time() {
     let mut script = Script::default();
     let lost = script.invoke(0, 1, put("1"));
     script.time_out(10, lost);

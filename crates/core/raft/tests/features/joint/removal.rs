@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn network_led_by_1(preset: Preset) -> Network {
+fn network_led_by_peer_1(preset: Preset) -> Network {
     let starts = (1..=3).map(|id| (preset_config(preset, id, 3), Restored::default()));
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
@@ -11,7 +11,7 @@ fn network_led_by_1(preset: Preset) -> Network {
 
 #[test]
 fn removed_leader_steps_down_with_etcd_preset() {
-    let mut network = network_led_by_1(Preset::Etcd);
+    let mut network = network_led_by_peer_1(Preset::Etcd);
     network.propose_conf_change(1, &remove_member(1));
     let removed = network.node(1);
     assert_eq!((removed.role(), removed.leader()), (Role::Follower, None));
@@ -21,7 +21,7 @@ fn removed_leader_steps_down_with_etcd_preset() {
 
 #[test]
 fn followers_apply_removal_before_leader_steps_down() {
-    let mut network = network_led_by_1(Preset::Etcd);
+    let mut network = network_led_by_peer_1(Preset::Etcd);
     network.propose_conf_change(1, &remove_member(1));
     for id in [2, 3] {
         assert_eq!(network.node(id).voters(), peers(&[2, 3]), "peer {id}");
@@ -30,7 +30,7 @@ fn followers_apply_removal_before_leader_steps_down() {
 
 #[test]
 fn removed_leader_keeps_role_with_tinykv_preset() {
-    let mut network = network_led_by_1(Preset::TinyKv);
+    let mut network = network_led_by_peer_1(Preset::TinyKv);
     network.propose_conf_change(1, &remove_member(1));
     assert_eq!(network.node(1).role(), Role::Leader);
     for id in [2, 3] {
@@ -42,7 +42,7 @@ fn removed_leader_keeps_role_with_tinykv_preset() {
 
 #[test]
 fn removed_leader_leaves_joint_before_stepping_down() {
-    let mut network = network_led_by_1(Preset::Etcd);
+    let mut network = network_led_by_peer_1(Preset::Etcd);
     let leave = conf_change(Transition::JointImplicit, &[Remove(peer(1))]);
     network.propose_conf_change(1, &leave);
     for id in [2, 3] {
@@ -68,7 +68,7 @@ fn group_elects_new_leader_after_leader_removes_itself() {
     network.process_readys(1);
     let append = network.in_transit.pop_front().expect("no append was sent");
     network.deliver(append);
-    network.cut_one_way(1, 2);
+    network.cut_link_one_way(1, 2);
     network
         .node_mut(1)
         .propose("lost".into())
@@ -183,7 +183,7 @@ fn candidate_cannot_win_after_seeing_own_removal() {
 
 #[test]
 fn demoted_leader_steps_down_with_etcd_preset() {
-    let mut network = network_led_by_1(Preset::Etcd);
+    let mut network = network_led_by_peer_1(Preset::Etcd);
     network.propose_conf_change(1, &add_learner(1));
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.node(1).conf_state().learners, peers(&[1]));
@@ -210,8 +210,8 @@ fn removed_leader_does_not_count_toward_quorum() {
 }
 
 #[test]
-fn removed_peer_does_not_disrupt_with_etcd_preset() {
-    let mut network = network_led_by_1(Preset::Etcd);
+fn removed_peer_does_not_disrupt_leader_with_etcd_preset() {
+    let mut network = network_led_by_peer_1(Preset::Etcd);
     network.isolate(3);
     network.propose_conf_change(1, &remove_member(3));
     network.heal();

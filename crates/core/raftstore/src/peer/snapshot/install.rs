@@ -95,7 +95,7 @@ impl Installing {
 impl Peer {
     /// Starts installing a snapshot that Raft has accepted. The region claims its new range
     /// immediately; the rest of its state changes once all pairs are written.
-    pub(in crate::peer) fn install(
+    pub(in crate::peer) fn start_install(
         &mut self,
         snapshot: &Snapshot,
         ctx: &mut PeerContext<'_>,
@@ -112,11 +112,11 @@ impl Peer {
             installing.data = Data::default();
         }
         self.waiting.clear();
-        self.fail_pending(snapshot.last.index, ctx);
+        self.fail_pending_requests(snapshot.last.index, ctx);
         self.reject_overwritten_requests(snapshot.last, ctx);
         let mut ops = self.delete_data_ops();
         self.storage.reset(snapshot.last, snapshot.prefix_hash);
-        ops.extend(self.storage.reset_ops());
+        ops.extend(self.storage.snapshot_reset_ops());
         ops.push(installing.region_state_op(self, PeerState::Applying));
         self.storage.stage_barrier(self.flushed, ops, ctx.cause);
         self.is_blocked = true;
@@ -150,7 +150,7 @@ impl Peer {
     fn stage_batch(&mut self, installing: &mut Installing, ctx: &PeerContext<'_>) {
         let bytes = u64::from(ctx.options.snapshot_chunk_bytes);
         let after = installing.last_written.as_ref();
-        let mut ops = installing.data.next_batch(after, bytes);
+        let mut ops = installing.data.encode_next_batch(after, bytes);
         installing.written += ops.rows.len() as u64;
         installing.is_written = ops.is_last;
         let mut applied = self.flushed;
@@ -160,7 +160,7 @@ impl Peer {
             ops.rows.extend(installing.sessions.flush_all(region));
             ops.rows
                 .push(installing.region_state_op(self, PeerState::Normal));
-            ops.rows.push(receive::delete_op(region));
+            ops.rows.push(receive::delete_rows_op(region));
         }
         installing.last_written = ops.end.or(installing.last_written.take());
         self.storage.stage_barrier(applied, ops.rows, ctx.cause);
@@ -195,12 +195,12 @@ impl Peer {
         let Region { start, end, .. } = &self.region;
         let mut ops = match (self.rules.data_to_clear)(self.is_initialized()) {
             ClearScope::Nothing => Vec::new(),
-            ClearScope::OwnPairs => self.data.delete_ops(start, end),
+            ClearScope::OwnPairs => self.data.delete_range_ops(start, end),
             ClearScope::WholeRange => data::clear_range_ops(ColumnFamily::ALL, start, end),
         };
         if let Some(installing) = &self.installing {
             let Region { start, end, .. } = &installing.region;
-            ops.extend(installing.data.delete_ops(start, end));
+            ops.extend(installing.data.delete_range_ops(start, end));
         }
         ops
     }

@@ -16,5 +16,5 @@ mod send;
 pub(super) use self::send::Sending;
 pub(crate) use self::{
     install::Installing,
-    receive::{Receiving, delete_op},
+    receive::{Receiving, delete_rows_op},
 };

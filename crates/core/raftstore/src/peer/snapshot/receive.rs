@@ -16,7 +16,7 @@ use crate::{
     refused::Refused,
     rows::{Content, SnapshotOrigin},
     snapshot::{Header, Unpacked, Unpacker},
-    storage::put,
+    storage::put_row_op,
 };
 
 /// The state of the request for the next chunk.
@@ -34,7 +34,7 @@ impl ChunkRequest {
     /// Returns the tick of the next retry. The first retry is due after half the minimum election
     /// timeout, and each later one after a full timeout. Retries also signal to the sender that the
     /// receiver is still waiting.
-    fn retry_at(&self, election_ticks: u64) -> u64 {
+    fn next_retry_tick(&self, election_ticks: u64) -> u64 {
         let wait = election_ticks / if self.is_retry { 1 } else { 2 };
         self.since.map_or(0, |since| since + wait.max(1))
     }
@@ -159,7 +159,7 @@ impl Receiving {
     /// The number of ticks until the next chunk request is due.
     fn ticks_to_deadline(&self, ticks: u64, election_ticks: u64) -> u64 {
         self.request
-            .retry_at(election_ticks)
+            .next_retry_tick(election_ticks)
             .saturating_sub(ticks)
             .max(1)
     }
@@ -199,7 +199,7 @@ impl Peer {
         let rows = self.snapshot_origin_ops();
         self.storage.queue_rows(rows);
         if let Some(inline) = inline {
-            let row = chunk_row(self.region.id, 0, inline);
+            let row = put_chunk_op(self.region.id, 0, inline);
             self.storage.queue_rows(vec![row]);
         }
     }
@@ -208,7 +208,7 @@ impl Peer {
         let region = self.region.id;
         let origin = self.receiving.iter().map(|receiving| {
             let origin = Content::SnapshotOrigin(Box::new(receiving.origin.clone()));
-            put(RowKey::Snapshot { region, part: 0 }, &origin)
+            put_row_op(RowKey::Snapshot { region, part: 0 }, &origin)
         });
         origin.collect()
     }
@@ -216,7 +216,8 @@ impl Peer {
     /// Discards the received chunks, both in memory and on disk.
     pub(crate) fn discard_received_snapshot(&mut self) {
         if self.receiving.take().is_some() {
-            self.storage.queue_rows(vec![delete_op(self.region.id)]);
+            self.storage
+                .queue_rows(vec![delete_rows_op(self.region.id)]);
         }
     }
 
@@ -233,8 +234,8 @@ impl Peer {
         match message {
             TransferMessage::Want { .. } => {}
             TransferMessage::Sent { nth, lost } => {
-                // `Sent` arrives after the chunk copy that it refers to. If the chunk is still
-                // missing, that copy was lost.
+                // The sender's `Sent` message arrives after the chunk that it refers to. If the
+                // chunk is still missing, it was lost in transit.
                 if (*nth, *lost) == (receiving.received, receiving.request.lost) {
                     receiving.request = ChunkRequest {
                         lost: lost + 1,
@@ -252,7 +253,7 @@ impl Peer {
                 }
                 receiving.push_chunk(bytes);
                 receiving.request = ChunkRequest::default();
-                let row = chunk_row(self.region.id, *nth, bytes.clone());
+                let row = put_chunk_op(self.region.id, *nth, bytes.clone());
                 self.storage.queue_rows(vec![row]);
             }
         }
@@ -279,7 +280,7 @@ impl Peer {
             return;
         }
         let (nth, request) = (receiving.received, &mut receiving.request);
-        if ctx.ticks < request.retry_at(u64::from(ctx.options.election_ticks)) {
+        if ctx.ticks < request.next_retry_tick(u64::from(ctx.options.election_ticks)) {
             return;
         }
         request.is_retry = request.since.replace(ctx.ticks).is_some();
@@ -298,7 +299,7 @@ impl Peer {
         message: TransferMessage,
         ctx: &mut PeerContext<'_>,
     ) {
-        let message = self.message_to(to, PeerMessage::Transfer { last, message });
+        let message = self.build_message_to(to, PeerMessage::Transfer { last, message });
         ctx.output.messages.push(message);
     }
 
@@ -310,16 +311,16 @@ impl Peer {
     }
 }
 
-fn chunk_row(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
+fn put_chunk_op(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
     let part = nth + 1;
-    put(
+    put_row_op(
         RowKey::Snapshot { region, part },
         &Content::SnapshotChunk(bytes),
     )
 }
 
 /// Returns the operation that deletes a region's snapshot rows.
-pub(crate) fn delete_op(region: RegionId) -> RowOp {
+pub(crate) fn delete_rows_op(region: RegionId) -> RowOp {
     let key = |region| RowKey::Snapshot { region, part: 0 };
     RowOp::DeleteRange {
         from: key(region),

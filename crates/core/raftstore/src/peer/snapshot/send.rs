@@ -20,23 +20,24 @@ use crate::{
 
 /// The approximate maximum number of bytes encoded in one snapshot generation step. Encoding blocks
 /// the whole store.
-const MAX_STEP_BYTES: u64 = 128 << 10;
+const MAX_GENERATION_STEP_BYTES: u64 = 128 << 10;
 /// The maximum number of chunks encoded in one snapshot generation step.
-const MAX_STEP_CHUNKS: u64 = 4;
+const MAX_GENERATION_STEP_CHUNKS: u64 = 4;
 /// The pause between snapshot generation steps, in microseconds, which lets the store do other
 /// work.
-const STEP_PAUSE_US: u64 = 1_000;
+const GENERATION_STEP_PAUSE_US: u64 = 1_000;
 /// How long to wait before resending an unanswered snapshot message, in minimum election timeouts.
-/// The receiver responds immediately, so its clock rate does not matter.
-const OFFER_TIMEOUT: u64 = 2;
+/// The receiver responds without waiting for a timer, so this timeout needs no margin for clock
+/// drift.
+const OFFER_EXPIRY_ELECTION_TIMEOUTS: u64 = 2;
 /// How long the sender waits for the next chunk request before it fails the transfer, in minimum
 /// election timeouts. The receiver retries once per election timeout, but its clock may be slower
 /// than the sender's.
-const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::MAX_DRIFT_FACTOR;
+const TRANSFER_EXPIRY_ELECTION_TIMEOUTS: u64 = 2 * ClockRate::MAX_DRIFT_FACTOR;
 /// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
 /// minimum election timeouts. A follower that returns in time resumes where it left off. A running
 /// transfer retains its snapshot until the transfer times out.
-const RETENTION_TIMEOUT: u64 = 4;
+const RETENTION_ELECTION_TIMEOUTS: u64 = 4;
 
 /// A cached snapshot that followers can fetch.
 #[derive(Debug, Clone, Serialize)]
@@ -70,7 +71,7 @@ impl CachedSnapshot {
     /// chunks. Offering it to a follower does not count as use, because compaction must not wait
     /// for followers that reject the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
-        !has_timed_out(self.last_used, RETENTION_TIMEOUT, ctx)
+        !has_timed_out(self.last_used, RETENTION_ELECTION_TIMEOUTS, ctx)
     }
 
     /// Returns the response to a chunk request, or `None` if no response is needed.
@@ -78,7 +79,11 @@ impl CachedSnapshot {
     /// A chunk is resent only if the receiver reports it lost. On a slow link, the receiver may
     /// retry many times while the chunk is in flight, and extra copies would saturate the link. For
     /// the same reason, only retries 1, 2, 4, 8 and so on get the short `Sent` response.
-    fn respond(&mut self, to: PeerId, copy: (u32, u32)) -> Option<TransferMessage> {
+    fn respond_to_chunk_request(
+        &mut self,
+        to: PeerId,
+        copy: (u32, u32),
+    ) -> Option<TransferMessage> {
         let (nth, lost) = copy;
         if let Some(sent) = self.sent.get_mut(&to).filter(|sent| sent.copy == copy) {
             sent.repeated += 1;
@@ -112,9 +117,9 @@ impl Generation {
         if ctx.now < self.due {
             return None;
         }
-        self.due = ctx.now.plus(STEP_PAUSE_US);
-        let chunks = MAX_STEP_CHUNKS * u64::from(ctx.options.snapshot_chunk_bytes);
-        self.packer.step(MAX_STEP_BYTES.min(chunks))
+        self.due = ctx.now.plus(GENERATION_STEP_PAUSE_US);
+        let chunks = MAX_GENERATION_STEP_CHUNKS * u64::from(ctx.options.snapshot_chunk_bytes);
+        self.packer.step(MAX_GENERATION_STEP_BYTES.min(chunks))
     }
 }
 
@@ -138,8 +143,8 @@ pub(in crate::peer) struct Sending {
     cached: SortedMap<LogIndex, CachedSnapshot>,
     /// Followers that were offered a snapshot and have not installed it yet.
     transfers: SortedMap<PeerId, Transfer>,
-    /// Followers that installed a snapshot and lack the entries after it, with the tick of their
-    /// last message.
+    /// Followers that installed a snapshot but still lack the entries after it. The value is the
+    /// tick of the follower's last message.
     catching_up: SortedMap<PeerId, u64>,
 }
 
@@ -329,7 +334,7 @@ impl Peer {
                 transfer.last_contact = ctx.ticks;
                 transfer.is_running = true;
             }
-            cached.respond(to.id, copy)
+            cached.respond_to_chunk_request(to.id, copy)
         } else {
             if transfer.is_some() {
                 self.sending.transfers.remove(&to.id);
@@ -394,15 +399,15 @@ impl Peer {
             let follower = raft.progress().find(|follower| follower.id() == *to);
             let is_open = follower.is_some_and(is_awaiting_snapshot);
             if !is_open {
-                // The snapshot has arrived, so the follower sends no more requests.
+                // The follower has received the whole snapshot, so it will request no more chunks.
                 arrived.push(transfer.last);
                 catching_up.insert(*to, ctx.ticks);
                 return false;
             }
             let timeouts = if transfer.is_running {
-                TRANSFER_TIMEOUT
+                TRANSFER_EXPIRY_ELECTION_TIMEOUTS
             } else {
-                OFFER_TIMEOUT
+                OFFER_EXPIRY_ELECTION_TIMEOUTS
             };
             let is_lost = has_timed_out(transfer.last_contact, timeouts, ctx);
             if is_lost {
@@ -428,7 +433,8 @@ impl Peer {
             let mut followers = self.raft.progress();
             let follower = followers.find(|follower| follower.id() == *id);
             let is_behind = |follower: &Progress| sent_from_log.contains(&follower.matched());
-            !has_timed_out(*last_contact, RETENTION_TIMEOUT, ctx) && follower.is_some_and(is_behind)
+            !has_timed_out(*last_contact, RETENTION_ELECTION_TIMEOUTS, ctx)
+                && follower.is_some_and(is_behind)
         });
     }
 

@@ -39,7 +39,7 @@ impl TestEnv {
         self.run_admin(
             R1,
             AdminCommand::Split {
-                key: b(key),
+                key: to_bytes(key),
                 new_region: R2,
                 new_peers: peers.iter().map(|id| PeerId::new(*id)).collect(),
             },
@@ -51,7 +51,7 @@ impl TestEnv {
     }
 
     /// Sends a command to a region's leader, using the current epoch.
-    pub(crate) fn call_in(
+    pub(crate) fn call_region(
         &mut self,
         region: RegionId,
         command: Command,
@@ -85,12 +85,12 @@ impl TestEnv {
     }
 
     pub(crate) fn write(&mut self, region: RegionId, key: &str, value: &str) {
-        let result = self.call_in(region, put(key, value));
+        let result = self.call_region(region, put(key, value));
         assert_eq!(result, Ok(CommandResult::Put), "{key}");
     }
 
     pub(crate) fn read(&mut self, region: RegionId, key: &str) -> Option<String> {
-        match self.call_in(region, get(key)) {
+        match self.call_region(region, get(key)) {
             Ok(CommandResult::Get { value }) => {
                 value.map(|value| String::from_utf8_lossy(&value).into_owned())
             }

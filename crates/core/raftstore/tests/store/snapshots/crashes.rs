@@ -4,7 +4,7 @@ use super::*;
 
 /// Runs until the snapshot is installed, crashing at the `nth` write after reconnection.
 fn run_with_crash(nth: u64, point: CrashPoint) -> (TestEnv, bool) {
-    let mut env = lagging_cluster(12);
+    let mut env = cluster_with_lagging_store(12);
     let nth = env.writes_done + nth;
     env.crash = Some(CrashPlan { nth, point });
     env.reconnect_and_catch_up();
@@ -22,8 +22,8 @@ fn snapshot_transfer_survives_crash_at_any_write() {
             let (mut env, has_crashed) = run_with_crash(nth, point);
             is_done |= !has_crashed;
             env.assert_snapshot_installed();
-            assert_eq!(env.keys_on(LAGGING, R1).len(), 12, "write {nth}");
-            let writes = &env.node(LAGGING).writes;
+            assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 12, "write {nth}");
+            let writes = &env.node(LAGGING_STORE).writes;
             states.extend(
                 writes
                     .iter()
@@ -48,29 +48,29 @@ fn snapshot_transfer_survives_crash_at_any_write() {
 
 #[test]
 fn snapshot_installation_restarts_after_crash() {
-    let mut env = lagging_cluster(40);
-    env.node(LAGGING).disk_stalls = true;
+    let mut env = cluster_with_lagging_store(40);
+    env.node(LAGGING_STORE).disk_stalls = true;
     env.isolated.clear();
     for _ in 0..1_000 {
         env.run_ms(10);
-        env.complete_write(LAGGING);
-        if let SnapshotState::Applying { moved, .. } = env.snapshot_state(LAGGING)
+        env.complete_write(LAGGING_STORE);
+        if let SnapshotState::Applying { moved, .. } = env.snapshot_state(LAGGING_STORE)
             && moved > 10
         {
             break;
         }
     }
-    env.node(LAGGING).disk_stalls = false;
-    env.restart(LAGGING);
-    let state = env.snapshot_state(LAGGING);
+    env.node(LAGGING_STORE).disk_stalls = false;
+    env.restart(LAGGING_STORE);
+    let state = env.snapshot_state(LAGGING_STORE);
     assert!(
         matches!(state, SnapshotState::Applying { of: 40, .. }),
         "{state:?}"
     );
     // All chunks are on disk, so the installation needs no other store.
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     env.run_ms(500);
-    assert_eq!(env.keys_on(LAGGING, R1).len(), 40);
+    assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 40);
     env.reconnect_and_catch_up();
     env.assert_snapshot_installed();
 }

@@ -7,15 +7,15 @@ use types::{
     view::SnapshotState,
 };
 
-use super::{LAGGING, as_chunk, lagging_cluster, options};
+use super::{LAGGING_STORE, as_chunk, cluster_with_lagging_store, small_chunk_options};
 use crate::harness::{R1, TestEnv, put};
 
 /// The number of large values to write so that snapshot generation takes several steps.
 const LARGE_VALUE_COUNT: u64 = 20;
 
 /// Partitions one store while large values are written. Returns the cluster and its leader.
-fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
-    let mut env = lagging_cluster(40);
+fn cluster_with_large_pending_snapshot() -> (TestEnv, u64) {
+    let mut env = cluster_with_lagging_store(40);
     let leader = env.wait_for_leader_of(R1);
     for n in 0..LARGE_VALUE_COUNT {
         let value = "v".repeat(64 << 10);
@@ -25,7 +25,7 @@ fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
     env.run_ms(500);
     let large_chunks = StoreOptions {
         snapshot_chunk_bytes: 1 << 18,
-        ..options()
+        ..small_chunk_options()
     };
     env.deliver(leader, Input::Options(large_chunks));
     (env, leader)
@@ -33,7 +33,7 @@ fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
 
 #[test]
 fn snapshot_is_generated_incrementally() {
-    let (mut env, leader) = lagging_cluster_with_large_values();
+    let (mut env, leader) = cluster_with_large_pending_snapshot();
     env.intercept = Some(Box::new(|message| as_chunk(message).is_none()));
     env.isolated.clear();
     let mut steps = 0;
@@ -56,7 +56,7 @@ fn snapshot_is_generated_incrementally() {
     env.intercept = None;
     env.reconnect_and_catch_up();
     assert_eq!(
-        env.keys_on(LAGGING, R1).len() as u64,
+        env.keys_on(LAGGING_STORE, R1).len() as u64,
         40 + LARGE_VALUE_COUNT + 1
     );
     env.assert_snapshot_installed();
@@ -64,7 +64,7 @@ fn snapshot_is_generated_incrementally() {
 
 #[test]
 fn generation_is_canceled_when_follower_catches_up() {
-    let (mut env, leader) = lagging_cluster_with_large_values();
+    let (mut env, leader) = cluster_with_large_pending_snapshot();
     env.isolated.clear();
     for _ in 0..2_000 {
         if env.snapshot_state(leader) == SnapshotState::Generating {
@@ -73,13 +73,13 @@ fn generation_is_canceled_when_follower_catches_up() {
         env.run_ms(1);
     }
     assert_eq!(env.snapshot_state(leader), SnapshotState::Generating);
-    env.isolated.insert(StoreId::new(LAGGING));
+    env.isolated.insert(StoreId::new(LAGGING_STORE));
     let view = env.node(leader).view();
     let result = AppendResult::Matched {
         index: view.last.index,
     };
     let body = MessageBody::AppendResponse { result };
-    let message = TestEnv::store_message(LAGGING, leader, view.last.term.get(), body);
+    let message = TestEnv::store_message(LAGGING_STORE, leader, view.last.term.get(), body);
     env.deliver(leader, Input::Message(message));
     env.run_ms(10);
     assert_eq!(env.snapshot_state(leader), SnapshotState::Idle);

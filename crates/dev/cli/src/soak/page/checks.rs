@@ -50,7 +50,7 @@ impl Goal {
     }
 }
 
-/// Checks that no request stays pending.
+/// Checks that every pending admin request eventually finishes.
 pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
     let has_ended = run_until(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
         let mut requests = session.frame().admin.iter();
@@ -104,7 +104,8 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
         }
     }
     // Require voters to catch up only if every region has a quorum. A region without a quorum can
-    // leave a peer behind that blocks another region's snapshot on the same store.
+    // leave a stale peer on a store, and that peer can prevent the store from accepting another
+    // region's snapshot.
     let regions = session.frame().regions.clone();
     let all_have_quorum =
         |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));

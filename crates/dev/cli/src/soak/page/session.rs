@@ -34,7 +34,7 @@ pub(super) struct Session {
     pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
     /// Virtual time during which the shown region had a leader, sampled at each frame.
     pub(super) leader_ms: u64,
-    /// Number of acknowledged writes issued by the checks.
+    /// Number of writes that the recovery checks sent and the cluster acknowledged.
     pub(super) checked_writes: u64,
     initial_settings: Settings,
     events_before_reload: u64,
@@ -47,7 +47,7 @@ impl Session {
         config.host.catch_panics = true;
         let mut session = Self {
             sim: Simulation::new(config),
-            page: new_page(),
+            page: new_page_state(),
             notices: Vec::new(),
             actions: Vec::new(),
             leader_ms: 0,
@@ -55,7 +55,7 @@ impl Session {
             initial_settings: settings,
             events_before_reload: 0,
         };
-        session.connect(false);
+        session.connect_page_to_cluster(false);
         session
     }
 
@@ -63,11 +63,11 @@ impl Session {
         self.actions.push((self.sim.conductor().now(), None));
         self.events_before_reload = self.event_count();
         self.sim.reload();
-        self.page = new_page();
-        self.connect(true);
+        self.page = new_page_state();
+        self.connect_page_to_cluster(true);
     }
 
-    fn connect(&mut self, resumed: bool) {
+    fn connect_page_to_cluster(&mut self, resumed: bool) {
         self.sim.conductor_mut().stop_recording();
         self.sim.conductor_mut().enable_invariant_checks();
         self.deliver_to_page(FromConductor::Opened {
@@ -112,7 +112,7 @@ impl Session {
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
     pub(super) fn click(&mut self, command: Command) -> bool {
         self.page
-            .confirmed_msg(command)
+            .msg_after_confirmation(command)
             .is_ok_and(|msg| self.send_inputs([msg]))
     }
 
@@ -184,7 +184,7 @@ impl Session {
 
     /// Returns lines that describe the settings, every user action, and the final state of each
     /// peer.
-    pub(super) fn trace(&self) -> Vec<String> {
+    pub(super) fn describe_run(&self) -> Vec<String> {
         let mut lines = vec![format!("{:?}", self.initial_settings)];
         lines.extend(self.actions.iter().map(|(at, action)| match action {
             Some(action) => format!("{at}: {action:?}"),
@@ -215,6 +215,6 @@ impl Session {
     }
 }
 
-fn new_page() -> State {
+fn new_page_state() -> State {
     State::new(Setup::default(), Theme::Auto, Lang::En)
 }

@@ -120,7 +120,7 @@ fn voter_change_succeeds_in_two_peer_region() -> Result<()> {
 }
 
 #[test]
-fn split_waits_for_joint_phase_to_end() -> Result<()> {
+fn split_waits_until_joint_consensus_ends() -> Result<()> {
     let mut session = start_cluster(3, true)?;
     session.click(commands::CRASH.on(S4));
     let voters = request_voter_change(&mut session, &[1, 4]);

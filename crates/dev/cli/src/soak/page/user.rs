@@ -73,10 +73,10 @@ impl User {
             0 => session.reload(),
             1 | 2 => heal_and_restart_stores(session),
             3 => self.partition_network(session),
-            4 => self.change_setting(session),
+            4 => self.change_random_setting(session),
             5..=7 => self.submit_client_command(session),
             8..=13 => drop(self.send_random_request(session)),
-            14 if self.destroys_data => self.destroy_disk(session),
+            14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
             _ => self.click_random_command(session),
         }
     }
@@ -106,7 +106,7 @@ impl User {
         let stores = session.page.stores();
         let (store, other) = (self.pick(&stores), self.pick(&stores));
         let (command, goal) = match self.rng.below(12) {
-            0..=2 => return self.change_voters(session),
+            0..=2 => return self.set_random_voters(session),
             3 => return self.split_at_random_key(session),
             4 => {
                 let action = session.page.move_peer_action(store, other).ok()?;
@@ -129,7 +129,7 @@ impl User {
         goal.filter(|_| is_sent)
     }
 
-    fn change_voters(&mut self, session: &mut Session) -> Option<Goal> {
+    fn set_random_voters(&mut self, session: &mut Session) -> Option<Goal> {
         let region = session.frame().region.id;
         let voters = self.random_stores(session);
         change_voters(session, &voters).then_some(Goal::Voters(region, voters))
@@ -163,7 +163,7 @@ impl User {
 
     fn can_click(&self, session: &Session, command: Command) -> bool {
         use Action::{CorruptRow, RemoveStore, Wipe};
-        match session.page.confirmed_msg(command) {
+        match session.page.msg_after_confirmation(command) {
             Ok(Msg::Act(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })) => {
                 self.destroys_data
             }
@@ -173,7 +173,7 @@ impl User {
 
     /// Crashes a store, then wipes or corrupts its disk. Random clicks would rarely do this,
     /// because both commands require a crashed store.
-    fn destroy_disk(&mut self, session: &mut Session) {
+    fn wipe_or_corrupt_disk(&mut self, session: &mut Session) {
         let store = self.pick(&session.page.stores());
         session.click(commands::CRASH.on(store));
         session.click(
@@ -189,7 +189,7 @@ impl User {
         apply_tool_to_stores(session, Tool::Partition, far_side, apply.into());
     }
 
-    fn change_setting(&mut self, session: &mut Session) {
+    fn change_random_setting(&mut self, session: &mut Session) {
         let (name, max) = self.pick(&CHANGEABLE_SETTINGS);
         let value = self.rng.between(0, max);
         session.send_inputs([ClusterMsg::Set(vec![(name, value)]).into()]);

@@ -170,7 +170,7 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the delivery and response events of request `rpc` among the lines `places`.
-    fn rpc_steps(
+    fn rpc_progress_events(
         &self,
         places: impl Iterator<Item = LineIndex>,
         near: LineIndex,
@@ -185,19 +185,19 @@ impl<'a> Lines<'a> {
 
     /// Finds the line at which a request arrived, at or before `place`.
     pub(super) fn find_arrival(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.rpc_steps((0..=place).rev(), place, rpc);
+        let mut steps = self.rpc_progress_events((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::Delivered))?.0)
     }
 
     /// Finds the line at which a request was answered, at or before `place`.
     pub(super) fn find_response_sent(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.rpc_steps((0..=place).rev(), place, rpc);
+        let mut steps = self.rpc_progress_events((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::Responded))?.0)
     }
 
     /// Finds the response to a request at or after `place`. Returns `None` if it was lost.
     pub(super) fn find_reply(&self, place: LineIndex, rpc: u64) -> Option<Fields<'a>> {
-        let mut steps = self.rpc_steps(place..self.end(), place, rpc);
+        let mut steps = self.rpc_progress_events(place..self.end(), place, rpc);
         steps.find_map(|(_, step)| match step {
             Step::Returned(reply) => Some(Some(reply)),
             Step::Lost => Some(None),
@@ -208,7 +208,7 @@ impl<'a> Lines<'a> {
     /// Whether a line at or after `place` shows that the receiver responded to `rpc` before
     /// persisting its state.
     pub(super) fn has_unpersisted_response(&self, place: LineIndex, rpc: u64) -> bool {
-        let steps = self.rpc_steps(place..self.end(), place, rpc);
+        let steps = self.rpc_progress_events(place..self.end(), place, rpc);
         let mut open =
             steps.take_while(|(_, step)| !matches!(step, Step::Returned(_) | Step::Lost));
         open.any(|(_, step)| matches!(step, Step::Unsaved))

@@ -53,7 +53,7 @@ pub(crate) enum StoreViolation {
     LogBeforeSnapshot { index: u64, last: u64 },
 }
 
-/// The event that should have last updated the Raft membership.
+/// The kind of event that most recently required an update of the Raft membership.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum MembersSource {
     #[default]
@@ -209,14 +209,14 @@ impl StoreViolation {
     /// Describes the first or second of the two conflicting events. The message has the same
     /// arguments as [`Self::title`].
     pub(crate) fn event_title(self, is_first: bool) -> Message {
-        let key = self.event_key(is_first).into();
+        let key = self.event_message_key(is_first).into();
         Message {
             key,
             ..self.title()
         }
     }
 
-    const fn event_key(self, is_first: bool) -> &'static str {
+    const fn event_message_key(self, is_first: bool) -> &'static str {
         match (self, is_first) {
             (Self::RegionsOverlap { .. }, true) => "event-store-owns-other",
             (Self::RegionsOverlap { .. }, false) => "event-store-owns",

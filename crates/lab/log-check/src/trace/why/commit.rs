@@ -50,7 +50,7 @@ pub(super) fn explain_commit(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanat
 /// Explains the most recent change of the commit index.
 fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Reason {
     let server = now.name();
-    let (set, before) = past.last_change(now, |state| state.commit);
+    let (set, before) = past.find_last_change(now, |state| state.commit);
     if before.is_none() {
         return past.explain_change(
             set,
@@ -73,7 +73,7 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
         let place = (set.at, set.state.server);
         return past.build_reason(place, summary, code, evidence);
     }
-    let sentence = match past.handled_rpc(set) {
+    let sentence = match past.rpc_being_handled(set) {
         Some(rpc) => message!(
             "explain-takes-commit",
             server,

@@ -24,8 +24,8 @@ pub(super) fn explain_role(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
             )],
         };
     }
-    let (entered, _) = past.last_change(now, |state| state.term);
-    let vote_rpcs: Vec<&Rpc<'_>> = vote_requests(past, server)
+    let (entered, _) = past.find_last_change(now, |state| state.term);
+    let vote_rpcs: Vec<&Rpc<'_>> = vote_requests_sent_by(past, server)
         .filter(|rpc| rpc.term == Some(now.state.term) && rpc.sent > entered.at)
         .collect();
     let last_contact = latest_leader_request(past, server, past.end());
@@ -39,7 +39,10 @@ pub(super) fn explain_role(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
     }
 }
 
-fn vote_requests<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<Item = &'p Rpc<'a>> {
+fn vote_requests_sent_by<'p, 'a>(
+    past: &'p Past<'a>,
+    from: u32,
+) -> impl Iterator<Item = &'p Rpc<'a>> {
     let rpcs = past.rpcs.iter();
     rpcs.filter(move |rpc| rpc.kind == Kind::Vote && rpc.request.from == from)
 }
@@ -76,7 +79,7 @@ fn is_granted_before(rpc: &Rpc<'_>, end: Position) -> bool {
 
 fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]) -> Explanation {
     let (server, term) = (now.name(), now.state.term);
-    let (won, before) = past.last_change(now, |state| (state.term, state.leads));
+    let (won, before) = past.find_last_change(now, |state| (state.term, state.leads));
     if let Some(before) = before.filter(|before| before.state.is_leader()) {
         let sentence = message!("explain-keeps-role", server, term);
         return Explanation {
@@ -105,7 +108,7 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
         Field::Leads,
         message!("explain-begins-to-lead", server, term),
     ));
-    reasons.extend(explain_newer_term(past, now));
+    reasons.extend(explain_stale_leader(past, now));
     let votes = voters.0.len() as u64 + 1;
     let summary = match past.voter_count(won) {
         Some(1) => message!("explain-leads-alone", server),
@@ -129,7 +132,7 @@ fn explain_campaign(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_
     if vote_rpcs.is_empty() {
         return Vec::new();
     }
-    let (entered, _) = past.last_change(now, |state| state.term);
+    let (entered, _) = past.find_last_change(now, |state| state.term);
     let server = now.state.server;
     let last_contact =
         latest_leader_request(past, server, entered.at).map(|rpc| explain_last_contact(past, rpc));
@@ -157,7 +160,7 @@ fn explain_last_contact(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
 
 /// Describes stale votes from earlier terms that arrived during the winning campaign.
 fn explain_late_votes(past: &Past<'_>, won: StateRef<'_, '_>) -> Vec<Reason> {
-    let (entered, _) = past.last_change(won, |state| state.term);
+    let (entered, _) = past.find_last_change(won, |state| state.term);
     let late = |rpc: &Rpc<'_>| {
         let term = rpc.term.filter(|term| *term < won.state.term)?;
         let &(at, _) = rpc.reply.as_ref().filter(|(at, _)| *at > entered.at)?;
@@ -166,12 +169,12 @@ fn explain_late_votes(past: &Past<'_>, won: StateRef<'_, '_>) -> Vec<Reason> {
             past.build_reason((at, rpc.request.from), sentence, None, rpc.line_positions());
         is_granted_before(rpc, won.at).then_some(reason)
     };
-    let rpcs = vote_requests(past, won.state.server);
+    let rpcs = vote_requests_sent_by(past, won.state.server);
     rpcs.filter_map(late).collect()
 }
 
 /// Explains why a leader has not stepped down although another server is in a newer term.
-fn explain_newer_term(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> {
+fn explain_stale_leader(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> {
     let (server, term) = (now.state.server, now.state.term);
     let states = past.latest_states(past.end()).into_iter();
     let newest = states.max_by_key(|observed| observed.state.term)?;
@@ -197,7 +200,7 @@ fn explain_newer_term(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> 
         );
         return Some(past.build_reason((at, server), sentence, None, rpc.line_positions()));
     }
-    let (entered, _) = past.last_change(newest, |state| state.term);
+    let (entered, _) = past.find_last_change(newest, |state| state.term);
     let sentence = message!(
         "explain-misses-newer-term",
         server = newest.name(),
@@ -238,7 +241,7 @@ fn explain_follower(
     append: Option<&Rpc<'_>>,
 ) -> Explanation {
     let (server, term) = (now.name(), now.state.term);
-    let (entered, before) = past.last_change(now, |state| state.term);
+    let (entered, before) = past.find_last_change(now, |state| state.term);
     let mut reasons = vec![match before {
         Some(before) => explain_term_change(past, before, entered),
         None => past.explain_change(
@@ -247,7 +250,7 @@ fn explain_follower(
             message!("explain-starts-in", server, term),
         ),
     }];
-    if let (stopped, Some(_)) = past.last_change(now, |state| state.leads) {
+    if let (stopped, Some(_)) = past.find_last_change(now, |state| state.leads) {
         reasons.push(past.explain_change(
             stopped,
             Field::Leads,
@@ -275,7 +278,7 @@ fn explain_term_change(
 ) -> Reason {
     let (server, term) = (entered.state.server, entered.state.term);
     let request = past
-        .handled_rpc(entered)
+        .rpc_being_handled(entered)
         .filter(|rpc| rpc.term == Some(term));
     let is_between = |at: Position| (before.at..entered.at).contains(&at);
     let has_term = |rpc: &&Rpc<'_>| {

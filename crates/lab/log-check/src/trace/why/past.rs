@@ -128,7 +128,7 @@ impl<'a> Past<'a> {
 
     /// Returns the state in which the field selected by `value` last changed, and the state before
     /// that. The second element is `None` if the field has not changed since the server started.
-    pub(super) fn last_change<'p, T: PartialEq>(
+    pub(super) fn find_last_change<'p, T: PartialEq>(
         &'p self,
         now: StateRef<'p, 'a>,
         value: impl Fn(&StateLine<'_>) -> T,
@@ -148,7 +148,7 @@ impl<'a> Past<'a> {
 
     /// Returns the request that the server was handling when it reported the state `observed`, or
     /// `None` unless there is exactly one.
-    pub(super) fn handled_rpc(&self, observed: StateRef<'_, '_>) -> Option<&Rpc<'a>> {
+    pub(super) fn rpc_being_handled(&self, observed: StateRef<'_, '_>) -> Option<&Rpc<'a>> {
         let mut open = self.rpcs.iter().filter(|rpc| {
             let end = rpc.responded.or(rpc.lost);
             rpc.request.to == observed.state.server
@@ -232,7 +232,7 @@ impl<'a> Past<'a> {
         sentence: Message,
     ) -> Reason {
         let code = observed.state.causes.assignment(field);
-        let handled = self.handled_rpc(observed).map(|rpc| rpc.sent);
+        let handled = self.rpc_being_handled(observed).map(|rpc| rpc.sent);
         let place = (observed.at, observed.state.server);
         self.build_reason(place, sentence, code, handled.into_iter().collect())
     }

@@ -16,7 +16,7 @@ struct Clients {
 impl Clients {
     /// Records a request and returns its ID. `rest` contains any further JSON fields, such as the
     /// value and the version.
-    fn invoke(&mut self, client: u32, call: &str, rest: &str) -> u64 {
+    fn record_request(&mut self, client: u32, call: &str, rest: &str) -> u64 {
         self.last_id += 1;
         let id = self.last_id;
         self.trace.wait(1).emit_event(&format!(
@@ -25,35 +25,35 @@ impl Clients {
         id
     }
 
-    fn respond(&mut self, id: u64, rest: &str) {
+    fn record_response(&mut self, id: u64, rest: &str) {
         self.trace
             .wait(1)
             .emit_event(&format!("\"answer\":{id}{rest}"));
     }
 
     /// Records a completed write.
-    fn write(&mut self, client: u32, call: &str, value: &str) {
-        let id = self.invoke(client, call, &format!(",\"value\":\"{value}\""));
-        self.respond(id, "");
+    fn record_write(&mut self, client: u32, call: &str, value: &str) {
+        let id = self.record_request(client, call, &format!(",\"value\":\"{value}\""));
+        self.record_response(id, "");
     }
 
-    fn get(&mut self, client: u32, value: &str) -> u64 {
-        let id = self.invoke(client, "Get", "");
-        self.respond(id, &format!(",\"value\":\"{value}\""));
+    fn record_get(&mut self, client: u32, value: &str) -> u64 {
+        let id = self.record_request(client, "Get", "");
+        self.record_response(id, &format!(",\"value\":\"{value}\""));
         id
     }
 
     /// Records a put with an expected version, as in the labs since 2025.
-    fn put_versioned(&mut self, client: u32, value: &str, version: u64, error: &str) {
+    fn record_versioned_put(&mut self, client: u32, value: &str, version: u64, error: &str) {
         let rest = format!(",\"value\":\"{value}\",\"version\":{version}");
-        let id = self.invoke(client, "Put", &rest);
-        self.respond(id, &format!(",\"error\":\"{error}\""));
+        let id = self.record_request(client, "Put", &rest);
+        self.record_response(id, &format!(",\"error\":\"{error}\""));
     }
 
-    fn get_versioned(&mut self, client: u32, value: &str, version: u64) {
-        let id = self.invoke(client, "Get", "");
+    fn record_versioned_get(&mut self, client: u32, value: &str, version: u64) {
+        let id = self.record_request(client, "Get", "");
         let rest = format!(",\"value\":\"{value}\",\"version\":{version},\"error\":\"OK\"");
-        self.respond(id, &rest);
+        self.record_response(id, &rest);
     }
 
     fn violation(&self) -> Option<TraceViolation> {
@@ -68,9 +68,9 @@ impl Clients {
 #[test]
 fn stale_read_cites_missed_write() {
     let mut clients = Clients::default();
-    clients.write(1, "Put", "13");
-    clients.write(1, "Put", "14");
-    clients.get(3, "13");
+    clients.record_write(1, "Put", "13");
+    clients.record_write(1, "Put", "14");
+    clients.record_get(3, "13");
     assert_explanation(
         &clients.trace,
         "Get(x) by client 3 misses an earlier put by client 1",
@@ -98,16 +98,16 @@ fn stale_read_cites_missed_write() {
 #[test]
 fn detects_lost_and_duplicated_appends() {
     let mut clients = Clients::default();
-    clients.write(1, "Put", "");
-    clients.write(1, "Append", "a1");
-    clients.write(2, "Append", "b1");
-    clients.get(2, "a1b1");
+    clients.record_write(1, "Put", "");
+    clients.record_write(1, "Append", "a1");
+    clients.record_write(2, "Append", "b1");
+    clients.record_get(2, "a1b1");
     clients.assert_no_violation();
     let mut twice = Clients {
         trace: clients.trace.clone(),
         ..clients
     };
-    clients.get(1, "a1");
+    clients.record_get(1, "a1");
     assert_explanation(
         &clients.trace,
         "Get(x) by client 1 misses an earlier append by client 2",
@@ -118,7 +118,7 @@ fn detects_lost_and_duplicated_appends() {
             "Client 1 gets a1 for x",
         ],
     );
-    twice.get(1, "a1b1a1");
+    twice.record_get(1, "a1b1a1");
     let title = twice.trace.explanation().0;
     assert_eq!(
         title,
@@ -129,12 +129,12 @@ fn detects_lost_and_duplicated_appends() {
 #[test]
 fn detects_non_monotonic_reads() {
     let mut clients = Clients::default();
-    clients.write(1, "Put", "13");
+    clients.record_write(1, "Put", "13");
     // The outcome of this put is unknown until client 2 reads its value.
-    clients.invoke(1, "Put", ",\"value\":\"14\"");
-    clients.get(2, "14");
+    clients.record_request(1, "Put", ",\"value\":\"14\"");
+    clients.record_get(2, "14");
     clients.assert_no_violation();
-    clients.get(3, "13");
+    clients.record_get(3, "13");
     let title = clients.trace.explanation().0;
     assert_eq!(
         title,
@@ -146,13 +146,13 @@ fn detects_non_monotonic_reads() {
 fn pending_request_may_or_may_not_take_effect() {
     for read in ["a", "ab", "abc", "acb"] {
         let mut clients = Clients::default();
-        clients.write(1, "Append", "a");
-        clients.invoke(2, "Append", ",\"value\":\"b\"");
-        clients.invoke(3, "Append", ",\"value\":\"c\"");
-        clients.get(1, read);
+        clients.record_write(1, "Append", "a");
+        clients.record_request(2, "Append", ",\"value\":\"b\"");
+        clients.record_request(3, "Append", ",\"value\":\"c\"");
+        clients.record_get(1, read);
         clients.assert_no_violation();
         // The append may still take effect later, but only once.
-        clients.get(1, &format!("{read}b"));
+        clients.record_get(1, &format!("{read}b"));
         assert_eq!(clients.violation().is_some(), read.contains('b'), "{read}");
     }
 }
@@ -160,12 +160,12 @@ fn pending_request_may_or_may_not_take_effect() {
 #[test]
 fn checks_versioned_puts() {
     let mut clients = Clients::default();
-    clients.put_versioned(1, "a", 0, "OK");
-    clients.put_versioned(2, "b", 0, "ErrVersion");
-    clients.put_versioned(2, "b", 1, "ErrMaybe");
-    clients.put_versioned(1, "c", 1, "ErrMaybe");
-    clients.get_versioned(3, "b", 2);
-    clients.put_versioned(3, "d", 2, "OK");
+    clients.record_versioned_put(1, "a", 0, "OK");
+    clients.record_versioned_put(2, "b", 0, "ErrVersion");
+    clients.record_versioned_put(2, "b", 1, "ErrMaybe");
+    clients.record_versioned_put(1, "c", 1, "ErrMaybe");
+    clients.record_versioned_get(3, "b", 2);
+    clients.record_versioned_put(3, "d", 2, "OK");
     clients.assert_no_violation();
     let all = clients.trace.clone();
     let after = |change: &dyn Fn(&mut Clients)| {
@@ -177,22 +177,22 @@ fn checks_versioned_puts() {
         clients.trace.explanation().0
     };
     assert_eq!(
-        after(&|clients| clients.put_versioned(1, "e", 2, "OK")),
+        after(&|clients| clients.record_versioned_put(1, "e", 2, "OK")),
         "Put(x) succeeds twice at version 2: for client 3 and for client 1"
     );
     assert_eq!(
-        after(&|clients| clients.put_versioned(1, "e", 3, "ErrVersion")),
+        after(&|clients| clients.record_versioned_put(1, "e", 3, "ErrVersion")),
         "Put(x) by client 1 is rejected, although no other put replaced version 3"
     );
     assert_eq!(
         after(&|clients| {
-            clients.put_versioned(1, "e", 3, "ErrVersion");
-            clients.get_versioned(2, "e", 4);
+            clients.record_versioned_put(1, "e", 3, "ErrVersion");
+            clients.record_versioned_get(2, "e", 4);
         }),
         "Get(x) by client 2 returns the value of a rejected put by client 1"
     );
     assert_eq!(
-        after(&|clients| clients.get_versioned(2, "b", 2)),
+        after(&|clients| clients.record_versioned_get(2, "b", 2)),
         "Get(x) by client 2 misses an earlier put by client 3"
     );
 }
@@ -200,10 +200,10 @@ fn checks_versioned_puts() {
 #[test]
 fn read_of_missing_key_is_not_reported_as_unwritten_value() {
     let mut clients = Clients::default();
-    clients.put_versioned(1, "a", 0, "ErrMaybe");
-    clients.get_versioned(3, "", 0);
-    clients.put_versioned(2, "b", 0, "ErrVersion");
-    clients.get_versioned(3, "", 0);
+    clients.record_versioned_put(1, "a", 0, "ErrMaybe");
+    clients.record_versioned_get(3, "", 0);
+    clients.record_versioned_put(2, "b", 0, "ErrVersion");
+    clients.record_versioned_get(3, "", 0);
     let title = clients.trace.explanation().0;
     assert_eq!(
         title,
@@ -211,15 +211,16 @@ fn read_of_missing_key_is_not_reported_as_unwritten_value() {
     );
 }
 
-/// Taken from a real solution, in which a retried put caused one wrong response out of 883.
+/// This history comes from a real student solution, in which a retried put caused one wrong
+/// response out of 883.
 #[test]
 fn detects_read_of_rejected_put() {
     let mut clients = Clients::default();
-    clients.put_versioned(1, "a", 0, "OK");
-    let put = clients.invoke(1, "Put", ",\"value\":\"b\",\"version\":1");
-    clients.put_versioned(2, "c", 1, "ErrVersion");
-    clients.respond(put, ",\"error\":\"ErrVersion\"");
-    clients.get_versioned(3, "b", 2);
+    clients.record_versioned_put(1, "a", 0, "OK");
+    let put = clients.record_request(1, "Put", ",\"value\":\"b\",\"version\":1");
+    clients.record_versioned_put(2, "c", 1, "ErrVersion");
+    clients.record_response(put, ",\"error\":\"ErrVersion\"");
+    clients.record_versioned_get(3, "b", 2);
     assert_explanation(
         &clients.trace,
         "Get(x) by client 3 returns the value of a rejected put by client 1",
@@ -235,14 +236,14 @@ fn detects_read_of_rejected_put() {
 #[test]
 fn decodes_prefix_compressed_values() {
     let mut clients = Clients::default();
-    clients.write(1, "Append", "%22long%22");
-    let read = clients.get(1, "%22long%22");
-    clients.write(2, "Append", "er");
-    let id = clients.invoke(1, "Get", "");
-    clients.respond(id, &format!(",\"after\":[{read},10],\"value\":\"er\""));
+    clients.record_write(1, "Append", "%22long%22");
+    let read = clients.record_get(1, "%22long%22");
+    clients.record_write(2, "Append", "er");
+    let id = clients.record_request(1, "Get", "");
+    clients.record_response(id, &format!(",\"after\":[{read},10],\"value\":\"er\""));
     clients.assert_no_violation();
-    let id = clients.invoke(1, "Get", "");
-    clients.respond(id, &format!(",\"after\":[{read},10],\"value\":\"ere\""));
+    let id = clients.record_request(1, "Get", "");
+    clients.record_response(id, &format!(",\"after\":[{read},10],\"value\":\"ere\""));
     let last = clients.trace.explanation().2.pop();
     assert_eq!(last.as_deref(), Some("Client 1 gets \"long\"ere for x"));
 }
@@ -250,12 +251,12 @@ fn decodes_prefix_compressed_values() {
 #[test]
 fn ignores_keys_with_unknown_values() {
     let mut clients = Clients::default();
-    clients.write(1, "Put", "a");
-    let id = clients.invoke(2, "Put", "");
-    clients.respond(id, ",\"value\":null");
-    let id = clients.invoke(2, "Get", "");
-    clients.respond(id, ",\"value\":null");
-    clients.get(1, "never written");
+    clients.record_write(1, "Put", "a");
+    let id = clients.record_request(2, "Put", "");
+    clients.record_response(id, ",\"value\":null");
+    let id = clients.record_request(2, "Get", "");
+    clients.record_response(id, ",\"value\":null");
+    clients.record_get(1, "never written");
     clients.assert_no_violation();
     // Malformed lines are ignored.
     for wrong in [
@@ -275,21 +276,21 @@ fn new_cluster_resets_client_history() {
         ..Clients::default()
     };
     clients.trace.elect(0, &[1, 2]);
-    clients.trace.replicate(0, &[1, 2]);
-    clients.write(1, "Put", "a");
+    clients.trace.commit_new_entry(0, &[1, 2]);
+    clients.record_write(1, "Put", "a");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
     }
-    clients.get(1, "a");
+    clients.record_get(1, "a");
     clients.assert_no_violation();
     for id in 0..3 {
         clients.trace.servers[id] = Server::default();
-        clients.trace.start(id);
+        clients.trace.start_server(id);
     }
-    clients.get(1, "");
+    clients.record_get(1, "");
     clients.assert_no_violation();
     clients.trace.print_output("=== RUN   TestOther");
-    clients.get(1, "");
+    clients.record_get(1, "");
     clients.assert_no_violation();
 }
 
@@ -299,17 +300,17 @@ fn truncated_history_is_not_a_violation() {
         trace: new_cluster(3),
         ..Clients::default()
     };
-    clients.write(1, "Put", "a");
-    clients.write(1, "Put", "a");
+    clients.record_write(1, "Put", "a");
+    clients.record_write(1, "Put", "a");
     for _ in 2..50_000 {
-        clients.invoke(2, "Put", ",\"value\":\"b\"");
+        clients.record_request(2, "Put", ",\"value\":\"b\"");
     }
     // This request exceeds the limit and is dropped.
-    clients.invoke(1, "Put", ",\"value\":\"c\"");
+    clients.record_request(1, "Put", ",\"value\":\"c\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
     }
-    clients.get(1, "c");
+    clients.record_get(1, "c");
     clients.assert_no_violation();
 }
 
@@ -319,17 +320,17 @@ fn pending_request_survives_restart_of_empty_cluster() {
         trace: new_cluster(3),
         ..Clients::default()
     };
-    let early = clients.invoke(1, "Append", ",\"value\":\"a\"");
+    let early = clients.record_request(1, "Append", ",\"value\":\"a\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
     }
     clients.trace.elect(0, &[1, 2]);
-    clients.trace.replicate(0, &[1, 2]);
-    clients.respond(early, "");
-    clients.get(2, "a");
+    clients.trace.commit_new_entry(0, &[1, 2]);
+    clients.record_response(early, "");
+    clients.record_get(2, "a");
     clients.assert_no_violation();
     clients.trace.restart(1, |_| {});
-    clients.get(2, "");
+    clients.record_get(2, "");
     assert!(
         clients.violation().is_some(),
         "lost data should be reported"
@@ -339,9 +340,9 @@ fn pending_request_survives_restart_of_empty_cluster() {
 #[test]
 fn scan_violation_names_the_missed_key() {
     let mut clients = Clients::default();
-    clients.write(1, "Put", "a");
-    let scan = clients.invoke(2, "Scan", "");
-    clients.respond(scan, "");
+    clients.record_write(1, "Put", "a");
+    let scan = clients.record_request(2, "Scan", "");
+    clients.record_response(scan, "");
     let violation = clients
         .violation()
         .expect("expected a linearizability violation");

@@ -68,9 +68,9 @@ fn vote_evidence_marks_intermediate_value() {
 fn lost_entry_is_highlighted_in_old_log() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1]);
-    trace.replicate(0, &[1]);
-    let rpc = trace.send(
+    trace.commit_new_entry(0, &[1]);
+    trace.commit_new_entry(0, &[1]);
+    let rpc = trace.send_request(
         (0, 1),
         "AppendEntries",
         r#""Term":1,"PrevLogIndex":0,"Entries":[[1,1]]"#,
@@ -105,7 +105,7 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
     assert_eq!(history.saved_differences_at(1, trace.us), []);
     let all = collect_evidence(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
-    // Both moments refer to the same RPC, so the request and the response are each shown only once.
+    // Both events refer to the same RPC, so the request and the response are each shown only once.
     let messages = all
         .iter()
         .map(|it| (it.received.is_some(), it.sent.is_some()));
@@ -116,10 +116,10 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
 fn apply_evidence_includes_neighboring_entries() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     for index in [1, 1, 2] {
-        trace.wait(1).apply(0, index, 100);
+        trace.wait(1).apply_command(0, index, 100);
     }
     let Some(Effect::Applies(all, 1)) = collect_evidence(&trace).pop().and_then(|last| last.effect)
     else {
@@ -136,7 +136,7 @@ fn apply_evidence_includes_neighboring_entries() {
 fn highlights_sent_entry_absent_from_state_lines() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.send(
+    trace.send_request(
         (0, 1),
         "AppendEntries",
         r#""Term":1,"PrevLogIndex":0,"Entries":[[2,1],[1,3]]"#,

@@ -6,8 +6,8 @@ use super::support::{Trace, check_trace, new_cluster};
 fn healthy_trace() -> Trace {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace
 }
 
@@ -15,16 +15,16 @@ fn healthy_trace() -> Trace {
 fn allows_correct_run_with_crashes() {
     let mut trace = healthy_trace();
     trace.restart(1, |_| {});
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.elect(2, &[1]);
     trace.request_vote(2, 0, true);
-    trace.replicate(2, &[0, 1]);
+    trace.commit_new_entry(2, &[0, 1]);
     trace.restart(2, |_| {});
     trace.elect(1, &[0, 2]);
-    trace.replicate(1, &[0, 2]);
+    trace.commit_new_entry(1, &[0, 2]);
     for id in 0..3 {
         for index in 1..=4 {
-            trace.apply(id, index, 100 + index as u64);
+            trace.apply_command(id, index, 100 + index as u64);
         }
     }
     trace.assert_no_violation();
@@ -38,9 +38,9 @@ fn ignores_events_from_stopped_incarnation() {
     // The old incarnation's goroutines are still running and start an election.
     let new = std::mem::replace(&mut trace.servers[1], old);
     trace.campaign(1);
-    trace.apply(1, 7, 1);
+    trace.apply_command(1, 7, 1);
     trace.servers[1] = new;
-    trace.wait(10).append(0, 1);
+    trace.wait(10).exchange_append(0, 1);
     trace.assert_no_violation();
 }
 
@@ -103,7 +103,7 @@ fn allows_heartbeat_to_store_leader_as_vote() {
     trace.request_vote(0, 1, true);
     trace.request_vote(0, 2, true);
     trace.become_leader(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     let rpc = trace.send_append(0, 3, 0);
     trace.update_server(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = 0;
@@ -124,8 +124,8 @@ fn ignores_partial_state_updates() {
         server.leads = false;
     });
     trace.become_leader(1);
-    trace.append(1, 0);
-    trace.append(1, 2);
+    trace.exchange_append(1, 0);
+    trace.exchange_append(1, 2);
     // The vote is updated before the term.
     trace.wait(10);
     trace.campaign(0);
@@ -179,7 +179,7 @@ fn delayed_request_does_not_imply_self_vote() {
     let late = trace.send_vote_request(2, 1);
     trace.request_vote(2, 0, true);
     trace.become_leader(2);
-    trace.append(2, 1);
+    trace.exchange_append(2, 1);
     trace.update_server(1, ("requestvote.go:59", "RequestVote"), |server| {
         server.vote = 2;
     });
@@ -189,13 +189,13 @@ fn delayed_request_does_not_imply_self_vote() {
     trace.update_server(1, ("raft.go:269", "isAlive"), |server| server.term = 2);
     trace.request_vote(1, 0, true);
     trace.become_leader(1);
-    trace.append(1, 0);
+    trace.exchange_append(1, 0);
     trace.wait(10);
     trace.assert_no_violation();
 }
 
 #[test]
-fn allows_lost_vote_if_votes_are_only_cast_on_term_change() {
+fn allows_lost_vote_if_every_vote_enters_new_term() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.request_vote(0, 1, true);
@@ -212,7 +212,7 @@ fn allows_match_index_update_from_stale_snapshot_response() {
     // A snapshot only contains committed entries, which are never lost.
     let mut trace = healthy_trace();
     let args = "\"Term\":1,\"LastIncludedIndex\":1";
-    let late = trace.send((0, 1), "InstallSnapshot", args);
+    let late = trace.send_request((0, 1), "InstallSnapshot", args);
     trace.elect(0, &[1, 2]);
     trace.respond(late, "\"Term\":1");
     let incarnation = trace.servers[0].incarnation;
@@ -325,7 +325,7 @@ fn delayed_state_lines_disable_quorum_check() {
     let rpc = trace.send_append(0, 1, 2);
     trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace.update_server(1, ("raft.go:700", "applier"), |server| server.log.push(1));
-    trace.commit(0, 3);
+    trace.set_commit(0, 3);
     trace.wait(10);
     trace.assert_no_violation();
 }
@@ -333,12 +333,12 @@ fn delayed_state_lines_disable_quorum_check() {
 #[test]
 fn allows_apply_before_commit_is_reported() {
     let mut trace = healthy_trace();
-    trace.apply(0, 1, 100);
-    trace.apply(0, 2, 101);
+    trace.apply_command(0, 1, 100);
+    trace.apply_command(0, 2, 101);
     trace.propose(0);
-    trace.append(0, 1);
-    trace.apply(0, 3, 102);
-    trace.commit(0, 3);
+    trace.exchange_append(0, 1);
+    trace.apply_command(0, 3, 102);
+    trace.set_commit(0, 3);
     trace.wait(10);
     trace.assert_no_violation();
 }
@@ -346,12 +346,12 @@ fn allows_apply_before_commit_is_reported() {
 #[test]
 fn allows_snapshot_to_skip_entries() {
     let mut trace = healthy_trace();
-    trace.apply(0, 1, 100);
-    trace.apply(0, 2, 101);
-    trace.replicate(0, &[1]);
-    trace.replicate(0, &[1]);
+    trace.apply_command(0, 1, 100);
+    trace.apply_command(0, 2, 101);
+    trace.commit_new_entry(0, &[1]);
+    trace.commit_new_entry(0, &[1]);
     trace.update_server(0, ("raft.go:500", "Snapshot"), |server| server.snapshot = 3);
-    let rpc = trace.send(
+    let rpc = trace.send_request(
         (0, 2),
         "InstallSnapshot",
         "\"Term\":1,\"LastIncludedIndex\":3",
@@ -360,26 +360,26 @@ fn allows_snapshot_to_skip_entries() {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
     trace.respond(rpc, "\"Term\":1");
-    trace.apply(2, 1, 100);
+    trace.apply_command(2, 1, 100);
     trace.apply_snapshot(2, 3);
-    trace.replicate(0, &[1, 2]);
-    trace.apply(2, 4, 103);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.apply_command(2, 4, 103);
     trace.restart(2, |_| {});
-    trace.apply(2, 4, 103);
+    trace.apply_command(2, 4, 103);
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_custom_snapshot_apply_message() {
     let mut trace = healthy_trace();
-    (0..3).for_each(|_| trace.replicate(0, &[1, 2]));
-    trace.apply(2, 1, 100);
+    (0..3).for_each(|_| trace.commit_new_entry(0, &[1, 2]));
+    trace.apply_command(2, 1, 100);
     trace.update_server(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
     let mut without = trace.clone();
     trace.emit_event("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
-    trace.apply(2, 4, 103);
+    trace.apply_command(2, 4, 103);
     trace.assert_no_violation();
-    without.apply(2, 4, 103);
+    without.apply_command(2, 4, 103);
     assert!(without.violation().is_some());
 }
 
@@ -388,13 +388,13 @@ fn allows_snapshot_relative_commit_index() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
     trace.wait(10);
     trace.update_server(1, ("raft.go:232", "Snapshot"), |server| {
         (server.snapshot, server.commit) = (3, 1);
     });
-    trace.wait(10).append(0, 2);
+    trace.wait(10).exchange_append(0, 2);
     trace.assert_no_violation();
 }
 
@@ -402,8 +402,8 @@ fn allows_snapshot_relative_commit_index() {
 fn allows_leader_to_resume_after_restart() {
     let mut trace = healthy_trace();
     trace.restart(0, |server| server.leads = true);
-    trace.append(0, 1);
-    trace.append(0, 2);
+    trace.exchange_append(0, 1);
+    trace.exchange_append(0, 2);
     trace.assert_no_violation();
 }
 
@@ -419,11 +419,11 @@ fn allows_delayed_message_from_former_leader() {
         "\"id\":1,\"life\":{incarnation},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
          \"log\":[[1,1]]"
     ));
-    trace.append(1, 0);
+    trace.exchange_append(1, 0);
     trace.elect(0, &[1, 2]);
     let late = "\"Term\":2,\"LeaderId\":1,\"PrevLogIndex\":2,\"Entries\":[]";
-    trace.send((1, 2), "AppendEntries", late);
-    trace.wait(10).replicate(0, &[1, 2]);
+    trace.send_request((1, 2), "AppendEntries", late);
+    trace.wait(10).commit_new_entry(0, &[1, 2]);
     trace.assert_no_violation();
 }
 
@@ -433,23 +433,23 @@ fn allows_inferred_commit_index_at_old_term_entry() {
     trace.emit_event(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
     trace.elect(0, &[1, 2]);
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.elect(1, &[2, 3]);
     trace.propose(1);
-    trace.append(1, 2);
-    trace.append(1, 0);
+    trace.exchange_append(1, 2);
+    trace.exchange_append(1, 0);
     // The leader commits both entries at once, and its service receives them one at a time.
-    trace.commit(1, 1);
-    trace.wait(1).commit(1, 2);
+    trace.set_commit(1, 1);
+    trace.wait(1).set_commit(1, 2);
     trace.assert_no_violation();
-    // raftkit corrects the index after learning where a snapshot ends.
-    trace.wait(1).commit(1, 1);
+    // raftkit corrects the inferred commit index once it knows the snapshot's last index.
+    trace.wait(1).set_commit(1, 1);
     trace.wait(1).propose(1);
     trace.assert_no_violation();
 }
 
 #[test]
-fn earlier_log_is_ignored_after_unreadable_log() {
+fn previous_log_is_discarded_when_log_becomes_unreadable() {
     let mut trace = healthy_trace();
     trace.propose(0);
     // S1 has received an entry from term 2, and raftkit miscounts its log.
@@ -466,12 +466,12 @@ fn earlier_log_is_ignored_after_unreadable_log() {
 #[test]
 fn allows_resuming_from_persisted_applied_index() {
     let mut trace = healthy_trace();
-    trace.apply(1, 1, 101);
-    trace.kill(1);
+    trace.apply_command(1, 1, 101);
+    trace.kill_server(1);
     trace.servers[1].incarnation = 9;
     trace.emit_event(r#""start":1,"life":9,"of":3"#);
     trace.emit_event(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
-    trace.wait(10).apply(1, 2, 102);
+    trace.wait(10).apply_command(1, 2, 102);
     trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
     trace.print_output("apply error: server 1 apply out of order, expected index 1, got 2");
@@ -496,16 +496,16 @@ fn allows_timer_reset_for_candidate_already_voted_for() {
 }
 
 #[test]
-fn allows_old_term_commit_if_on_all_servers() {
+fn allows_old_term_commit_if_entry_is_on_all_servers() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.elect(1, &[2]);
-    trace.append(1, 2);
-    trace.commit(1, 1);
+    trace.exchange_append(1, 2);
+    trace.set_commit(1, 1);
     trace.propose(1);
-    trace.wait(10).append(1, 2);
+    trace.wait(10).exchange_append(1, 2);
     trace.assert_no_violation();
 }
 
@@ -520,7 +520,7 @@ fn pre_vote_is_not_a_self_vote() {
     });
     trace.respond(request, "\"Term\":1,\"VoteGranted\":true");
     for to in [1, 2] {
-        trace.send((0, to), "RequestVote", "\"Term\":1,\"PreVote\":true");
+        trace.send_request((0, to), "RequestVote", "\"Term\":1,\"PreVote\":true");
     }
     trace.assert_no_violation();
 }
@@ -529,7 +529,7 @@ fn pre_vote_is_not_a_self_vote() {
 fn vote_request_without_term_uses_voter_term() {
     let mut trace = new_cluster(3);
     trace.campaign(1);
-    let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
+    let request = trace.send_request((1, 0), "RequestVote", "\"Epoch\":1");
     trace.update_server(0, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 1);
     });
@@ -540,12 +540,12 @@ fn vote_request_without_term_uses_voter_term() {
 }
 
 #[test]
-fn ignores_apply_order_error_with_index_from_before_restart() {
+fn ignores_tester_apply_error_with_pre_restart_index() {
     let mut trace = healthy_trace();
-    trace.apply(1, 1, 101);
-    trace.apply(1, 2, 102);
+    trace.apply_command(1, 1, 101);
+    trace.apply_command(1, 2, 102);
     trace.restart(1, |_| {});
-    trace.apply(1, 1, 101);
+    trace.apply_command(1, 1, 101);
     trace.print_output("apply error: server 1 apply out of order, expected index 3, got 1");
     trace.assert_no_violation();
 }
@@ -554,15 +554,15 @@ fn ignores_apply_order_error_with_index_from_before_restart() {
 fn allows_overwrite_of_entry_committed_in_later_term() {
     let mut trace = new_cluster(5);
     trace.elect(1, &[0, 2, 3, 4]);
-    trace.replicate(1, &[0, 2, 3, 4]);
+    trace.commit_new_entry(1, &[0, 2, 3, 4]);
     trace.propose(1);
-    trace.append(1, 0);
+    trace.exchange_append(1, 0);
     trace.elect(4, &[2, 3]);
     trace.propose(4);
     trace.campaign(0);
     trace.elect(0, &[2, 3]);
-    trace.replicate(0, &[2, 3]);
-    trace.append(4, 1);
+    trace.commit_new_entry(0, &[2, 3]);
+    trace.exchange_append(4, 1);
     trace.wait(5).assert_no_violation();
 }
 
@@ -583,15 +583,15 @@ fn storing_restarted_leader_in_vote_field_is_not_a_violation() {
 fn delayed_vote_request_is_not_checked_against_newer_log() {
     let mut trace = healthy_trace();
     trace.propose(0);
-    trace.append(0, 1);
-    trace.append(0, 2);
+    trace.exchange_append(0, 1);
+    trace.exchange_append(0, 2);
     trace.campaign(2);
     trace.update_server(2, ("raft.go:240", "AppendEntries"), |it| {
         it.term = 3;
         it.log.truncate(2);
     });
     let args = r#""Term":2,"CandidateId":2,"LastLogIndex":3,"LastLogTerm":1"#;
-    let rpc = trace.send((2, 1), "RequestVote", args);
+    let rpc = trace.send_request((2, 1), "RequestVote", args);
     trace.update_server(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (2, 2);
     });
@@ -603,7 +603,7 @@ fn delayed_vote_request_is_not_checked_against_newer_log() {
 fn truncation_is_not_reported_as_unpersisted_entry() {
     let mut trace = healthy_trace();
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
         r#""saved":1,"life":{incarnation},"term":1,"vote":0,"last":3,"of":1"#

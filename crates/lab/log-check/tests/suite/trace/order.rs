@@ -5,14 +5,14 @@ use crate::support::en;
 
 /// Returns a trace in which S0 is the leader of term 1, every server has three entries, and S0 has
 /// applied `count` of them.
-fn trace_with_applied(count: usize) -> Trace {
+fn trace_with_applied_entries(count: usize) -> Trace {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
     for index in 1..=count {
-        trace.apply(0, index, 100);
+        trace.apply_command(0, index, 100);
     }
     trace
 }
@@ -23,7 +23,7 @@ const OUT_OF_ORDER_MESSAGE: &str = "server 0 apply out of order, expected index 
 
 #[test]
 fn snapshot_installed_after_newer_entries_is_stale() {
-    let mut trace = trace_with_applied(3);
+    let mut trace = trace_with_applied_entries(3);
     trace.wait(5).apply_snapshot(0, 2);
     trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
@@ -36,10 +36,10 @@ fn snapshot_installed_after_newer_entries_is_stale() {
 
 #[test]
 fn snapshot_reapplied_after_newer_entry_is_stale() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.apply_snapshot(0, 2);
-    trace.apply(0, 3, 100);
+    trace.apply_command(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
     assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
@@ -47,7 +47,7 @@ fn snapshot_reapplied_after_newer_entry_is_stale() {
 
 #[test]
 fn old_entry_applied_after_snapshot_blames_snapshot_handler() {
-    let mut trace = trace_with_applied(1);
+    let mut trace = trace_with_applied_entries(1);
     let sets_applied = |trace: &mut Trace, line: &str| {
         let incarnation = trace.servers[0].incarnation;
         let by = format!(r#"{{"applied":"{line}"}}"#);
@@ -58,17 +58,17 @@ fn old_entry_applied_after_snapshot_blames_snapshot_handler() {
     sets_applied(&mut trace, "raft.go:520 InstallSnapshot");
     trace.apply_snapshot(0, 3);
     sets_applied(&mut trace, "raft.go:700 applier");
-    trace.apply(0, 2, 100);
+    trace.apply_command(0, 2, 100);
     trace.print_output("server 0 apply out of order, expected index 4, got 2");
     assert_eq!(trace.explanation().1, "raft.go:520 InstallSnapshot");
 }
 
 #[test]
 fn reordered_entry_after_restart_is_not_a_duplicate() {
-    let mut trace = trace_with_applied(1);
+    let mut trace = trace_with_applied_entries(1);
     trace.restart(0, |it| it.snapshot = 1);
     trace.apply_snapshot(0, 3);
-    trace.apply(0, 2, 100);
+    trace.apply_command(0, 2, 100);
     trace.print_output("server 0 apply out of order, expected index 4, got 2");
     let title = trace.explanation().0;
     assert!(
@@ -78,8 +78,8 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
 }
 
 #[test]
-fn append_lowering_commit_is_not_a_stale_snapshot() {
-    let mut trace = trace_with_applied(0);
+fn commit_decrease_by_append_is_not_blamed_on_snapshot() {
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
     trace.wait(5).apply_snapshot(1, 2);
     let rpc = trace.send_append(0, 1, 3);
@@ -93,7 +93,7 @@ fn append_lowering_commit_is_not_a_stale_snapshot() {
 
 #[test]
 fn delayed_snapshot_delivery_is_not_stale() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
     trace.update_server(1, ("raft.go:865", "applier"), |it| it.commit = 2);
@@ -135,8 +135,8 @@ fn double_vote_is_reported_in_order_despite_delayed_response() {
 }
 
 #[test]
-fn restart_reports_lost_term_instead_of_lost_vote() {
-    let mut trace = trace_with_applied(0);
+fn term_lost_in_restart_is_not_reported_as_lost_vote() {
+    let mut trace = trace_with_applied_entries(0);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
         r#""saved":1,"life":{incarnation},"term":1,"vote":0"#
@@ -148,8 +148,8 @@ fn restart_reports_lost_term_instead_of_lost_vote() {
 }
 
 #[test]
-fn non_leader_is_not_described_as_deposed() {
-    let mut trace = trace_with_applied(0);
+fn server_that_never_led_is_not_described_as_deposed() {
+    let mut trace = trace_with_applied_entries(0);
     trace.wait(5).send_append(1, 2, 3);
     trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 2);
     let (_, _, moments) = trace.explanation();
@@ -161,15 +161,15 @@ fn non_leader_is_not_described_as_deposed() {
 }
 
 #[test]
-fn blames_only_follower_that_lost_entry() {
+fn blames_only_the_follower_that_lost_the_entry() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
-    trace.replicate(0, &[1, 2, 3, 4]);
+    trace.commit_new_entry(0, &[1, 2, 3, 4]);
     trace.elect(4, &[0, 1, 2, 3]);
     trace.elect(0, &[1, 2, 3]);
     trace.propose(0);
-    trace.append(0, 1);
-    trace.append(0, 2);
+    trace.exchange_append(0, 1);
+    trace.exchange_append(0, 2);
     let rpc = trace.send_append(0, 1, 1);
     trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":3,"Success":true"#);
@@ -177,8 +177,8 @@ fn blames_only_follower_that_lost_entry() {
     // should be blamed.
     (0..2).for_each(|_| trace.propose(4));
     trace.propose(0);
-    trace.append(0, 2);
-    trace.commit(0, 2);
+    trace.exchange_append(0, 2);
+    trace.set_commit(0, 2);
     trace.restart(1, |_| {});
     let (_, line, moments) = trace.explanation();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
@@ -188,7 +188,7 @@ fn blames_only_follower_that_lost_entry() {
 
 #[test]
 fn term_decrease_blames_term_assignment() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 5);
     trace.wait(5);
     trace.update_server(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
@@ -198,7 +198,7 @@ fn term_decrease_blames_term_assignment() {
 
 #[test]
 fn blames_later_append_if_term_starts_at_two_indexes() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(2, ("raft.go:100", "ticker"), |it| it.term = 3);
     trace.update_server(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
     trace.wait(5);
@@ -211,8 +211,8 @@ fn blames_later_append_if_term_starts_at_two_indexes() {
 }
 
 #[test]
-fn reports_truncation_even_if_server_leads_later() {
-    let mut trace = trace_with_applied(0);
+fn reports_truncation_even_if_server_becomes_leader() {
+    let mut trace = trace_with_applied_entries(0);
     let rpc = trace.send_append(0, 1, 1);
     trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
@@ -225,25 +225,25 @@ fn reports_truncation_even_if_server_leads_later() {
 fn truncation_is_not_blamed_once_entry_is_restored() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
-    trace.replicate(0, &[1, 2, 3, 4]);
+    trace.commit_new_entry(0, &[1, 2, 3, 4]);
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     let rpc = trace.send_append(0, 1, 1);
     trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
-    trace.append(0, 1);
-    trace.commit(0, 2);
+    trace.exchange_append(0, 1);
+    trace.set_commit(0, 2);
     assert_eq!(trace.explanation().1, "raft.go:350 advanceCommit");
 }
 
 #[test]
 fn reordered_snapshots_blame_snapshot_handler() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
-    trace.send((0, 1), "InstallSnapshot", r#""Term":1"#);
+    trace.send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
     trace.apply_snapshot(1, 3);
     trace.apply_snapshot(1, 2);
-    trace.apply(1, 4, 100);
+    trace.apply_command(1, 4, 100);
     trace.print_output("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
     let (title, handler) = (
@@ -254,13 +254,13 @@ fn reordered_snapshots_blame_snapshot_handler() {
 }
 
 #[test]
-fn harmless_stale_snapshot_does_not_mask_harmful_one() {
-    let mut trace = trace_with_applied(3);
-    (1..=3).for_each(|index| trace.apply(1, index, 100));
+fn harmless_stale_snapshot_does_not_mask_violation() {
+    let mut trace = trace_with_applied_entries(3);
+    (1..=3).for_each(|index| trace.apply_command(1, index, 100));
     trace.apply_snapshot(1, 2);
-    trace.apply(1, 3, 100);
+    trace.apply_command(1, 3, 100);
     trace.apply_snapshot(0, 2);
-    trace.apply(0, 4, 100);
+    trace.apply_command(0, 4, 100);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
     assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
 }
@@ -293,7 +293,7 @@ fn blames_vote_when_leader_votes_for_another_server() {
     trace.campaign(4);
     (1..=2).for_each(|voter| trace.request_vote(0, voter, true));
     trace.become_leader(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.request_vote(4, 0, true);
     let (_, line, moments) = trace.explanation();
     assert_eq!(line, "raft.go:187 RequestVote");
@@ -302,7 +302,7 @@ fn blames_vote_when_leader_votes_for_another_server() {
 
 #[test]
 fn blames_commit_decrease_if_commit_and_applied_share_field() {
-    let mut trace = trace_with_applied(0);
+    let mut trace = trace_with_applied_entries(0);
     let incarnation = trace.servers[0].incarnation;
     for index in [1, 0, 1] {
         trace.wait(5).emit_event(&format!(
@@ -310,7 +310,7 @@ fn blames_commit_decrease_if_commit_and_applied_share_field() {
              \"by\":{{\"commit\":\"raft.go:59{index} AppendEntries\"}}"
         ));
         if index == 1 {
-            trace.apply(0, 1, 100);
+            trace.apply_command(0, 1, 100);
         }
     }
     let (_, line, moments) = trace.explanation();

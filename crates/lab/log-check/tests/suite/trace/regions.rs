@@ -18,7 +18,7 @@ fn election_quorum_uses_known_members() {
         trace.campaign(1);
         trace.request_vote(1, 2, true);
         trace.become_leader(1);
-        trace.append(1, 2);
+        trace.exchange_append(1, 2);
         trace.wait(10);
         trace
     };
@@ -38,11 +38,11 @@ fn commit_quorum_excludes_removed_members() {
     let commit_with = |members: Vec<usize>| {
         let mut trace = new_region(5);
         trace.elect(1, &[2, 3, 4, 5]);
-        trace.replicate(1, &[2, 3, 4, 5]);
+        trace.commit_new_entry(1, &[2, 3, 4, 5]);
         trace.propose(1);
-        trace.append(1, 2);
+        trace.exchange_append(1, 2);
         trace.members = Some(members);
-        trace.commit(1, 2);
+        trace.set_commit(1, 2);
         trace.wait(10);
         trace
     };
@@ -55,19 +55,19 @@ fn commit_quorum_excludes_removed_members() {
 fn compaction_does_not_disable_quorum_check() {
     let mut trace = new_region(5);
     trace.elect(1, &[2, 3, 4, 5]);
-    trace.replicate(1, &[2, 3, 4, 5]);
-    trace.replicate(1, &[2, 3, 4, 5]);
+    trace.commit_new_entry(1, &[2, 3, 4, 5]);
+    trace.commit_new_entry(1, &[2, 3, 4, 5]);
     trace.update_server(3, ("log.go:9", "Advance"), |server| server.snapshot = 1);
     trace.propose(1);
-    trace.append(1, 2);
-    trace.commit(1, 3);
+    trace.exchange_append(1, 2);
+    trace.set_commit(1, 3);
     trace.wait(10);
     assert!(trace.violation().is_some());
 }
 
 /// Runs the checker on a trace of the given store writes. Returns the title of the violation and
 /// the number of events that it lists, or `None` if there is no violation.
-fn check_writes(lines: &[&str]) -> Option<(String, usize)> {
+fn find_store_violation(lines: &[&str]) -> Option<(String, usize)> {
     let mut trace = new_region(3);
     for line in lines {
         trace.wait(1);
@@ -81,7 +81,7 @@ fn check_writes(lines: &[&str]) -> Option<(String, usize)> {
     Some((en(&violation.title()), violation.moments.len()))
 }
 
-fn region_line(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str) -> String {
+fn saved_region_line(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str) -> String {
     let (version, conf) = epoch;
     format!(
         "\"group\":{region},\"region\":{store},\"life\":1,\"version\":{version},\"conf\":{conf},\
@@ -95,35 +95,35 @@ fn store_write_line(fields: &str) -> String {
 
 #[test]
 fn detects_overlapping_regions_on_one_store() {
-    let first = region_line(0, 1, (1, 1), "", "");
-    let split = region_line(0, 1, (2, 1), "", "6b35");
-    let new = |store, from| region_line(4, store, (1, 1), from, "");
+    let first = saved_region_line(0, 1, (1, 1), "", "");
+    let split = saved_region_line(0, 1, (2, 1), "", "6b35");
+    let new = |store, from| saved_region_line(4, store, (1, 1), from, "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
     assert_eq!(
-        check_writes(&[&first, start, &split, &new(1, "6b35")]),
+        find_store_violation(&[&first, start, &split, &new(1, "6b35")]),
         None
     );
     assert_eq!(
-        check_writes(&[&first, start, &new(2, "6b35")]),
+        find_store_violation(&[&first, start, &new(2, "6b35")]),
         None,
         "overlap across stores is allowed"
     );
-    let found = check_writes(&[&first, start, &new(1, "6b35")]);
+    let found = find_store_violation(&[&first, start, &new(1, "6b35")]);
     let title = "S1 has regions 4 and 0, whose key ranges overlap".to_owned();
     assert_eq!(found, Some((title, 2)));
-    let found = check_writes(&[&split, start, &new(1, "6b34")]);
+    let found = find_store_violation(&[&split, start, &new(1, "6b34")]);
     assert_eq!(found.map(|(_, moments)| moments), Some(2));
 }
 
 #[test]
 fn detects_region_mismatch_and_epoch_decrease() {
-    let all = region_line(0, 1, (2, 5), "", "");
+    let all = saved_region_line(0, 1, (2, 5), "", "");
     assert_eq!(
-        check_writes(&[&all, &region_line(0, 2, (1, 5), "", "6b")]),
+        find_store_violation(&[&all, &saved_region_line(0, 2, (1, 5), "", "6b")]),
         None
     );
-    let differ =
-        check_writes(&[&all, &region_line(0, 2, (2, 5), "", "6b")]).expect("expected a violation");
+    let differ = find_store_violation(&[&all, &saved_region_line(0, 2, (2, 5), "", "6b")])
+        .expect("expected a violation");
     assert_eq!(
         differ.0,
         "S1 and S2 disagree about a region in epoch (2, 5)"
@@ -131,13 +131,16 @@ fn detects_region_mismatch_and_epoch_decrease() {
     let on = |store, stores| {
         format!(
             "{},\"stores\":{stores}",
-            region_line(0, store, (2, 5), "", "")
+            saved_region_line(0, store, (2, 5), "", "")
         )
     };
-    assert_eq!(check_writes(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]), None);
-    assert!(check_writes(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
-    let decreased =
-        check_writes(&[&all, &region_line(0, 1, (2, 4), "", "")]).expect("expected a violation");
+    assert_eq!(
+        find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]),
+        None
+    );
+    assert!(find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
+    let decreased = find_store_violation(&[&all, &saved_region_line(0, 1, (2, 4), "", "")])
+        .expect("expected a violation");
     assert_eq!(
         decreased.0,
         "the epoch on S1 decreases from (2, 5) to (2, 4)"
@@ -149,20 +152,20 @@ fn checks_applied_index_against_data_and_commit() {
     let together = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
     let data = store_write_line("\"commit\":8,\"rows\":1");
     assert_eq!(
-        check_writes(&[&together, &data]),
+        find_store_violation(&[&together, &data]),
         None,
         "the data may belong to entry 8"
     );
-    let late = check_writes(&[&together, &store_write_line("\"commit\":7,\"rows\":1")])
+    let late = find_store_violation(&[&together, &store_write_line("\"commit\":7,\"rows\":1")])
         .expect("expected a violation");
     assert_eq!(
         late.0,
         "S1 persists applied index 7 before the data of that entry"
     );
-    let early = check_writes(&[&store_write_line("\"index\":9,\"commit\":8,\"rows\":0")])
+    let early = find_store_violation(&[&store_write_line("\"index\":9,\"commit\":8,\"rows\":0")])
         .expect("expected a violation");
     assert_eq!(early.0, "S1 applies entry 9 but has committed only up to 8");
-    let again = check_writes(&[
+    let again = find_store_violation(&[
         &together,
         &store_write_line("\"index\":6,\"commit\":7,\"rows\":1"),
     ]);
@@ -196,9 +199,9 @@ fn detects_reapply_after_restart() {
 fn commit_decrease_during_apply_is_not_early_apply() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
-    (0..2).for_each(|_| trace.replicate(1, &[2, 3]));
+    (0..2).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
     trace.emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
-    trace.commit(1, 1);
+    trace.set_commit(1, 1);
     assert_eq!(
         trace.explanation().0,
         "the commit index of S1 decreases from 2 to 1"
@@ -226,8 +229,8 @@ fn reports_candidate_blocked_by_removed_peer() {
     let describe = |size: usize| {
         let mut trace = new_region(size);
         trace.elect(1, &[2]);
-        trace.replicate(1, &[2]);
-        trace.emit_event(&region_line(0, 1, (1, 2), "", "").replace("false", "true"));
+        trace.commit_new_entry(1, &[2]);
+        trace.emit_event(&saved_region_line(0, 1, (1, 2), "", "").replace("false", "true"));
         (0..9).for_each(|_| trace.wait(500).campaign(2));
         trace.emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
         describe_stall(&trace).expect("expected a stall")
@@ -243,40 +246,40 @@ fn detects_epoch_and_data_divergence() {
         format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
     };
     let (one, other) = (
-        region_line(0, 1, (1, 1), "", ""),
-        region_line(0, 2, (1, 1), "", ""),
+        saved_region_line(0, 1, (1, 1), "", ""),
+        saved_region_line(0, 2, (1, 1), "", ""),
     );
     let first = holds(1, 7, 50);
     assert_eq!(
-        check_writes(&[&one, &other, &first, &holds(2, 7, 50)]),
+        find_store_violation(&[&one, &other, &first, &holds(2, 7, 50)]),
         None
     );
     assert_eq!(
-        check_writes(&[&one, &other, &first, &holds(2, 8, 51)]),
+        find_store_violation(&[&one, &other, &first, &holds(2, 8, 51)]),
         None
     );
-    let split = region_line(0, 2, (2, 1), "", "6b");
+    let split = saved_region_line(0, 2, (2, 1), "", "6b");
     let title = "S1 and S2 have both applied entry 7 but have saved different epochs".to_owned();
-    let found = check_writes(&[&one, &split, &first, &holds(2, 7, 50)]);
+    let found = find_store_violation(&[&one, &split, &first, &holds(2, 7, 50)]);
     assert_eq!(found, Some((title, 2)));
     let title = "S1 and S2 have both applied entry 7 but have different data".to_owned();
-    let found = check_writes(&[&one, &other, &first, &holds(2, 7, 51)]);
+    let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51)]);
     assert_eq!(found, Some((title, 2)));
     let rest = "\"group\":0,\"wrote\":2,\"life\":1,\"commit\":7,\"rows\":1";
-    let found = check_writes(&[&one, &other, &first, &holds(2, 7, 51), rest]);
+    let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51), rest]);
     let title = "S2 persists applied index 7 before the data of that entry".to_owned();
     assert_eq!(found, Some((title, 2)));
 }
 
 #[test]
-fn allows_snapshot_data_ahead_of_its_index() {
+fn allows_snapshot_data_ahead_of_applied_index() {
     let differs_at = |index: u64| {
         let mut trace = new_region(3);
         trace.elect(1, &[2, 3]);
-        (0..3).for_each(|_| trace.replicate(1, &[2, 3]));
+        (0..3).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
         for store in [1, 2] {
             let wrote = format!("\"group\":0,\"wrote\":{store},\"life\":1,\"rows\":0");
-            trace.emit_event(&region_line(0, store, (1, 1), "", ""));
+            trace.emit_event(&saved_region_line(0, store, (1, 1), "", ""));
             if store == 2 {
                 trace.emit_event(&format!("{wrote},\"index\":1"));
             }
@@ -290,8 +293,8 @@ fn allows_snapshot_data_ahead_of_its_index() {
 }
 
 #[test]
-fn detects_write_outside_region() {
-    let found = check_writes(&[&store_write_line(
+fn detects_write_outside_region_key_range() {
+    let found = find_store_violation(&[&store_write_line(
         "\"index\":7,\"strays\":1,\"commit\":7,\"rows\":0",
     )]);
     let title = "S1 writes a key outside region 0 while applying its entries";
@@ -300,28 +303,31 @@ fn detects_write_outside_region() {
 
 #[test]
 fn detects_apply_on_removed_peer() {
-    let removed = region_line(0, 1, (1, 4), "", "").replace("false", "true");
+    let removed = saved_region_line(0, 1, (1, 4), "", "").replace("false", "true");
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
-    assert_eq!(check_writes(&[&applied, &removed]), None);
-    let found = check_writes(&[&removed, &applied]).expect("expected a violation");
+    assert_eq!(find_store_violation(&[&applied, &removed]), None);
+    let found = find_store_violation(&[&removed, &applied]).expect("expected a violation");
     assert_eq!(found.0, "S1 applies entries for a peer that was removed");
 }
 
 #[test]
 fn recreated_peer_starts_with_fresh_state() {
-    let all = region_line(0, 1, (1, 1), "", "");
+    let all = saved_region_line(0, 1, (1, 1), "", "");
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
     let removed = all.replace("false", "true");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let first = store_write_line("\"index\":0,\"rows\":0");
-    assert_eq!(check_writes(&[&applied, &removed, start, &first]), None);
+    assert_eq!(
+        find_store_violation(&[&applied, &removed, start, &first]),
+        None
+    );
     // The region's second peer on S1 replaces the first and has a smaller key range.
-    let next = region_line(0, 17, (2, 3), "", "6b35");
-    let split = region_line(4, 1, (2, 3), "6b35", "");
+    let next = saved_region_line(0, 17, (2, 3), "", "6b35");
+    let split = saved_region_line(4, 1, (2, 3), "6b35", "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
     let early = store_write_line("\"index\":5,\"commit\":5,\"rows\":0").replace(":1,", ":17,");
     assert_eq!(
-        check_writes(&[&all, &applied, &next, &early, start, &split]),
+        find_store_violation(&[&all, &applied, &next, &early, start, &split]),
         None
     );
 }
@@ -340,7 +346,7 @@ fn blocked_worker_is_reported_with_source_line() {
     assert!(found.is_certain());
     // The stall ends if the worker resumes or the store stops.
     let mut stopped = trace.clone();
-    stopped.kill(2);
+    stopped.kill_server(2);
     trace.emit_event("\"moves\":2");
     for trace in [trace, stopped] {
         assert_eq!(trace.outcome().standstill, None);
@@ -358,7 +364,7 @@ fn outage_reports_unresponsive_store() {
     let with_outage = |store: u32, error: &str| {
         let mut trace = new_region(3);
         trace.elect(1, &[2, 3]);
-        trace.replicate(1, &[2, 3]);
+        trace.commit_new_entry(1, &[2, 3]);
         trace.wait(4_000).emit_event(&format!(
             "\"unserved\":{store},\"since\":3000000,\"times\":4,\"error\":\"{error}\""
         ));
@@ -383,9 +389,9 @@ fn outage_reports_unresponsive_store() {
 fn proposals_to_old_leader_are_not_a_stall() {
     let mut trace = new_region(5);
     trace.elect(1, &[2, 3, 4, 5]);
-    trace.replicate(1, &[2, 3, 4, 5]);
+    trace.commit_new_entry(1, &[2, 3, 4, 5]);
     trace.elect(2, &[3, 4]);
-    trace.replicate(2, &[3, 4]);
+    trace.commit_new_entry(2, &[3, 4]);
     (0..3).for_each(|_| trace.propose(1));
     trace
         .wait(5_000)
@@ -403,19 +409,19 @@ fn proposals_to_old_leader_are_not_a_stall() {
 fn idle_leader_is_not_a_stall() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
-    trace.replicate(1, &[2, 3]);
-    trace.wait(5_000).kill(1);
-    trace.wait(500).kill(2);
+    trace.commit_new_entry(1, &[2, 3]);
+    trace.wait(5_000).kill_server(1);
+    trace.wait(500).kill_server(2);
     assert_eq!(describe_stall(&trace), None);
 }
 
 #[test]
-fn untraced_heartbeats_are_not_missing_responses() {
+fn untraced_heartbeats_do_not_cause_no_response_stall() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     trace.propose(1);
-    trace.append(1, 2);
-    trace.wait(2_000).kill(1);
+    trace.exchange_append(1, 2);
+    trace.wait(2_000).kill_server(1);
     let text = describe_stall(&trace).expect("expected a stall");
     assert!(text.ends_with("commit index stays at 0."), "{text}");
 }
@@ -425,9 +431,9 @@ fn no_stall_if_leader_is_sole_member_or_untracked() {
     let after = |leads: fn(&mut Trace)| {
         let mut trace = new_region(3);
         trace.elect(1, &[2, 3]);
-        trace.kill(1);
+        trace.kill_server(1);
         leads(trace.wait(100));
-        trace.wait(3_000).kill(3);
+        trace.wait(3_000).kill_server(3);
         describe_stall(&trace)
     };
     assert!(after(|_| {}).is_some_and(|text| text.starts_with("No leader is elected")));
@@ -442,12 +448,12 @@ fn no_stall_if_leader_is_sole_member_or_untracked() {
 
 /// Returns a trace line in which store 1 persists region 0 with peers on `stores`.
 fn region_peers_line(conf: u32, stores: &str) -> String {
-    let region = region_line(0, 1, (1, conf), "", "").replace("[1,2,3]", stores);
+    let region = saved_region_line(0, 1, (1, conf), "", "").replace("[1,2,3]", stores);
     format!("{region},\"stores\":{stores}")
 }
 
 fn violation_title(lines: &[&str]) -> String {
-    check_writes(lines).unwrap_or_default().0
+    find_store_violation(lines).unwrap_or_default().0
 }
 
 #[test]
@@ -474,7 +480,7 @@ fn detects_conf_change_applied_twice() {
 
 #[test]
 fn detects_empty_region_range() {
-    let ending = |end| violation_title(&[&region_line(0, 1, (2, 1), "6b", end)]);
+    let ending = |end| violation_title(&[&saved_region_line(0, 1, (2, 1), "6b", end)]);
     assert_eq!([ending(""), ending("6b00")], ["", ""]);
     assert_eq!(ending("6b"), "S1 saves region 0 with an empty range");
 }
@@ -485,7 +491,7 @@ fn duplicate_response_does_not_mask_worse_violation() {
     let flawed = |flaw| format!("\"responds\":1,\"flaw\":\"{flaw}\"");
     let second = flawed("second");
     let twice = "S1 responds to the same request twice".to_owned();
-    assert_eq!(check_writes(&[first, &second]), Some((twice, 2)));
+    assert_eq!(find_store_violation(&[first, &second]), Some((twice, 2)));
     for (flaw, expected) in [
         ("header", "header"),
         ("results", "do not match"),
@@ -551,8 +557,8 @@ fn allows_membership_tracked_outside_progress_map() {
 fn outage_event_advances_clock_of_idle_region() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
-    trace.replicate(1, &[2, 3]);
-    trace.kill(1);
+    trace.commit_new_entry(1, &[2, 3]);
+    trace.kill_server(1);
     trace
         .wait(5_000)
         .emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
@@ -563,17 +569,17 @@ fn outage_event_advances_clock_of_idle_region() {
 fn stall_with_repeated_proposals_lists_lagging_followers() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
-    trace.replicate(1, &[2, 3]);
+    trace.commit_new_entry(1, &[2, 3]);
     trace.members = Some(vec![1, 2, 3, 4]);
     for _ in 0..5 {
         trace.wait(500).propose(1);
-        trace.append(1, 2);
+        trace.exchange_append(1, 2);
     }
     let text = describe_stall(&trace).expect("expected a stall");
     let wanted = "S1 is leader, but entry 2 never reaches a majority. The log of S3 ends at entry \
         1. S4 has not created its peer.";
     assert!(text.starts_with(wanted), "{text}");
-    trace.append(1, 3);
+    trace.exchange_append(1, 3);
     assert!(describe_stall(&trace).is_some_and(|text| text.contains("commits nothing")));
 }
 
@@ -613,7 +619,7 @@ fn detects_stale_last_index_after_snapshot() {
 fn newly_split_region_is_not_a_stall() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
-    trace.replicate(1, &[2, 3]);
+    trace.commit_new_entry(1, &[2, 3]);
     trace
         .wait(9_000)
         .emit_event("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
@@ -626,6 +632,6 @@ fn duplicate_peer_id_disables_region_checks() {
         store_write_line("\"index\":9,\"commit\":8,\"rows\":0"),
         "\"shared\":4",
     );
-    assert!(check_writes(&[&early, shared]).is_some());
-    assert_eq!(check_writes(&[shared, &early]), None);
+    assert!(find_store_violation(&[&early, shared]).is_some());
+    assert_eq!(find_store_violation(&[shared, &early]), None);
 }

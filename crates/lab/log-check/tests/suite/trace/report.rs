@@ -6,14 +6,14 @@ use log_check::Verdict;
 use types::verdict::Invariant;
 
 use super::support::new_cluster;
-use crate::support::{en, report};
+use crate::support::{check_log_text, en};
 
 #[test]
 fn trace_report_lists_events_with_source_lines() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.assert_no_violation();
-    let clean = report(&trace.lines().join("\n"));
+    let clean = check_log_text(&trace.lines().join("\n"));
     assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
     let headline = en(&clean.headline);
     let checked = headline.strip_prefix("No violations found. Checked: ");
@@ -22,11 +22,11 @@ fn trace_report_lists_events_with_source_lines() {
         "{checked:?}"
     );
     let failed = trace.lines().join("\n") + "\n--- FAIL: TestPersist12C (4.2s)\n";
-    assert_eq!(report(&failed).verdict, Verdict::Inconclusive);
+    assert_eq!(check_log_text(&failed).verdict, Verdict::Inconclusive);
 
     trace.restart(1, |server| server.vote = -1);
     trace.print_output("--- PASS: TestPersist12C (4.2s)");
-    let report = report(&trace.lines().join("\n"));
+    let report = check_log_text(&trace.lines().join("\n"));
     let proof = report.proof.expect("expected a violation");
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
     assert_eq!(
@@ -54,7 +54,7 @@ fn trace_without_states_has_no_verdict() {
         .filter(|line| line.contains("\"start\":"))
         .collect();
     assert_eq!(starts.len(), 3);
-    assert_eq!(report(&starts.join("\n")).verdict, Verdict::NoData);
+    assert_eq!(check_log_text(&starts.join("\n")).verdict, Verdict::NoData);
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn report_does_not_depend_on_key_order() {
     };
     let sorted: Vec<_> = trace.lines().iter().map(sort_keys).collect();
     assert!(!sorted[0].starts_with(r#"{"us""#), "{}", sorted[0]);
-    let expected = report(&trace.lines().join("\n"));
+    let expected = check_log_text(&trace.lines().join("\n"));
     assert!(expected.proof.is_some());
-    assert_eq!(report(&sorted.join("\n")), expected);
+    assert_eq!(check_log_text(&sorted.join("\n")), expected);
 }

@@ -115,7 +115,7 @@ fn detects_leader_elected_with_stale_votes() {
     trace.request_vote(0, 1, true);
     trace.respond(late, "\"Term\":1,\"VoteGranted\":true");
     trace.become_leader(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     assert_explanation(
         &trace,
         "S0 becomes leader in term 2 with at most 2 of 5 votes",
@@ -131,7 +131,7 @@ fn detects_leader_elected_with_stale_votes() {
 fn detects_vote_for_outdated_log() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1]);
+    trace.commit_new_entry(0, &[1]);
     trace.campaign(2);
     trace.request_vote(2, 1, true);
     assert_explanation(
@@ -148,8 +148,8 @@ fn detects_stale_append_truncating_committed_entries() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     let late = trace.send_append(0, 2, 0);
-    trace.replicate(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace.update_server(2, ("raft.go:261", "AppendEntries"), |server| {
         server.log.clear();
     });
@@ -172,13 +172,13 @@ fn detects_commit_of_old_term_entry() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.elect(1, &[2, 3]);
-    trace.append(1, 2);
-    trace.commit(1, 1);
+    trace.exchange_append(1, 2);
+    trace.set_commit(1, 1);
     // Another goroutine of the leader appends an entry right after the commit.
     trace.propose(1);
-    trace.wait(10).append(1, 2);
+    trace.wait(10).exchange_append(1, 2);
     let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
@@ -191,15 +191,15 @@ fn detects_commit_of_old_term_entry() {
 fn commit_without_quorum_blames_lost_entry() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace.propose(0);
     let late = trace.send_append(0, 1, 1);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     trace.update_server(1, ("raft.go:261", "AppendEntries"), |server| {
         server.log.truncate(1);
     });
     trace.respond(late, "\"Term\":1,\"Success\":true");
-    trace.commit(0, 2);
+    trace.set_commit(0, 2);
     trace.wait(10);
     assert_explanation(
         &trace,
@@ -216,7 +216,7 @@ fn commit_without_quorum_blames_lost_entry() {
 fn detects_commit_based_on_stale_response() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2, 3, 4]);
+    trace.commit_new_entry(0, &[1, 2, 3, 4]);
     trace.propose(0);
     trace.propose(0);
     let late = trace.send_append(0, 1, 1);
@@ -224,11 +224,11 @@ fn detects_commit_based_on_stale_response() {
         server.log = vec![1, 1, 1];
     });
     trace.elect(2, &[3, 4]);
-    trace.replicate(2, &[0, 1, 3, 4]);
+    trace.commit_new_entry(2, &[0, 1, 3, 4]);
     trace.elect(0, &[1, 2]);
     trace.propose(0);
     trace.respond(late, "\"Term\":1,\"Success\":true");
-    trace.commit(0, 3);
+    trace.set_commit(0, 3);
     trace.wait(10);
     assert_explanation(
         &trace,
@@ -259,7 +259,7 @@ fn detects_state_lost_in_restart() {
 
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace.restart(1, |server| server.log.clear());
     let (title, line, _) = trace.explanation();
     assert_eq!(
@@ -270,14 +270,14 @@ fn detects_state_lost_in_restart() {
 
     let mut trace = new_cluster(3);
     trace.elect(0, &[1]);
-    trace.append(0, 2);
+    trace.exchange_append(0, 2);
     trace.restart(2, |server| (server.term, server.vote) = (0, -1));
     let (title, ..) = trace.explanation();
     assert_eq!(title, "S2 was in term 1 but restarted in term 0");
 }
 
 #[test]
-fn detects_response_before_persist() {
+fn detects_response_sent_before_state_is_persisted() {
     let saved = |trace: &mut Trace, id: usize, vote: i64, last: u64| {
         let (incarnation, term) = (trace.servers[id].incarnation, trace.servers[id].term);
         let of = u64::from(last > 0);
@@ -310,7 +310,7 @@ fn detects_response_before_persist() {
     trace.elect(0, &[1, 2]);
     saved(&mut trace, 1, 0, 0);
     trace.propose(0);
-    trace.append(0, 1);
+    trace.exchange_append(0, 1);
     let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
@@ -337,10 +337,10 @@ fn detects_stale_snapshot_install() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
     let args = "\"Term\":1,\"LastIncludedIndex\":2";
-    let rpc = trace.send((0, 1), "InstallSnapshot", args);
+    let rpc = trace.send_request((0, 1), "InstallSnapshot", args);
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.snapshot, server.commit) = (2, 2);
         server.log.truncate(2);
@@ -359,23 +359,23 @@ fn detects_duplicate_skipped_and_divergent_applies() {
     let applied = || {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
-        trace.apply(0, 1, 100);
-        trace.apply(0, 2, 101);
+        trace.commit_new_entry(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        trace.apply_command(0, 1, 100);
+        trace.apply_command(0, 2, 101);
         trace
     };
     let mut twice = applied();
-    twice.apply(0, 2, 101);
+    twice.apply_command(0, 2, 101);
     assert_eq!(
         twice.explanation().0,
         "S0 applies entry 2 again after applying up to 2"
     );
     let mut gap = applied();
-    gap.apply(1, 2, 101);
+    gap.apply_command(1, 2, 101);
     assert_eq!(gap.explanation().0, "S1 applies entry 2 but skips entry 1");
     let mut differ = applied();
-    differ.apply(1, 1, 7);
+    differ.apply_command(1, 1, 7);
     assert_eq!(
         differ.explanation().0,
         "S0 and S1 apply different commands at index 1"
@@ -387,9 +387,9 @@ fn blames_snapshot_install_if_snapshot_is_applied_late() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
-    let rpc = trace.send(
+    let rpc = trace.send_request(
         (0, 1),
         "InstallSnapshot",
         "\"Term\":1,\"LastIncludedIndex\":2",
@@ -398,7 +398,7 @@ fn blames_snapshot_install_if_snapshot_is_applied_late() {
         server.snapshot = 2;
     });
     trace.respond(rpc, "\"Term\":1");
-    trace.apply(1, 3, 102);
+    trace.apply_command(1, 3, 102);
     trace.apply_snapshot(1, 2);
     trace.assert_no_violation();
     trace.print_output("server 1 apply out of order, expected index 1, got 3");
@@ -423,13 +423,13 @@ fn emit_applied_index(trace: &mut Trace, applied: u64, line: &str) {
 fn blames_applied_index_decrease_while_entry_is_in_flight() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     emit_applied_index(&mut trace, 1, "raft.go:911");
     emit_applied_index(&mut trace, 0, "raft.go:301");
-    trace.apply(0, 1, 100);
+    trace.apply_command(0, 1, 100);
     emit_applied_index(&mut trace, 1, "raft.go:911");
-    trace.wait(5).apply(0, 1, 100);
+    trace.wait(5).apply_command(0, 1, 100);
     let (title, line, _) = trace.explanation();
     assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
     assert_eq!(line, "raft.go:301 ");
@@ -440,15 +440,15 @@ fn blames_applied_index_decrease_hidden_in_critical_section() {
     for is_sent_locked in [false, true] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
         emit_applied_index(&mut trace, 1, "raft.go:580");
-        trace.apply(0, 1, 100);
+        trace.apply_command(0, 1, 100);
         if is_sent_locked {
-            trace.wait(5).apply(0, 1, 100);
+            trace.wait(5).apply_command(0, 1, 100);
         }
         emit_applied_index(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
-        trace.apply(0, 1, 100);
+        trace.apply_command(0, 1, 100);
         let (_, line, moments) = trace.explanation();
         assert_eq!(line.trim(), "raft.go:574", "{moments:?}");
     }
@@ -459,16 +459,16 @@ fn duplicate_apply_under_lock_blames_next_state_line() {
     for is_first_locked in [false, true] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
         if is_first_locked {
-            trace.apply(0, 1, 100);
+            trace.apply_command(0, 1, 100);
             emit_applied_index(&mut trace, 1, "raft.go:355");
         } else {
             emit_applied_index(&mut trace, 1, "raft.go:355");
-            trace.apply(0, 1, 100);
+            trace.apply_command(0, 1, 100);
         }
-        trace.wait(5).apply(0, 1, 100);
+        trace.wait(5).apply_command(0, 1, 100);
         emit_applied_index(&mut trace, 2, "raft.go:855");
         let (title, line, _) = trace.explanation();
         assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
@@ -481,11 +481,11 @@ fn old_entry_after_snapshot_is_reported_only_if_tester_fails() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
-    trace.apply(0, 1, 100);
+    trace.apply_command(0, 1, 100);
     trace.apply_snapshot(0, 3);
-    trace.apply(0, 2, 101);
+    trace.apply_command(0, 2, 101);
     // In the 2021 labs, a service may reject a snapshot.
     trace.assert_no_violation();
     trace.print_output("apply error: server 0 apply out of order, expected index 4, got 2");
@@ -499,19 +499,19 @@ fn old_entry_after_snapshot_is_reported_only_if_tester_fails() {
 fn blames_snapshot_install_if_entry_is_applied_first() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
-    trace.apply(2, 1, 100);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.apply_command(2, 1, 100);
     for _ in 0..3 {
-        trace.replicate(0, &[1]);
+        trace.commit_new_entry(0, &[1]);
     }
     let args = "\"Term\":1,\"LastIncludedIndex\":3";
-    let rpc = trace.send((0, 2), "InstallSnapshot", args);
+    let rpc = trace.send_request((0, 2), "InstallSnapshot", args);
     trace.update_server(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
     trace.respond(rpc, "\"Term\":1");
-    trace.append(0, 2);
-    trace.apply(2, 4, 103);
+    trace.exchange_append(0, 2);
+    trace.apply_command(2, 4, 103);
     assert_explanation(
         &trace,
         "S2 applies entry 4 before the snapshot that ends at 3",
@@ -527,11 +527,11 @@ fn blames_snapshot_install_if_entry_is_applied_first() {
 fn detects_append_from_deposed_leader() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace.elect(1, &[0, 2]);
     trace.send_append(0, 2, 0);
     trace.assert_no_violation();
-    trace.wait(10).replicate(1, &[0, 2]);
+    trace.wait(10).commit_new_entry(1, &[0, 2]);
     let (title, _, moments) = trace.explanation();
     assert_eq!(
         title,
@@ -544,9 +544,9 @@ fn detects_append_from_deposed_leader() {
 fn detects_entries_modified_before_send() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
-    trace.send((0, 2), "AppendEntries", args);
+    trace.send_request((0, 2), "AppendEntries", args);
     let (title, _, moments) = trace.explanation();
     assert_eq!(
         title,
@@ -597,7 +597,7 @@ fn unordered_log_is_ignored_until_last_index_is_confirmed() {
     let rest = |candidate: usize| {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
         trace.elect(1, &[0, 2]);
         trace.propose(1);
         let rpc = trace.send_append(1, 2, 1);
@@ -720,10 +720,10 @@ fn detects_entry_applied_before_snapshot_on_restart() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
-        trace.replicate(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
     }
     trace.restart(1, |server| server.snapshot = 2);
-    trace.apply(1, 3, 102);
+    trace.apply_command(1, 3, 102);
     trace.print_output("server 1 apply out of order, expected index 1, got 3");
     let title = "S1 applies entry 3 before the snapshot that ends at 2";
     assert_eq!(trace.explanation().0, title);

@@ -15,8 +15,8 @@ fn describe_stall(trace: &Trace) -> (String, String) {
 fn reports_voters_that_never_campaign() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1]);
-    trace.wait(100).kill(0);
+    trace.commit_new_entry(0, &[1]);
+    trace.wait(100).kill_server(0);
     for _ in 0..12 {
         trace.wait(300).campaign(2);
         trace.request_vote(2, 1, false);
@@ -31,17 +31,17 @@ fn reports_voters_that_never_campaign() {
 }
 
 #[test]
-fn ignores_partitioned_candidate() {
+fn stall_report_omits_partitioned_candidate() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1]);
+    trace.commit_new_entry(0, &[1]);
     let cut = |trace: &mut Trace, id: usize| {
         for other in (0..5).filter(|other| *other != id) {
             trace.emit_event(&format!("\"link\":[{id},{other}],\"up\":false"));
             trace.emit_event(&format!("\"link\":[{other},{id}],\"up\":false"));
         }
     };
-    trace.wait(100).kill(0);
+    trace.wait(100).kill_server(0);
     cut(&mut trace, 4);
     for round in 0..24 {
         trace.wait(150).campaign(4);
@@ -53,7 +53,7 @@ fn ignores_partitioned_candidate() {
     }
     // Simulate the cleanup at the end of a test, which disconnects the remaining servers.
     (1..4).for_each(|id| cut(&mut trace, id));
-    trace.wait(20).kill(1);
+    trace.wait(20).kill_server(1);
     let (_, detail) = describe_stall(&trace);
     assert!(
         detail.starts_with(
@@ -66,7 +66,7 @@ fn ignores_partitioned_candidate() {
 fn trace_with_rejected_appends() -> Trace {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     trace.propose(0);
     for _ in 0..20 {
         for follower in [1, 2] {
@@ -75,7 +75,7 @@ fn trace_with_rejected_appends() -> Trace {
         }
         trace.wait(100);
     }
-    trace.kill(0);
+    trace.kill_server(0);
     trace
 }
 
@@ -109,9 +109,9 @@ fn healthy_run_has_no_stall() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for index in 1..20 {
-        trace.wait(200).replicate(0, &[1, 2]);
+        trace.wait(200).commit_new_entry(0, &[1, 2]);
         for id in 0..3 {
-            trace.apply(id, index, 100 + index as u64);
+            trace.apply_command(id, index, 100 + index as u64);
         }
     }
     trace.assert_no_violation();
@@ -119,15 +119,15 @@ fn healthy_run_has_no_stall() {
 }
 
 #[test]
-fn partitioned_leader_counts_as_no_leader() {
+fn reports_no_leader_stall_if_leader_is_partitioned() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     for other in [1, 2] {
         trace.emit_event(&format!("\"link\":[0,{other}],\"up\":false"));
     }
     trace.propose(0);
-    trace.wait(5_000).kill(1);
+    trace.wait(5_000).kill_server(1);
     let (title, detail) = describe_stall(&trace);
     assert_eq!(title, "No leader is elected");
     assert_eq!(detail, NO_CANDIDATE_DETAIL);
@@ -137,8 +137,8 @@ fn partitioned_leader_counts_as_no_leader() {
 fn reports_stall_if_no_election_follows_leader_crash() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.wait(100).kill(0);
-    trace.wait(5_000).kill(1);
+    trace.wait(100).kill_server(0);
+    trace.wait(5_000).kill_server(1);
     let (_, detail) = describe_stall(&trace);
     assert_eq!(detail, NO_CANDIDATE_DETAIL);
 }
@@ -174,7 +174,7 @@ fn late_votes_do_not_win_election() {
 }
 
 #[test]
-fn isolated_candidate_counts_as_no_candidate() {
+fn reports_no_candidate_stall_if_candidate_is_isolated() {
     let mut trace = new_cluster(3);
     for other in [1, 2] {
         trace.emit_event(&format!(r#""link":[0,{other}],"up":false"#));
@@ -190,12 +190,12 @@ fn isolated_candidate_counts_as_no_candidate() {
 fn stall_report_uses_commit_index_of_current_leader() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
     (0..3).for_each(|id| trace.restart(id, |_| {}));
     trace.elect(1, &[0, 2]);
     trace.propose(1);
     for _ in 0..20 {
-        trace.wait(100).append(1, 2);
+        trace.wait(100).exchange_append(1, 2);
     }
     assert!(
         describe_stall(&trace)
@@ -205,10 +205,10 @@ fn stall_report_uses_commit_index_of_current_leader() {
 }
 
 #[test]
-fn ignores_old_and_unrelated_rejections() {
+fn stall_report_omits_old_and_unrelated_rejections() {
     let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3]);
-    trace.replicate(0, &[1, 2, 3]);
+    trace.commit_new_entry(0, &[1, 2, 3]);
     trace.propose(0);
     for round in 0..30 {
         for (follower, previous, rounds) in [(1, 1, 30), (2, 0, 28), (3, 1, 5)] {
@@ -228,12 +228,12 @@ fn stopped_server_is_not_expected_to_apply() {
     let ends = |is_down: bool| {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.replicate(0, &[1, 2]);
-        (0..2).for_each(|id| trace.apply(id, 1, 100));
+        trace.commit_new_entry(0, &[1, 2]);
+        (0..2).for_each(|id| trace.apply_command(id, 1, 100));
         if is_down {
-            trace.kill(2);
+            trace.kill_server(2);
         }
-        trace.wait(3_000).append(0, 1);
+        trace.wait(3_000).exchange_append(0, 1);
         let stall = trace.outcome().standstill;
         stall.map(|stall| en(&stall.title()))
     };

@@ -37,7 +37,7 @@ pub(crate) fn new_cluster(size: usize) -> Trace {
     };
     for id in 0..size {
         trace.servers[id].vote = -1;
-        trace.start(id);
+        trace.start_server(id);
     }
     trace
 }
@@ -58,7 +58,7 @@ impl Trace {
         self
     }
 
-    pub(crate) fn start(&mut self, id: usize) {
+    pub(crate) fn start_server(&mut self, id: usize) {
         self.incarnations += 1;
         self.servers[id].incarnation = self.incarnations;
         let (incarnation, size) = (self.incarnations, self.servers.len());
@@ -68,19 +68,19 @@ impl Trace {
         self.emit_state(id, "raft.go:900", "Make", "");
     }
 
-    pub(crate) fn kill(&mut self, id: usize) {
+    pub(crate) fn kill_server(&mut self, id: usize) {
         let incarnation = self.servers[id].incarnation;
         self.emit_event(&format!("\"kill\":{id},\"life\":{incarnation}"));
     }
 
     /// Restarts a server. `restore` can modify the state that the server restarts with.
     pub(crate) fn restart(&mut self, id: usize, restore: impl FnOnce(&mut Server)) {
-        self.wait(5).kill(id);
+        self.wait(5).kill_server(id);
         self.wait(5);
         let server = &mut self.servers[id];
         (server.leads, server.commit) = (false, server.snapshot);
         restore(server);
-        self.start(id);
+        self.start_server(id);
         self.wait(5);
     }
 
@@ -139,7 +139,12 @@ impl Trace {
     }
 
     /// Sends and delivers a request with the fields `args`. Returns the RPC ID.
-    pub(crate) fn send(&mut self, (from, to): (usize, usize), call: &str, args: &str) -> u64 {
+    pub(crate) fn send_request(
+        &mut self,
+        (from, to): (usize, usize),
+        call: &str,
+        args: &str,
+    ) -> u64 {
         self.rpc += 1;
         let rpc = self.rpc;
         self.emit_event(&format!(
@@ -185,7 +190,7 @@ impl Trace {
             "\"Term\":{term},\"CandidateId\":{candidate},\"LastLogIndex\":{last},\
             \"LastLogTerm\":{of}"
         );
-        self.send((candidate, voter), "RequestVote", &args)
+        self.send_request((candidate, voter), "RequestVote", &args)
     }
 
     /// Makes a server a candidate in the next term, without sending vote requests.
@@ -205,7 +210,7 @@ impl Trace {
         }
         self.become_leader(leader);
         for voter in voters {
-            self.append(leader, *voter);
+            self.exchange_append(leader, *voter);
         }
     }
 
@@ -229,15 +234,20 @@ impl Trace {
 
     /// Sends the follower its missing entries in an `AppendEntries` request, and emits a successful
     /// response.
-    pub(crate) fn append(&mut self, leader: usize, follower: usize) {
+    pub(crate) fn exchange_append(&mut self, leader: usize, follower: usize) {
         let log = &self.servers[follower].log;
         let own = &self.servers[leader].log;
         let same = log.iter().zip(own).take_while(|(one, other)| one == other);
         let previous = same.count();
-        self.append_after(leader, follower, previous);
+        self.exchange_append_after(leader, follower, previous);
     }
 
-    pub(crate) fn append_after(&mut self, leader: usize, follower: usize, previous: usize) {
+    pub(crate) fn exchange_append_after(
+        &mut self,
+        leader: usize,
+        follower: usize,
+        previous: usize,
+    ) {
         let rpc = self.send_append(leader, follower, previous);
         let Server {
             term, log, commit, ..
@@ -266,29 +276,29 @@ impl Trace {
             \"PrevLogTerm\":0,\"Entries\":[{}],\"LeaderCommit\":{commit}",
             entries.join(",")
         );
-        self.send((leader, follower), "AppendEntries", &args)
+        self.send_request((leader, follower), "AppendEntries", &args)
     }
 
-    pub(crate) fn commit(&mut self, leader: usize, index: usize) {
+    pub(crate) fn set_commit(&mut self, leader: usize, index: usize) {
         self.update_server(leader, ("raft.go:350", "advanceCommit"), |server| {
             server.commit = index;
         });
     }
 
     /// Proposes a command, replicates it to `followers` and commits it.
-    pub(crate) fn replicate(&mut self, leader: usize, followers: &[usize]) {
+    pub(crate) fn commit_new_entry(&mut self, leader: usize, followers: &[usize]) {
         self.propose(leader);
         for follower in followers {
-            self.append(leader, *follower);
+            self.exchange_append(leader, *follower);
         }
         let last = self.servers[leader].log.len();
-        self.commit(leader, last);
+        self.set_commit(leader, last);
         for follower in followers {
-            self.append(leader, *follower);
+            self.exchange_append(leader, *follower);
         }
     }
 
-    pub(crate) fn apply(&mut self, id: usize, index: usize, command: u64) {
+    pub(crate) fn apply_command(&mut self, id: usize, index: usize, command: u64) {
         let incarnation = self.servers[id].incarnation;
         self.emit_event(&format!(
             "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":true,\
@@ -319,7 +329,7 @@ impl Trace {
         assert_eq!(title, None, "{violation:#?}\n{}", self.lines.join("\n"));
     }
 
-    /// Returns the violation's title, blamed line and events.
+    /// Returns the violation's title, the blamed source line, and the descriptions of its events.
     pub(crate) fn explanation(&self) -> (String, String, Vec<String>) {
         let violation = self.violation();
         let violation = violation

@@ -32,7 +32,7 @@ fn assert_contains(text: &[String], sentence: &str) {
 }
 
 #[test]
-fn explains_leader_votes_and_flags_newer_voter_log() {
+fn leader_explanation_flags_voter_with_newer_log() {
     let mut trace = new_cluster(5);
     trace.elect(4, &[0, 1]);
     trace.propose(4);
@@ -48,7 +48,7 @@ fn explains_leader_votes_and_flags_newer_voter_log() {
 }
 
 #[test]
-fn explains_stale_vote_of_leader_without_quorum() {
+fn leader_explanation_cites_stale_vote_if_no_quorum() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let old = trace.send_vote_request(0, 1);
@@ -154,7 +154,7 @@ fn explains_follower_stale_leader_and_crashed_server() {
         old.contains("No message with a newer term has reached S0"),
         "{old}"
     );
-    trace.kill(2);
+    trace.kill_server(2);
     assert_contains(&explanation_lines(&trace, 2, Topic::Role), "S2 crashes.");
 }
 
@@ -162,9 +162,9 @@ fn explains_follower_stale_leader_and_crashed_server() {
 fn explains_committed_and_uncommitted_entries() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.replicate(0, &[1]);
+    trace.commit_new_entry(0, &[1]);
     trace.propose(0);
-    trace.kill(1);
+    trace.kill_server(1);
     trace.emit_event(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
     let text = explanation_lines(&trace, 0, Topic::Commit);
     assert_eq!(text[0], "S0 cannot commit entry 2, which is only on S0.");
@@ -176,7 +176,7 @@ fn explains_committed_and_uncommitted_entries() {
 }
 
 #[test]
-fn ignores_later_lines_and_unknown_servers() {
+fn explanation_ignores_later_lines_and_unknown_servers() {
     let mut trace = new_cluster(3);
     let before = trace.us;
     trace.wait(300).elect(0, &[1]);

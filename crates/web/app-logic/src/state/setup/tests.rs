@@ -2,7 +2,7 @@ use types::raft::Preset;
 
 use super::*;
 
-fn parse(text: &str) -> Setup {
+fn parse_query(text: &str) -> Setup {
     Setup::from_pairs(
         text.split('&')
             .filter_map(|pair| pair.split_once('='))
@@ -12,7 +12,7 @@ fn parse(text: &str) -> Setup {
 
 #[test]
 fn url_sets_cluster_and_settings() {
-    let setup = parse("cluster=lecture-7&stores=9&latency_ms_min=50&latency_ms_max=80");
+    let setup = parse_query("cluster=lecture-7&stores=9&latency_ms_min=50&latency_ms_max=80");
     assert_eq!(setup.errors, []);
     assert_eq!(setup.cluster.as_str(), "lecture-7");
     assert_eq!(setup.settings.stores, 9);
@@ -20,13 +20,13 @@ fn url_sets_cluster_and_settings() {
 }
 
 #[test]
-fn generated_url_opens_saved_cluster() {
+fn generated_url_preserves_cluster_name_and_parts() {
     for text in [
         "",
         "embed=1",
         "embed=1&disks=real&show=stage+log&allow=crash",
     ] {
-        let page = parse(text);
+        let page = parse_query(text);
         let next = format!("{}-2", page.cluster_name_prefix().as_str());
         let next = parse_cluster_name(&next).expect("a name");
         let settings = Settings {
@@ -34,7 +34,7 @@ fn generated_url_opens_saved_cluster() {
             ..page.settings
         };
         let url = page.url(&next, settings);
-        let opened = parse(&url.replace('+', " ")[1..]);
+        let opened = parse_query(&url.replace('+', " ")[1..]);
         assert_eq!(opened.cluster, next, "{url}");
         assert_eq!(opened.options.parts, page.options.parts);
     }
@@ -42,9 +42,9 @@ fn generated_url_opens_saved_cluster() {
 
 #[test]
 fn all_invalid_parameters_are_reported() {
-    let setup = parse("cluster=A/b&stroes=3&seed=x");
+    let setup = parse_query("cluster=A/b&stroes=3&seed=x");
     assert_eq!(setup.errors.len(), 3);
-    let setup = parse("stores=12");
+    let setup = parse_query("stores=12");
     assert!(matches!(
         setup.errors[..],
         [SetupError::Setting(SettingError::OutOfRange { .. })]
@@ -53,7 +53,8 @@ fn all_invalid_parameters_are_reported() {
 
 #[test]
 fn unknown_parameter_is_ignored_unless_misspelled() {
-    let setup = parse("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
+    let setup =
+        parse_query("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
     assert_eq!(setup.errors, []);
     let ignored = ["utm_source", "fbclid", "gclid", "ref", "id", "v", "source"];
     assert_eq!(
@@ -69,24 +70,24 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
         ("embd", "embed"),
         ("clutser", "cluster"),
     ] {
-        let setup = parse(&format!("{typo}=3"));
+        let setup = parse_query(&format!("{typo}=3"));
         let name = typo.to_owned();
         assert_eq!(setup.errors, [SetupError::Misspelled { name, meant }]);
     }
-    let long = parse(&format!("{}=1", "stores".repeat(10_000)));
+    let long = parse_query(&format!("{}=1", "stores".repeat(10_000)));
     assert_eq!((long.errors.len(), long.ignored.len()), (0, 1));
 }
 
 #[test]
 fn generated_url_omits_invalid_parameters() {
     let invalid = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
-    let setup = parse(invalid);
+    let setup = parse_query(invalid);
     assert!(!setup.errors.is_empty());
     let plain = setup.url(&setup.named, default_settings());
     assert_eq!(plain, "?cluster=lesson&embed=1&theme=dark");
-    let again = parse(&plain[1..]);
+    let again = parse_query(&plain[1..]);
     assert_eq!((again.errors.len(), again.embed), (0, true));
-    let wrong = parse("cluster=A/b&lang=zh");
+    let wrong = parse_query("cluster=A/b&lang=zh");
     assert_eq!(
         wrong.url(&wrong.named, default_settings()),
         "?cluster=default&lang=zh-CN"
@@ -95,7 +96,7 @@ fn generated_url_omits_invalid_parameters() {
 
 #[test]
 fn url_settings_that_differ_are_reported_as_ignored() {
-    let setup = parse("cluster=x&stores=3&preset=etcd&replicas=9");
+    let setup = parse_query("cluster=x&stores=3&preset=etcd&replicas=9");
     assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
     let in_force = Settings {
         loss_permille: 9,
@@ -111,7 +112,7 @@ fn url_settings_that_differ_are_reported_as_ignored() {
         [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]
     );
     // A setting is also reported as ignored if the URL specifies its default value.
-    let five = parse("stores=5").ignored_settings(Settings {
+    let five = parse_query("stores=5").ignored_settings(Settings {
         stores: 7,
         ..default_settings()
     });
@@ -120,7 +121,12 @@ fn url_settings_that_differ_are_reported_as_ignored() {
 
 #[test]
 fn alternate_cluster_name_derives_from_settings() {
-    let alternate = |text: &str| parse(text).alternate_cluster_name().as_str().to_owned();
+    let alternate = |text: &str| {
+        parse_query(text)
+            .alternate_cluster_name()
+            .as_str()
+            .to_owned()
+    };
     assert_eq!(
         alternate("stores=3&preset=etcd"),
         "default-stores-3-preset-etcd"
@@ -142,7 +148,7 @@ fn ordered_changes_keep_settings_valid_at_each_step() {
     };
     for (from, to) in [(default_settings(), target), (target, default_settings())] {
         let mut at = from;
-        for (name, value) in ordered_changes(from, to) {
+        for (name, value) in ordered_setting_changes(from, to) {
             set_setting(&mut at, name, &value.to_string()).expect("valid setting");
             assert_eq!(at.validate(), Ok(at));
         }
@@ -152,7 +158,7 @@ fn ordered_changes_keep_settings_valid_at_each_step() {
 
 #[test]
 fn invalid_values_are_reported_and_truncated() {
-    let setup = parse("embed=<script>&hooks=yes&lang=tlh&theme=pink");
+    let setup = parse_query("embed=<script>&hooks=yes&lang=tlh&theme=pink");
     let names: Vec<&str> = setup
         .errors
         .iter()
@@ -162,17 +168,17 @@ fn invalid_values_are_reported_and_truncated() {
         })
         .collect();
     assert_eq!(names, ["embed", "hooks", "lang", "theme"]);
-    let setup = parse(&format!("embed={}", "x".repeat(10_000)));
+    let setup = parse_query(&format!("embed={}", "x".repeat(10_000)));
     assert!(matches!(
         &setup.errors[..],
         [SetupError::Choice { text, .. }] if text.chars().count() == 81
     ));
-    assert_eq!(parse("embed=0&hooks=1&lang=zh&theme=dark").errors, []);
+    assert_eq!(parse_query("embed=0&hooks=1&lang=zh&theme=dark").errors, []);
 }
 
 #[test]
 fn embed_cluster_name_is_stable_and_has_fallbacks() {
-    let name = |text: &str| parse(text).cluster.as_str().to_owned();
+    let name = |text: &str| parse_query(text).cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
     assert_eq!(
@@ -187,7 +193,7 @@ fn embed_cluster_name_is_stable_and_has_fallbacks() {
     ] {
         assert_ne!(plain, name(other));
     }
-    let mut setup = parse("embed=1");
+    let mut setup = parse_query("embed=1");
     let mut names = vec![setup.cluster.clone()];
     while setup.advance_embed_slot() {
         names.push(setup.cluster.clone());
@@ -197,27 +203,30 @@ fn embed_cluster_name_is_stable_and_has_fallbacks() {
     names.sort();
     names.dedup();
     assert_eq!(names.len(), 16);
-    assert!(!parse("cluster=lesson").advance_embed_slot());
+    assert!(!parse_query("cluster=lesson").advance_embed_slot());
 }
 
 #[test]
 fn lessons_and_embeds_default_to_simulated_disks() {
-    let is_simulated = |text: &str| parse(text).is_simulated();
+    let is_simulated = |text: &str| parse_query(text).is_simulated();
     assert!(!is_simulated("stores=3"));
     assert!(is_simulated("embed=1") && is_simulated("lesson=partition"));
     assert!(is_simulated("disks=simulated") && !is_simulated("embed=1&disks=real"));
     assert!(is_simulated("lesson=partition&disks=real"));
-    assert_eq!(parse("disks=fast").errors.len(), 1);
-    assert_eq!(parse("disks=real").worker_role(), "conductor");
-    assert_eq!(parse("embed=1").worker_role(), "simulated");
-    assert_eq!(parse("embed=1&recording=x").worker_role(), "continued");
+    assert_eq!(parse_query("disks=fast").errors.len(), 1);
+    assert_eq!(parse_query("disks=real").worker_role(), "conductor");
+    assert_eq!(parse_query("embed=1").worker_role(), "simulated");
     assert_eq!(
-        parse("embed=1&recording=x&lesson=partition").worker_role(),
+        parse_query("embed=1&recording=x").worker_role(),
+        "continued"
+    );
+    assert_eq!(
+        parse_query("embed=1&recording=x&lesson=partition").worker_role(),
         "simulated"
     );
-    assert_eq!(parse("recording=x").worker_role(), "conductor");
+    assert_eq!(parse_query("recording=x").worker_role(), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
-        let setup = parse(text).with_real_disks();
+        let setup = parse_query(text).with_real_disks();
         let url = setup.url(&setup.named, setup.settings);
         assert!(!is_simulated(&url[1..]), "{url}");
     }
@@ -226,13 +235,13 @@ fn lessons_and_embeds_default_to_simulated_disks() {
 #[test]
 fn preset_accepts_name_or_number() {
     for text in ["preset=etcd", "preset=2"] {
-        let setup = parse(text);
+        let setup = parse_query(text);
         assert_eq!(setup.errors, []);
         assert_eq!(setup.settings.preset, Preset::Etcd);
         assert_eq!(url("x", setup.settings), "?cluster=x&preset=etcd");
     }
     assert!(matches!(
-        parse("preset=zookeeper").errors[..],
+        parse_query("preset=zookeeper").errors[..],
         [SetupError::Setting(SettingError::NoSuchChoice { .. })]
     ));
 }
@@ -240,7 +249,7 @@ fn preset_accepts_name_or_number() {
 #[test]
 fn fixed_membership_replicates_on_all_stores() {
     let replicas = |more| {
-        parse(&format!("stores=5&preset=mit6824{more}"))
+        parse_query(&format!("stores=5&preset=mit6824{more}"))
             .settings
             .replicas
     };
@@ -248,10 +257,10 @@ fn fixed_membership_replicates_on_all_stores() {
 }
 
 #[test]
-fn default_has_scheduler_and_full_replication() {
-    let settings = parse("cluster=x").settings;
+fn defaults_enable_scheduler_and_full_replication() {
+    let settings = parse_query("cluster=x").settings;
     assert_eq!((settings.scheduler, settings.replicas), (true, 9));
-    let settings = parse("scheduler=off&replicas=5").settings;
+    let settings = parse_query("scheduler=off&replicas=5").settings;
     assert_eq!((settings.scheduler, settings.replicas), (false, 5));
     assert_eq!(url("x", settings), "?cluster=x&scheduler=off&replicas=5");
     assert_eq!(url("x", default_settings()), "?cluster=x");
@@ -266,5 +275,5 @@ fn settings_round_trip_through_url() {
     };
     let text = url("x", settings);
     assert_eq!(text, "?cluster=x&stores=7&seed=99");
-    assert_eq!(parse(&text[1..]).settings, settings);
+    assert_eq!(parse_query(&text[1..]).settings, settings);
 }

@@ -74,7 +74,7 @@ fn embed_options_override_scenario_file() {
 }
 
 #[test]
-fn reset_restores_file_settings() {
+fn reset_restores_settings_from_scenario_file() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
@@ -93,7 +93,7 @@ fn reset_restores_file_settings() {
 }
 
 #[test]
-fn input_is_ignored_until_exercise_restarts() {
+fn input_is_ignored_while_exercise_is_resetting() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
@@ -117,7 +117,7 @@ fn input_is_ignored_until_exercise_restarts() {
 }
 
 #[test]
-fn goal_is_dropped_if_file_fails() {
+fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     let mut rejected = embed_page("goal=whole");
     let opened = receive(&mut rejected, FromLesson::Refused("line 3".to_owned()));
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");

@@ -112,7 +112,7 @@ fn step_back_starts_from_current_event() {
 }
 
 #[test]
-fn past_is_read_only() {
+fn cluster_is_read_only_while_viewing_past() {
     let mut state = page_at_time(9_000);
     let seeks = seek_goals(&dispatch(
         &mut state,
@@ -273,23 +273,23 @@ fn escape_does_not_close_recording() {
 }
 
 #[test]
-fn continued_scene_uses_default_timeouts() {
+fn branch_from_scene_restores_default_timeouts() {
     let mut state = page_with_scene();
     let defaults = state.settings();
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
     frame.settings.client_timeout_ms = 60_000;
-    assert_eq!(state.settings_to_continue(), Some(defaults));
+    assert_eq!(state.settings_for_continuation(), Some(defaults));
     // Settings that the user chose for their own cluster are kept.
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
-    let kept = state.settings_to_continue().expect("a frame");
+    let kept = state.settings_for_continuation().expect("a frame");
     assert_eq!(kept.election_ticks, 1_000);
 }
 
 #[test]
-fn scene_part_follows_shown_moment() {
+fn scene_part_changes_with_playback_position() {
     let mut state = page_with_scene_at(400_000);
     assert_eq!(state.scene_part(), Some(ScenePart::Subject));
     assert_eq!(state.scene_and_time(), Some(("election", None)));
@@ -304,7 +304,7 @@ fn scene_part_follows_shown_moment() {
 }
 
 #[test]
-fn presenter_next_at_end_keeps_scene_open() {
+fn presenter_next_button_keeps_finished_scene_open() {
     let mut state = page_with_scene_at(400_000);
     state.update_presenter(Present::Enter);
     for to in [901_000, 400_000, 901_000] {

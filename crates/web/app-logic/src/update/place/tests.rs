@@ -30,7 +30,7 @@ use crate::{
 };
 
 const S3: StoreId = StoreId::new(3);
-const EXERCISE: [(&str, &str); 3] = [
+const EXERCISE_URL_PARAMS: [(&str, &str); 3] = [
     ("cluster", "exercise"),
     ("disks", "simulated"),
     ("scenario", "a.toml"),
@@ -90,7 +90,7 @@ fn first_frame_after_reload(now: u64) -> Frame {
     }
 }
 
-fn find_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
+fn find_replay_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
     messages.iter().find_map(|message| match message {
         ToConductor::Replay {
             id,
@@ -119,7 +119,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
     assert!(messages.contains(&ToConductor::Show(before.region.id)));
     assert!(!messages.contains(&ToConductor::Run(Run::Play)));
-    let (id, go) = find_job(&messages).expect("the page requests the moment");
+    let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
     let to = Goal::Moment(ReplayMoment {
         event: before.event,
         now: Some(before.now),
@@ -141,7 +141,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
         ..ReplayResult::default()
     });
     receive(&mut state, FromConductor::Replay { id, result });
-    assert!(state.shows_moment_before_reload());
+    assert!(state.shows_state_before_reload());
     let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
     assert!(state.past.is_none());
@@ -155,7 +155,11 @@ fn saved_state_of_another_run_is_not_restored() {
         true,
         first_frame_after_reload(9_000_000),
     );
-    assert_eq!(find_job(&messages), None, "another tab has run the cluster");
+    assert_eq!(
+        find_replay_job(&messages),
+        None,
+        "another tab has run the cluster"
+    );
     let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
     assert!(
         messages.contains(&ToConductor::Run(Run::Play)),
@@ -179,7 +183,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
     assert_eq!(
-        (find_job(&messages), state.selected),
+        (find_replay_job(&messages), state.selected),
         (None, Some(StoreId::new(1)))
     );
 }
@@ -195,16 +199,16 @@ fn lesson_step_is_kept_in_the_url() {
 }
 
 fn open_exercise(place: Option<Place>) -> (State, Vec<ToConductor>) {
-    let mut state = load_page(&EXERCISE, place);
+    let mut state = load_page(&EXERCISE_URL_PARAMS, place);
     state.host.scene = Scene::parse("\"campaign S1\"");
     let messages = open_cluster(&mut state, false, paused_frame(5_000));
     (state, messages)
 }
 
-fn solved_exercise() -> Option<Place> {
+fn saved_state_of_solved_exercise() -> Option<Place> {
     let (mut state, _) = open_exercise(None);
     let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
-    let (id, _) = find_job(&messages).expect("the page requests the recording");
+    let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult {
         link: vec![7],
         ..ReplayResult::default()
@@ -217,7 +221,7 @@ fn solved_exercise() -> Option<Place> {
 
 #[test]
 fn exercise_continues_after_a_reload_until_it_is_reset() {
-    let (mut state, messages) = open_exercise(solved_exercise());
+    let (mut state, messages) = open_exercise(saved_state_of_solved_exercise());
     assert_eq!(state.worker_role(), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(
@@ -243,7 +247,7 @@ fn exercise_restarts_if_its_saved_run_is_damaged() {
         Event::Conductor(Box::new(refused)),
         Event::Died("panic".to_owned()),
     ] {
-        let (mut state, _) = open_exercise(solved_exercise());
+        let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
         assert_eq!((state.worker_role(), state.notices.len()), ("simulated", 1));
     }

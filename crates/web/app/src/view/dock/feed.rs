@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::{
     i18n::{
         Arg, Message, facts,
-        format::{group_digits, seconds},
+        format::{format_seconds, group_digits},
         variants,
     },
     state::feed::{Filter, Kind, Line, Repeats, What},
@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// How many lines are shown at first, and how many more each click adds.
-const INITIAL_LINES: usize = 60;
+const INITIAL_LINE_COUNT: usize = 60;
 const LINES_PER_PAGE: usize = 200;
 
 /// Renders the controls that filter the feed by store and by event kind.
@@ -76,7 +76,7 @@ pub fn render_feed(cx: ViewContext<'_>) -> Html {
     if lines.peek().is_none() {
         return html! { <p class="empty">{ cx.t("feed-empty") }</p> };
     }
-    let shown = lines.by_ref().take(INITIAL_LINES + filter.older);
+    let shown = lines.by_ref().take(INITIAL_LINE_COUNT + filter.older);
     let shown: Vec<Html> = shown.map(|one| render_line(cx, one)).collect();
     let older = Msg::Dock(DockMsg::Filter(Filter {
         older: filter.older + LINES_PER_PAGE,
@@ -110,7 +110,7 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
             html! {
                 <li key={line.number} data-testid="fact" onclick={show}
                     data-store={fact.store.get().to_string()} data-count={count.to_string()}
-                    data-fact={facts::name(&fact.fact.body)}>
+                    data-fact={facts::variant_name(&fact.fact.body)}>
                     { render_time(cx, line.at) }
                     <i class={classes!("fd-dot", term)} aria-hidden="true"></i>
                     <b>{ fact.store.to_string() }</b>
@@ -125,16 +125,21 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
                         if fact.fact.body.is_explainable() && fact.fact.region == frame.region.id
                             && fact.at <= frame.now {
                             { " " }
-                            { why::why_button(cx, WhyTopic::Report(fact.store, fact.fact.cause)) }
+                            { why::render_why_button(
+                                cx,
+                                WhyTopic::Report(fact.store, fact.fact.cause),
+                            ) }
                         }
                     </span>
                 </li>
             }
         }
         What::Action(action) => render_user_action(cx, line, &variants::describe_action(action)),
-        What::Links { blocked, unblocked } => {
-            render_user_action(cx, line, &variants::describe_links(blocked, unblocked))
-        }
+        What::Links { blocked, unblocked } => render_user_action(
+            cx,
+            line,
+            &variants::describe_link_change(blocked, unblocked),
+        ),
         What::Late(store) => html! {
             <li key={line.number} data-testid="late" data-store={store.get().to_string()}
                 onclick={show}>
@@ -177,7 +182,7 @@ fn repeated_event_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> S
         );
     }
     let text = cx.format(&facts::describe(last, frame, &cx.state.feed.peers));
-    let until = seconds(last.at.get());
+    let until = format_seconds(last.at.get());
     cx.tr(
         "feed-repeated",
         [
@@ -193,7 +198,7 @@ fn render_time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     html! {
         <button type="button" class="fd-time" data-testid="feed-moment"
             data-at={at.get().to_string()} title={cx.t("feed-show")}>
-            { seconds(at.get()) }
+            { format_seconds(at.get()) }
         </button>
     }
 }

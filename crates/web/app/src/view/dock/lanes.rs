@@ -14,7 +14,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::seconds,
+    i18n::format::format_seconds,
     platform::measure,
     state::{
         decimals::{decimals, px},
@@ -31,11 +31,11 @@ use crate::{
 };
 
 /// How far the drawn area extends to the left of the origin, in pixels.
-const DRAW_BEFORE_PX: f64 = 1_800.0;
+const DRAWN_WIDTH_LEFT_PX: f64 = 1_800.0;
 /// The origin advances in steps of this many pixels as virtual time passes.
 const ORIGIN_STEP: f64 = 800.0;
 /// How far ongoing states extend to the right of the origin, in pixels. The right edge clips them.
-const DRAW_AFTER_PX: f64 = ORIGIN_STEP + 160.0;
+const DRAWN_WIDTH_RIGHT_PX: f64 = ORIGIN_STEP + 160.0;
 /// The height of the axis and the row of leaders, in pixels.
 const HEADER_HEIGHT: f64 = 36.0;
 /// The width of the playhead's time label including its margin, in pixels.
@@ -84,10 +84,10 @@ impl<'a> View<'a> {
     /// The left and right x coordinates of a time span, clipped to the drawn area. If `end` is
     /// `None`, the span is still ongoing.
     fn visible_span(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
-        let left = self.x(begin).max(-DRAW_BEFORE_PX);
+        let left = self.x(begin).max(-DRAWN_WIDTH_LEFT_PX);
         let right = end
-            .map_or(DRAW_AFTER_PX, |end| self.x(end))
-            .min(DRAW_AFTER_PX);
+            .map_or(DRAWN_WIDTH_RIGHT_PX, |end| self.x(end))
+            .min(DRAWN_WIDTH_RIGHT_PX);
         (right > left).then_some((left, right))
     }
 
@@ -106,7 +106,7 @@ impl<'a> View<'a> {
 
     /// Whether `at` lies within the drawn area.
     pub(super) fn is_drawn(&self, at: VirtualTime) -> bool {
-        (-DRAW_BEFORE_PX..=DRAW_AFTER_PX).contains(&self.x(at))
+        (-DRAWN_WIDTH_LEFT_PX..=DRAWN_WIDTH_RIGHT_PX).contains(&self.x(at))
     }
 }
 
@@ -160,7 +160,7 @@ pub fn render_lanes(cx: ViewContext<'_>) -> Html {
     let content = html! {
         // The painter translates this group between frames.
         <g id="lanes-ground" data-origin={origin} data-scale={decimals(view.scale, 4)}>
-            { render_content(cx, &view, height) }
+            { render_timeline_layers(cx, &view, height) }
             { load::render_graphs(cx, &view, bottom) }
             { render_playhead(cx, &view, height) }
             { marks::render_key_event_markers(cx, &view) }
@@ -179,7 +179,7 @@ pub fn render_lanes(cx: ViewContext<'_>) -> Html {
                 onpointerdown={cx.on(DockMsg::Viewport(ViewportChange::Grab))}
                 onpointermove={on_drag(cx, &view)} onclick={seek_on_click(cx, &view)}>
                 <div class="ln-clip">
-                    { render_svg(cx, height, content) }
+                    { render_svg_container(cx, height, content) }
                     { load::render_graph_titles(cx, bottom) }
                     { render_current_leader(cx, &view) }
                 </div>
@@ -187,7 +187,7 @@ pub fn render_lanes(cx: ViewContext<'_>) -> Html {
                     // The painter updates this element with the current time between frames.
                     <b id="lanes-now" class="ln-now"></b>
                 } else if !view.is_playhead_near_edge(cx) {
-                    <span class="ln-now">{ seconds(view.edge.get()) }</span>
+                    <span class="ln-now">{ format_seconds(view.edge.get()) }</span>
                 }
                 if !is_live && cx.state.window.small { { render_live_button(cx) } }
             </div>
@@ -196,7 +196,7 @@ pub fn render_lanes(cx: ViewContext<'_>) -> Html {
 }
 
 /// An SVG element that fills the timeline, with x = 0 at its right edge.
-fn render_svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
+fn render_svg_container(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
     html! {
         <svg width="100%" height={px(height)} role="img" aria-label={cx.t("timeline-aria")}>
             <g class="ln-origin">{ content }</g>
@@ -205,7 +205,7 @@ fn render_svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
 }
 
 /// Draws the axis, leader bands, lanes, messages and marks.
-fn render_content(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
+fn render_timeline_layers(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     let [below, above] = render_messages(cx, view);
     html! {
         <>
@@ -229,7 +229,7 @@ pub fn render_compared_lanes(cx: ViewContext<'_>, difference: Option<VirtualTime
     let line = |at: VirtualTime| format!("M{} 0V{}", px(view.x(at)), px(height));
     let content = html! {
         <>
-            { render_content(cx, &view, height) }
+            { render_timeline_layers(cx, &view, height) }
             <path class="cp-now" d={line(view.frame.now)} />
             if let Some(at) = difference { <path class="cp-line" d={line(at)} /> }
         </>
@@ -240,14 +240,14 @@ pub fn render_compared_lanes(cx: ViewContext<'_>, difference: Option<VirtualTime
                 { for view.frame.stores.iter().map(|store| log::render_row_label(cx, store)) }
             </div>
             <div class="ln-body is-past">
-                <div class="ln-clip">{ render_svg(cx, height, content) }</div>
+                <div class="ln-clip">{ render_svg_container(cx, height, content) }</div>
             </div>
         </div>
     }
 }
 
 /// The distance from the pointer to the timeline's right edge, in pixels.
-fn distance_to_edge(event: &MouseEvent) -> f64 {
+fn distance_to_right_edge(event: &MouseEvent) -> f64 {
     let lanes = measure::area_by_id("lanes");
     let right = lanes.map_or(0.0, |lanes| lanes.corner.x + lanes.size.x);
     (right - measure::pointer_position(event).x).max(0.0)
@@ -264,7 +264,7 @@ fn on_wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
         let by = (900.0 - part) / (900.0 + part);
         Msg::Dock(DockMsg::Viewport(ViewportChange::Zoom(
             by,
-            distance_to_edge(&event),
+            distance_to_right_edge(&event),
         )))
     })
 }
@@ -292,7 +292,7 @@ fn time_at_pointer(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use
     move |event| {
         VirtualTime::new(
             edge.get()
-                .saturating_sub((distance_to_edge(event) / scale * 1e6) as u64),
+                .saturating_sub((distance_to_right_edge(event) / scale * 1e6) as u64),
         )
     }
 }
@@ -342,11 +342,11 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     html! {
         <g class="ln-playhead" data-testid="playhead">
             <rect class="ln-future" x={px(x)} y="16"
-                width={px((DRAW_AFTER_PX - x).max(0.0))}
+                width={px((DRAWN_WIDTH_RIGHT_PX - x).max(0.0))}
                 height={px(height - 16.0)} />
             <path d={format!("M{} 0V{}", px(x), px(height))} />
             <rect class="ln-tag" x={px(tag - 27.0)} width="54" height="16" rx="3" />
-            <text x={px(tag)} y="12">{ seconds(view.frame.now.get()) }</text>
+            <text x={px(tag)} y="12">{ format_seconds(view.frame.now.get()) }</text>
         </g>
     }
 }
@@ -356,14 +356,16 @@ fn render_axis(view: &View<'_>, height: f64) -> Html {
     let step = tick_interval(view.scale, 76.0);
     let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
     let first =
-        (view.origin.get() as f64 - DRAW_BEFORE_PX / view.scale * 1e6).max(0.0) as u64 / step;
-    let count = ((DRAW_BEFORE_PX + DRAW_AFTER_PX) / view.scale * 1e6) as u64 / step + 2;
+        (view.origin.get() as f64 - DRAWN_WIDTH_LEFT_PX / view.scale * 1e6).max(0.0) as u64 / step;
+    let count = ((DRAWN_WIDTH_LEFT_PX + DRAWN_WIDTH_RIGHT_PX) / view.scale * 1e6) as u64 / step + 2;
     let ticks = (first..=first + count).map(|nth| VirtualTime::new(nth * step));
-    let ticks: Vec<VirtualTime> = ticks.filter(|at| view.x(*at) < DRAW_AFTER_PX).collect();
+    let ticks: Vec<VirtualTime> = ticks
+        .filter(|at| view.x(*at) < DRAWN_WIDTH_RIGHT_PX)
+        .collect();
     let line = |at: &VirtualTime| format!("M{} 16V{}", px(view.x(*at)), px(height));
     let lines: String = ticks.iter().map(line).collect();
     let label = |at: &VirtualTime| {
-        let text = seconds(at.get());
+        let text = format_seconds(at.get());
         let text = text[..text.len() - (3 - digits)]
             .trim_end_matches('.')
             .to_owned();
@@ -428,7 +430,8 @@ struct LeaderBand {
 }
 
 impl LeaderBand {
-    /// The width of the band's right end that the bands of `later` terms do not cover, in pixels.
+    /// The uncovered width at the right end of this band, in pixels. The bands in `later` are drawn
+    /// on top of it.
     fn visible_width(&self, later: &[Self]) -> f64 {
         let (left, right) = self.span;
         let over = later.iter().map(|one| one.span);
@@ -462,7 +465,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
         let timeline = &cx.state.timeline;
         let track = timeline.role(view.frame.region.id, store);
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
-            // A role also ends when the store's process goes down.
+            // End the band early if the leader's store crashed or stopped.
             let died = timeline.first_down_time_since(store, begin);
             let end = end.into_iter().chain(died).min();
             if let RegionRole::Peer { role, term, .. } = *role
@@ -495,7 +498,7 @@ fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html
         let died = timeline.first_down_time_since(store.id, begin);
         let span = view.visible_span(begin, end.into_iter().chain(died).min())?;
         let (class, thickness) = role_style(role, view.lane);
-        Some(render_bar(class, thickness, y, span))
+        Some(render_lane_bar(class, thickness, y, span))
     };
     let states = timeline.process_history(store.id);
     let states = states.into_iter().flat_map(Track::spans);
@@ -511,7 +514,7 @@ fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html
             let path = format!("M{} {}H{}", px(left + 4.0), px(y), px(right));
             html! { <path class="ln-dots" d={path} /> }
         });
-        let bar = render_bar(classes!(class), view.lane / 2.0, y, (left, right));
+        let bar = render_lane_bar(classes!(class), view.lane / 2.0, y, (left, right));
         Some(html! { <>{ bar }{ dots }</> })
     };
     html! {
@@ -544,7 +547,7 @@ fn role_style(role: &RegionRole, lane: f64) -> (Classes, f64) {
     }
 }
 
-fn render_bar(class: Classes, thickness: f64, y: f64, (left, right): (f64, f64)) -> Html {
+fn render_lane_bar(class: Classes, thickness: f64, y: f64, (left, right): (f64, f64)) -> Html {
     html! {
         <rect {class} x={px(left)} y={px(y - thickness / 2.0)}
             width={px((right - left).max(1.0))} height={px(thickness)} />

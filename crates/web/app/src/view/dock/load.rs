@@ -18,7 +18,7 @@ const TOTAL_HEIGHT: f64 = 64.0;
 /// The height of one graph in pixels, excluding the gap between the graphs.
 const GRAPH_HEIGHT: f64 = 28.0;
 /// The range of the logarithmic latency graph, in doublings of 1 ms (about 4 s).
-const MAX_LOG2_MS: f64 = 12.0;
+const MAX_LATENCY_LOG2_MS: f64 = 12.0;
 
 /// The height of the graphs in pixels, or 0 before the first workload.
 #[must_use]
@@ -108,7 +108,7 @@ pub(super) fn render_graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> H
             bar(
                 &mut latency,
                 top + TOTAL_HEIGHT,
-                log2_ms(sample.latency_us) / MAX_LOG2_MS,
+                log2_ms(sample.latency_us) / MAX_LATENCY_LOG2_MS,
             );
         }
     }
@@ -125,5 +125,5 @@ pub(super) fn render_graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> H
 fn log2_ms(us: u64) -> f64 {
     let ms = (us / 1_000).max(1);
     let whole = ms.ilog2();
-    (f64::from(whole) + ms as f64 / (1_u64 << whole) as f64 - 1.0).min(MAX_LOG2_MS)
+    (f64::from(whole) + ms as f64 / (1_u64 << whole) as f64 - 1.0).min(MAX_LATENCY_LOG2_MS)
 }

@@ -31,7 +31,7 @@ use crate::{
 /// The normal column width and the width when values are shown, in pixels.
 const CELL_WIDTH: f64 = 26.0;
 const WIDE_CELL_WIDTH: f64 = 60.0;
-/// The width available for a value in a wide column, in pixels.
+/// The width available for an entry's value in a wide column, in pixels.
 const VALUE_WIDTH: u32 = 33;
 const LEFT_MARGIN: f64 = 75.0;
 const HEADER_HEIGHT: f64 = 36.0;
@@ -109,12 +109,12 @@ impl Window {
         LEFT_MARGIN + index.saturating_sub(self.first) as f64 * self.column
     }
 
-    /// The width of a cell without its margin.
+    /// The width of a cell without its margin, formatted for an SVG attribute.
     fn cell_width(&self) -> String {
         px(self.column - 3.0)
     }
 
-    /// The baseline of text in a cell.
+    /// The y coordinate of the text baseline in a cell, formatted for an SVG attribute.
     fn baseline(&self) -> String {
         px(self.cell.0 + self.cell.1 - 4.5)
     }
@@ -200,7 +200,7 @@ pub fn render_header(cx: ViewContext<'_>, columns: u64) -> Html {
     let mark = |class: &'static str, key: &'static str| {
         html! {
             <span class="lg">
-                <i class={classes!("sw", class)}></i>{ explanation::explained_term(cx, key) }
+                <i class={classes!("sw", class)}></i>{ explanation::glossary_term(cx, key) }
             </span>
         }
     };
@@ -307,7 +307,7 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
         let x = window.x(index) + window.column / 2.0;
         let symbol = match kinds.get(&index) {
             _ if missing_majorities(cx, index).is_some() => {
-                render_missing_majority(cx, window, index)
+                render_missing_majority_bracket(cx, window, index)
             }
             Some(EntryKind::NoOp) => html! {
                 <g class="lm-kind" transform={format!("translate({} 25)", px(x))}>
@@ -350,11 +350,12 @@ fn missing_majorities(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
     lacks.filter(|(old, new)| *old || *new)
 }
 
-/// A bracket over consecutive entries that lack the same majorities, drawn at the first of them.
+/// Renders a bracket over consecutive entries that are waiting for the same joint consensus
+/// majorities. Renders nothing unless `index` is the first of those entries.
 ///
 /// A label can be wider than a column. Entries that lack one majority always precede those that
 /// lack both, so the two labels extend away from the boundary between them.
-fn render_missing_majority(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
+fn render_missing_majority_bracket(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
     let lacks = missing_majorities(cx, index);
     if index > window.first && missing_majorities(cx, index - 1) == lacks {
         return Html::default();

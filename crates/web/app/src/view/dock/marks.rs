@@ -24,7 +24,7 @@ use crate::{
 /// The y coordinate of cluster-wide marks, above the lanes.
 const CLUSTER_MARK_Y: f64 = 25.0;
 /// The diameter of the numbered marker for a key event, in pixels.
-const DISC_WIDTH: f64 = 18.0;
+const KEY_EVENT_MARKER_DIAMETER: f64 = 18.0;
 
 /// The position and icon of an event's mark.
 struct Mark {
@@ -53,9 +53,13 @@ pub(super) fn render_key_event_markers(cx: ViewContext<'_>, view: &View<'_>) -> 
             .map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
         // Shift the marker left so that it does not overlap the right edge or the next marker.
         let x = view.x(moment.at);
-        let x = if x > 0.0 { x } else { x.min(-DISC_WIDTH / 2.0) };
+        let x = if x > 0.0 {
+            x
+        } else {
+            x.min(-KEY_EVENT_MARKER_DIAMETER / 2.0)
+        };
         let x = if (later.1 - y).abs() < 1.0 {
-            x.min(later.0 - DISC_WIDTH)
+            x.min(later.0 - KEY_EVENT_MARKER_DIAMETER)
         } else {
             x
         };
@@ -77,7 +81,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
     let (mark, text, class) = match &line.what {
         What::Action(action) => {
             let text = match cx.state.watched {
-                Some(_) => variants::describe_server_action(action),
+                Some(_) => variants::describe_student_cluster_action(action),
                 None => variants::describe_action(action),
             };
             (action_mark(action), text, "ln-mark is-yours")
@@ -96,8 +100,8 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
         }
         What::Links { blocked, unblocked } => {
             let text = match cx.state.watched {
-                Some(_) => variants::describe_server_links(blocked),
-                None => variants::describe_links(blocked, unblocked),
+                Some(_) => variants::describe_student_cluster_links(blocked),
+                None => variants::describe_link_change(blocked, unblocked),
             };
             (cluster_mark("partition"), text, "ln-mark is-yours")
         }
@@ -132,7 +136,7 @@ fn fact_icon(body: &FactBody) -> &'static str {
     }
 }
 
-/// A cluster-wide mark.
+/// Creates a mark for an event that affects the whole cluster rather than one store.
 const fn cluster_mark(icon_name: &'static str) -> Mark {
     Mark {
         store: None,

@@ -32,7 +32,7 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
         Panel::Client => {
             let workload = command_buttons::button(cx, commands::WORKLOAD.command());
             (
-                client_panel(cx),
+                render_client_panel(cx),
                 html! { <>{ render_note(cx.t("client-sub")) }{ workload }</> },
             )
         }
@@ -93,7 +93,7 @@ fn render_note(text: String) -> Html {
     html! { <span class="dk-sub grow">{ text }</span> }
 }
 
-fn client_panel(cx: ViewContext<'_>) -> Html {
+fn render_client_panel(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dk-body">
             { client::render_client_form(cx) }{ operations::render_operations(cx) }

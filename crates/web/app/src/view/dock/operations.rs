@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{clip, display_bytes, find_duplicate, seconds},
+        format::{display_bytes, find_duplicate_append, format_seconds, truncate},
         variants,
     },
     state::client::command_name,
@@ -55,10 +55,10 @@ fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
             data-via={optional(op.via)} data-asked={optional(op.asked)}
             data-sendings={op.sendings.to_string()}>
             <i class="op-dot" aria-hidden="true"></i>
-            <code title={command.clone()}>{ clip(&command, 64) }</code>
+            <code title={command.clone()}>{ truncate(&command, 64) }</code>
             <span class="op-state">{ cx.t(variants::operation_state_key(&op.state)) }</span>
             { render_result(cx, op) }
-            <small>{ operation_details(cx, op) }</small>
+            <small>{ describe_operation(cx, op) }</small>
             { button(cx, "why-ask", "why-operation", "", "why-ask",
                 PastMsg::WhyTopic(WhyTopic::Operation(op.id))) }
         </li>
@@ -66,8 +66,8 @@ fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
 }
 
 /// Describes when the operation started, which store received it, and how many times it was sent.
-fn operation_details(cx: ViewContext<'_>, op: &OperationFrame) -> String {
-    let when = format!("{} s", seconds(op.submitted.get()));
+fn describe_operation(cx: ViewContext<'_>, op: &OperationFrame) -> String {
+    let when = format!("{} s", format_seconds(op.submitted.get()));
     let asked = cx.state.operation_detail(op);
     let asked = asked.map_or_else(String::new, |asked| format!(" · {}", cx.format(&asked)));
     let took = match &op.state {
@@ -114,7 +114,7 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
                     .collect();
                 let found = !text.is_empty();
                 let none = || cx.t("operation-nothing-there");
-                let all = || clip(&text.join(", "), MAX_SCAN_CHARS);
+                let all = || truncate(&text.join(", "), MAX_SCAN_CHARS);
                 (if found { all() } else { none() }, found)
             }
         },
@@ -128,7 +128,7 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
     html! {
         <span class={if is_value { "op-result is-value" } else { "op-result" }}
             data-testid="operation-result" data-found={bool_attr(found)} title={text.clone()}>
-            if let Some(part) = find_duplicate(&text).filter(|_| is_value) {
+            if let Some(part) = find_duplicate_append(&text).filter(|_| is_value) {
                 <mark>{ cx.tr("operation-twice", [("part", part.to_owned().into())]) }</mark>{ " " }
             }
             { text }

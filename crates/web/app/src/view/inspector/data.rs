@@ -4,13 +4,13 @@ use types::view::StoreView;
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{MAX_SHOWN_BYTES, clip, display_bytes, display_key, hex},
+    i18n::format::{MAX_SHOWN_BYTES, display_bytes, display_key, hex, truncate},
     view::{
         context::ViewContext,
         inspector::{
             fields::render_heading,
             list::{column_header, render_virtual_list},
-            render_no_peer, shown_peer,
+            render_no_peer_note, shown_peer,
         },
     },
 };
@@ -18,7 +18,7 @@ use crate::{
 /// Renders the *Data* tab.
 pub fn render_data_tab(cx: ViewContext<'_>, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
-        return render_no_peer(cx);
+        return render_no_peer_note(cx);
     };
     let head = html! {
         <div class="vl-head kv-row" role="row">
@@ -41,9 +41,9 @@ pub fn render_data_tab(cx: ViewContext<'_>, view: &StoreView) -> Html {
             <div class="vl-row kv-row" role="row" data-testid="pair" data-family={cf.name()}
                 data-key-hex={hex(key)}
                 data-value-hex={hex(&value[..value.len().min(MAX_SHOWN_BYTES)])}>
-                <code role="cell" title={name.clone()}>{ clip(&name, 32) }</code>
-                <code role="cell" title={clip(&display_bytes(value), 400)}>
-                    { clip(&display_bytes(value), 40) }
+                <code role="cell" title={name.clone()}>{ truncate(&name, 32) }</code>
+                <code role="cell" title={truncate(&display_bytes(value), 400)}>
+                    { truncate(&display_bytes(value), 40) }
                 </code>
             </div>
         }

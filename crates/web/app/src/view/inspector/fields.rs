@@ -84,7 +84,7 @@ pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>)
     let line = |field: Field| {
         html! {
             <div data-testid="field" data-field={field.id} data-value={field.value}>
-                <dt>{ explanation::explained_term(cx, field.key) }</dt>
+                <dt>{ explanation::glossary_term(cx, field.key) }</dt>
                 <dd>
                     if let Some(topic) = field.topic {
                         <button type="button" class="why-ask" title={cx.t("why-ask")}

@@ -42,8 +42,8 @@ pub fn render_virtual_list(
             list.map_or(0.0, |list| f64::from(list.scroll_top())),
         ))
     });
-    // Browsers preserve an element's scroll position. A key per list replaces the element, so that
-    // a different list starts at the top.
+    // Give each list its own Yew key, so that switching lists recreates the element and resets its
+    // scroll position.
     let region = cx.state.region().map(|region| region.id);
     let key = format!("{id} {:?} {region:?}", cx.state.selected);
     let above = range.start as f64 * ROW_HEIGHT;
@@ -62,7 +62,7 @@ pub fn render_virtual_list(
 
 /// The header of a column.
 pub fn column_header(cx: ViewContext<'_>, key: &'static str, class: &'static str) -> Html {
-    html! { <span role="columnheader" {class}>{ explanation::explained_term(cx, key) }</span> }
+    html! { <span role="columnheader" {class}>{ explanation::glossary_term(cx, key) }</span> }
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{clip, display_bytes},
+        format::{display_bytes, truncate},
         variants,
     },
     state::{client::command_name, is_alive},
@@ -20,7 +20,7 @@ use crate::{
         icons::icon,
         inspector::{
             list::{column_header, render_virtual_list},
-            render_no_peer, shown_peer,
+            render_no_peer_note, shown_peer,
         },
     },
 };
@@ -28,7 +28,7 @@ use crate::{
 /// Renders the *Log* tab.
 pub fn render_log_tab(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
-        return render_no_peer(cx);
+        return render_no_peer_note(cx);
     };
     let head = html! {
         <div class="vl-head lg-row" role="row">
@@ -66,14 +66,14 @@ fn render_entry(
     let verb = command.map(command_name);
     let committed = entry.index <= peer.hard_state.commit;
     let text = match &view.proposal {
-        Some(Proposal::Request(request)) => clip(&format_operands(&request.command), 40),
+        Some(Proposal::Request(request)) => truncate(&format_operands(&request.command), 40),
         Some(Proposal::CompactLog { to }) => {
             cx.tr("entry-compact", [("index", to.index.to_string().into())])
         }
         Some(Proposal::Split(split)) => cx.tr(
             "entry-split",
             [
-                ("key", clip(&display_bytes(&split.key), 20).into()),
+                ("key", truncate(&display_bytes(&split.key), 20).into()),
                 ("region", split.new_region.to_string().into()),
             ],
         ),

@@ -43,19 +43,21 @@ pub fn render_inspector(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("inspector-label")}>
             <div class="in-head">
                 <h2 class="in-who">{ id.to_string() }</h2>
-                { render_peer(cx, store) }
+                { render_peer_id(cx, store) }
                 <span class="spacer"></span>
                 if let Some(store) = store {
-                    { render_role(cx, store) }{ render_power_button(cx, store) }
+                    { render_role(cx, store) }{ render_crash_or_start_button(cx, store) }
                 }
             </div>
             { render_tabs(cx) }
-            if let Some(store) = store { { render_body(cx, store) }{ render_footer(cx, store) } }
+            if let Some(store) = store {
+                { render_selected_tab(cx, store) }{ render_footer(cx, store) }
+            }
         </aside>
     }
 }
 
-fn render_peer(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+fn render_peer_id(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     match store.and_then(|store| store.peer) {
         Some(peer) => html! {
             <span class="in-peer">
@@ -84,7 +86,7 @@ fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn render_power_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_crash_or_start_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let allows = |permission| cx.state.setup.options.allows(permission);
     match store.life {
@@ -132,7 +134,7 @@ fn render_tabs(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_selected_tab(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let inspector = &cx.state.inspector;
     let view = inspector
         .view
@@ -146,7 +148,7 @@ fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         (Tab::Raft, view) => raft::render_raft_tab(cx, store, view),
         (Tab::Log, Some(view)) => log::render_log_tab(cx, store, view),
         (Tab::Data, Some(view)) => data::render_data_tab(cx, view),
-        (Tab::Log | Tab::Data, None) => render_placeholder(),
+        (Tab::Log | Tab::Data, None) => render_loading_skeleton(),
     };
     html! {
         <div class="in-body" role="tabpanel" tabindex="0" aria-label={cx.t("inspector-label")}>
@@ -170,7 +172,7 @@ fn render_error_note(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     if let ProcessStatus::Stopped(stop) = &store.life {
         return html! {
             <p class="in-note bad" data-testid="inspector-stop">
-                { icon("warn") }<span>{ cx.format(&variants::describe_stop(stop)) }</span>
+                { icon("warn") }<span>{ cx.format(&variants::describe_stop_reason(stop)) }</span>
             </p>
         };
     }
@@ -211,9 +213,9 @@ fn shown_peer<'a>(cx: ViewContext<'_>, view: &'a StoreView) -> Option<&'a PeerVi
 }
 
 /// A note that the store has no peer of the region.
-fn render_no_peer(cx: ViewContext<'_>) -> Html {
+fn render_no_peer_note(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
-        return render_placeholder();
+        return render_loading_skeleton();
     };
     let region = region.id.to_string();
     html! {
@@ -223,7 +225,7 @@ fn render_no_peer(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_placeholder() -> Html {
+fn render_loading_skeleton() -> Html {
     let line = |width: u32| {
         html! {
             <div class="sk-row">

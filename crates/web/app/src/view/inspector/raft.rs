@@ -17,7 +17,7 @@ use crate::{
         explanation,
         inspector::{
             fields::{Field, render_fields, render_heading},
-            render_no_peer, render_placeholder, shown_peer,
+            render_loading_skeleton, render_no_peer_note, shown_peer,
         },
         ruler::format_key_range,
     },
@@ -26,10 +26,10 @@ use crate::{
 /// Renders the *Raft* tab.
 pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let Some(view) = view else {
-        return render_placeholder();
+        return render_loading_skeleton();
     };
     let Some(peer) = shown_peer(cx, view) else {
-        return render_no_peer(cx);
+        return render_no_peer_note(cx);
     };
     html! {
         <>
@@ -37,7 +37,7 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
             { render_fields(cx, false, raft_state_fields(cx, store, peer)) }
             // Progress and votes are volatile, so a store that is down has neither.
             if is_alive(&store.life) {
-                { render_progress(cx, store, peer) }
+                { render_replication_progress(cx, store, peer) }
                 { render_votes(cx, store, peer) }
             }
             { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
@@ -126,7 +126,7 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
     all
 }
 
-/// The region's range, epoch and members, as this peer knows them.
+/// The fields for the region's key range, epoch and members, from this peer's local state.
 fn region_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
     let stores: Vec<String> = region
@@ -180,7 +180,7 @@ fn snapshot_field(cx: ViewContext<'_>, state: SnapshotState) -> Field {
     Field::with_html("snapshot", "field-snapshot", &name, html! { { text } })
 }
 
-fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
+fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
     if peer.role != Role::Leader {
         return Html::default();
     }
@@ -199,7 +199,11 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
         let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
         let (class, text) = match own {
             true => ("pst self", cx.t("progress-self")),
-            false => follower_status(cx, known_lag(peer.last.index, known.matched), silence_us),
+            false => follower_status(
+                cx,
+                known_follower_lag(peer.last.index, known.matched),
+                silence_us,
+            ),
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
@@ -220,10 +224,10 @@ fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) ->
             ) }
             <table class="tbl">
                 <thead><tr>
-                    <th>{ explanation::explained_term(cx, "column-store") }</th>
-                    <th>{ explanation::explained_term(cx, "column-state") }</th>
-                    <th class="n">{ explanation::explained_term(cx, "log-match") }</th>
-                    <th class="n">{ explanation::explained_term(cx, "log-next") }</th>
+                    <th>{ explanation::glossary_term(cx, "column-store") }</th>
+                    <th>{ explanation::glossary_term(cx, "column-state") }</th>
+                    <th class="n">{ explanation::glossary_term(cx, "log-match") }</th>
+                    <th class="n">{ explanation::glossary_term(cx, "log-next") }</th>
                 </tr></thead>
                 <tbody>{ for all.into_iter().map(row) }</tbody>
             </table>
@@ -314,7 +318,7 @@ fn describe_quorum(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String
 
 /// How many entries up to `last` a follower lacks, as far as its leader knows. Returns `None` while
 /// `match` is 0, which is a new leader's initial value for every follower.
-fn known_lag(last: LogIndex, matched: LogIndex) -> Option<u64> {
+fn known_follower_lag(last: LogIndex, matched: LogIndex) -> Option<u64> {
     (matched > LogIndex::ZERO).then(|| last.since(matched))
 }
 
@@ -324,7 +328,7 @@ mod tests {
 
     #[test]
     fn lag_is_unknown_while_match_index_is_zero() {
-        let lag = |matched| known_lag(LogIndex::new(7), LogIndex::new(matched));
+        let lag = |matched| known_follower_lag(LogIndex::new(7), LogIndex::new(matched));
         assert_eq!([lag(0), lag(5), lag(7)], [None, Some(2), Some(0)]);
     }
 }

@@ -9,14 +9,14 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{abbreviated_hex, clip, display_key, hex},
+    i18n::format::{abbreviated_hex, display_key, hex, truncate},
     state::is_alive,
     view::{
         context::ViewContext,
         inspector::{
             fields::{Field, render_fields, render_heading},
             list::{column_header, render_virtual_list},
-            render_placeholder, shown_peer,
+            render_loading_skeleton, shown_peer,
         },
     },
 };
@@ -34,7 +34,7 @@ pub fn render_storage_tab(
         .as_ref()
         .filter(|rows| rows.store == store.id);
     let Some(rows) = rows else {
-        return render_placeholder();
+        return render_loading_skeleton();
     };
     let place = match &cx.state.disks {
         Some(DiskKind::Memory { .. }) => cx.t("disks-memory"),
@@ -130,7 +130,7 @@ fn render_row(view: &RowView) -> Html {
             data-bytes={hex(&row.value.bytes)} title={title}>
             <code role="cell">{ abbreviated_hex(key) }</code>
             <span class="st-mean" role="cell">
-                <b>{ meaning }</b><small>{ clip(&values, 60) }</small>
+                <b>{ meaning }</b><small>{ truncate(&values, 60) }</small>
             </span>
             <span class="n" role="cell">{ row.value.bytes.len() }</span>
         </div>

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{group_digits, seconds},
+        format::{format_seconds, group_digits},
         variants,
     },
     state::is_alive,
@@ -41,7 +41,7 @@ pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&S
             "now",
             "field-now",
             &view.now,
-            html! { { format!("{} s", seconds(view.now.get())) } },
+            html! { { format!("{} s", format_seconds(view.now.get())) } },
         ));
         list.push(Field::plain("written", "field-written", &view.written));
         list.push(Field::plain("durable", "field-durable", &view.durable));
@@ -59,7 +59,7 @@ pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&S
             { render_fields(cx, false, list) }
             { render_heading(cx.t("heading-regions"), format_region_counts(cx, store)) }
             if let Some(view) = view { { render_regions(cx, store, view) } }
-            { injected_bugs::bug_select(cx, store, "inspector-rules") }
+            { injected_bugs::render_bug_dropdown(cx, store, "inspector-rules") }
             { render_hashes(cx, store) }
         </>
     }
@@ -146,7 +146,10 @@ fn render_hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     ));
     html! {
         <>
-            { render_heading(cx.t("heading-hashes"), format!("{} s", seconds(hashes.now.get()))) }
+            { render_heading(
+                cx.t("heading-hashes"),
+                format!("{} s", format_seconds(hashes.now.get())),
+            ) }
             { render_fields(cx, true, list) }
         </>
     }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{
     localized_context, render_each,
-    run::{seek_button, step_class},
+    run::{seek_button, step_css_classes},
     text_element, translate, translated_element,
 };
 use crate::{
@@ -99,7 +99,7 @@ pub(super) fn render_step_details(cx: ViewContext<'_>) -> Option<Html> {
             </>
         };
         Some(html! {
-            <li class={step_class(step, is_now.then_some("is-now"))}>
+            <li class={step_css_classes(step, is_now.then_some("is-now"))}>
                 { seek_button(cx, (None, Some("own-close-up")), step, is_now, head) }
                 { render_step_evidence(cx, step) }
             </li>
@@ -126,7 +126,7 @@ pub fn render_store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
     let unsaved = run.unsaved.iter().find(|(server, _)| is_here(*server));
     let note = |&(number, step): &(usize, &Step)| {
         let label = step.evidence.as_ref().and_then(|it| it.label.as_ref());
-        let mut class = step_class(step, (step.us == run.now_us).then_some("is-now"));
+        let mut class = step_css_classes(step, (step.us == run.now_us).then_some("is-now"));
         class.push("own-label");
         html! {
             <span {class}>

@@ -1,4 +1,5 @@
-//! The layout of *Run your own Raft*. An open run adds the stage and the timeline beside the page.
+//! The layout of the *Run your own Raft* page. While a run is open, the stage and the timeline are
+//! shown beside the page's content.
 
 use protocol::Goal;
 use yew::prelude::*;
@@ -47,7 +48,7 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders the *Run your own Raft* route.
-pub fn render_route(cx: ViewContext<'_>) -> Html {
+pub fn render_lab_view(cx: ViewContext<'_>) -> Html {
     let back = cx.t("past-close");
     let lab = localized_context(cx);
     let watches = lab.is_some() && cx.state.shows_watched_run();

@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 pub use self::{
     evidence::render_store_notes,
-    layout::{open_button, render_route},
+    layout::{open_button, render_lab_view},
 };
 use crate::{
     platform::browser,
@@ -106,7 +106,7 @@ fn render_file_status(cx: ViewContext<'_>) -> Html {
         None => Html::default(),
         Some(FileStatus::Opening(name)) => {
             let text = cx.tr("start-opening", [("file", name.clone().into())]);
-            busy_indicator(Some("own-opening"), text)
+            render_busy_indicator(Some("own-opening"), text)
         }
         Some(FileStatus::Failed(title, advice)) => html! {
             <p class="own-refused" role="alert" data-testid="own-refused">
@@ -120,7 +120,7 @@ fn render_file_status(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn busy_indicator(class: Option<&'static str>, text: String) -> Html {
+fn render_busy_indicator(class: Option<&'static str>, text: String) -> Html {
     html! { <p {class} role="status">{ text }<progress aria-hidden="true"></progress></p> }
 }
 
@@ -136,7 +136,7 @@ fn render_remark(
     html! { <p {class}>{ text }{ output.clone().map(|output| text_element("code", output)) }</p> }
 }
 
-fn render_quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
+fn render_source_excerpt(cx: ViewContext<'_>, quote: &Quote) -> Html {
     let line = |line: &SourceLine| {
         html! { <span class={line.is_marked.then_some("on")}>{ render_source_line(line) }</span> }
     };

@@ -7,11 +7,12 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    busy_indicator, command_button, file_button, render_each, render_paragraph, render_quote,
-    render_source_line, run::seek_button, stores, text_element, translated_element,
+    command_button, file_button, render_busy_indicator, render_each, render_paragraph,
+    render_source_excerpt, render_source_line, run::seek_button, stores, text_element,
+    translated_element,
 };
 use crate::{
-    i18n::format::{clip, seconds},
+    i18n::format::{format_seconds, truncate},
     update::LabMsg,
     view::{
         button::{button, icon_button},
@@ -30,17 +31,17 @@ const WHY_TOPICS: [(Topic, &str, &str); 3] = [
     (Topic::Commit, "commit", "ask-commit"),
 ];
 
-/// Renders a panel. It is keyed, so that it keeps its focus and scroll position when other panels
+/// Renders a detail panel. A Yew key preserves its focus and scroll position when other panels
 /// appear.
 pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> Html {
     let (key, content) = match panel {
-        Panel::Answer(one) => ("answer", render_answer(cx, one)),
+        Panel::Answer(one) => ("answer", render_why_answer(cx, one)),
         Panel::Client(client) => ("client", stores::render_client_panel(cx, client)),
         Panel::Disk(disk) => ("disk", stores::render_disk_panel(cx, disk)),
         Panel::Fields(one) => ("fields", render_fields(cx, one, now_us)),
         Panel::Listing(one) => ("listing", render_code_listing(cx, one)),
         Panel::Faults(steps) => ("faults", render_faults(cx, steps)),
-        Panel::Output(one) => ("output", render_output(cx, one)),
+        Panel::Output(one) => ("output", render_program_output(cx, one)),
         Panel::Reload => ("reload", render_reload_prompt(cx)),
         Panel::Save => ("save", render_save_panel(cx)),
     };
@@ -63,12 +64,12 @@ pub(super) fn render_why_buttons(cx: ViewContext<'_>, server: u32) -> Html {
     }
 }
 
-fn render_answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_why_answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let close = cx.t("ask-close");
     html! {
         <section class="own-answer" data-testid="own-answer-why" tabindex="-1">
             <header>
-                { text_element("p", cx.tr("ask-at", [("time", seconds(answer.us).into())])) }
+                { text_element("p", cx.tr("ask-at", [("time", format_seconds(answer.us).into())])) }
                 { translated_element(cx, "h2", &answer.summary) }
                 { icon_button(cx, "ib sm", "own-why-close", "x", close, Command::Why(None)) }
             </header>
@@ -91,7 +92,7 @@ fn render_events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) 
             <li class={step.is_selected.then_some("is-now")}>
                 { seek_button(cx, (None, id), step, false,
                     translated_element(cx, "span", &step.title)) }
-                { step.quote.as_ref().map(|one| render_quote(cx, one)) }
+                { step.quote.as_ref().map(|one| render_source_excerpt(cx, one)) }
                 if !step.lines.is_empty() {
                     <details>
                         <summary data-testid="own-evidence">
@@ -113,7 +114,7 @@ fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> H
                 <th scope="row">{ field.name.clone() }</th>
                 <td>{ text_element("b", field.value.clone()) }</td>
                 { text_element("td", field.location.clone().unwrap_or_default()) }
-                <td>{ text_element("time", seconds(field.since_us)) }</td>
+                <td>{ text_element("time", format_seconds(field.since_us)) }</td>
             </tr>
         }
     };
@@ -121,7 +122,7 @@ fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> H
         html! {
             <li title={command.clone()}>
                 { text_element("small", position.clone()) }
-                { text_element("b", clip(command, MAX_COMMAND_CHARS)) }
+                { text_element("b", truncate(command, MAX_COMMAND_CHARS)) }
             </li>
         }
     };
@@ -146,7 +147,7 @@ fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> H
     }
 }
 
-/// Renders the lesson's source code. Each line is a button for guessing that the bug is there.
+/// Renders the lesson's source code. The user clicks a line to guess that it contains the bug.
 fn render_code_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
     let line = |line: &SourceLine| {
         let chosen = listing.guess.as_ref().filter(|_| line.is_marked);
@@ -157,7 +158,7 @@ fn render_code_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
                     onclick={cx.on(Command::Guess(line.number))}>
                     { render_source_line(line) }
                 </button>
-                { chosen.map(|one| render_guess(cx, one)) }
+                { chosen.map(|one| render_guess_result(cx, one)) }
             </>
         }
     };
@@ -174,7 +175,7 @@ fn render_code_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
     }
 }
 
-fn render_guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
+fn render_guess_result(cx: ViewContext<'_>, guess: &Guess) -> Html {
     let status = &guess.status;
     let size = match guess.correction {
         Some(_) => "btn",
@@ -191,9 +192,9 @@ fn render_guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
     }
 }
 
-fn render_output(cx: ViewContext<'_>, output: &Output) -> Html {
+fn render_program_output(cx: ViewContext<'_>, output: &Output) -> Html {
     let title = match output.us {
-        Some(us) => cx.tr("output-at", [("time", seconds(us).into())]),
+        Some(us) => cx.tr("output-at", [("time", format_seconds(us).into())]),
         None => cx.t("output-title"),
     };
     let line = |(us, text): &(u64, String)| {
@@ -203,12 +204,12 @@ fn render_output(cx: ViewContext<'_>, output: &Output) -> Html {
         };
         html! {
             <li {class}>
-                { text_element("time", seconds(*us)) }{ text_element("span", text.clone()) }
+                { text_element("time", format_seconds(*us)) }{ text_element("span", text.clone()) }
             </li>
         }
     };
     let content = match output.lines.as_deref() {
-        None => busy_indicator(None, cx.t("run-again")),
+        None => render_busy_indicator(None, cx.t("run-again")),
         Some([]) => text_element("p", cx.t("output-none")),
         Some(lines) => html! { <ol>{ render_each(lines, &line) }</ol> },
     };

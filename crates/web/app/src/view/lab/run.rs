@@ -8,10 +8,10 @@ use yew::prelude::*;
 
 use super::{
     command_button, evidence, panels, render_each, render_file_status, render_paragraph,
-    render_quote, render_remark, text_element, translate, translated_element,
+    render_remark, render_source_excerpt, text_element, translate, translated_element,
 };
 use crate::{
-    i18n::format::seconds,
+    i18n::format::format_seconds,
     update::LabMsg,
     view::{button::button, context::ViewContext, icons::icon},
 };
@@ -87,10 +87,10 @@ fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
             html! { <p class="own-said">{ text_element("code", line.clone()) }</p> }
         };
         html! {
-            <li class={step_class(step, step.is_selected.then_some("is-selected"))}>
+            <li class={step_css_classes(step, step.is_selected.then_some("is-selected"))}>
                 { seek_button(cx, names, step, step.is_selected, head) }
                 { evidence::render_step_evidence(cx, step) }
-                { step.quote.as_ref().map(|one| render_quote(cx, one)) }
+                { step.quote.as_ref().map(|one| render_source_excerpt(cx, one)) }
                 { render_each(&step.lines, &line) }
             </li>
         }
@@ -100,7 +100,7 @@ fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
     }
 }
 
-pub(super) fn step_class(step: &Step, other: Option<&'static str>) -> Classes {
+pub(super) fn step_css_classes(step: &Step, other: Option<&'static str>) -> Classes {
     classes!(step.is_proof.then_some("is-proof"), other)
 }
 
@@ -117,9 +117,9 @@ pub(super) fn seek_button(
     };
     html! {
         <button type="button" {class} data-testid={id} aria-current={is_current.then_some("true")}
-            title={cx.tr("moment-label", [("time", seconds(us).into())])}
+            title={cx.tr("moment-label", [("time", format_seconds(us).into())])}
             onclick={cx.on(LabMsg::Seek(us, step.server))}>
-            { content }{ text_element("time", seconds(us)) }
+            { content }{ text_element("time", format_seconds(us)) }
         </button>
     }
 }

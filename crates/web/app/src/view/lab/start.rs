@@ -6,7 +6,7 @@ use lab_protocol::{
 };
 use yew::prelude::*;
 
-use super::{file_button, render_each, render_file_status, render_quote, text_element};
+use super::{file_button, render_each, render_file_status, render_source_excerpt, text_element};
 use crate::{
     platform::browser,
     state::lab::BUILD_COMMAND,
@@ -147,7 +147,7 @@ fn render_example(cx: ViewContext<'_>) -> Html {
                     <i>{ nth + 1 }</i>{ text_element("b", cx.t(moment.title)) }
                     <time>{ moment.at }</time>
                 </p>
-                { render_quote(cx, &code) }
+                { render_source_excerpt(cx, &code) }
             </li>
         }
     };

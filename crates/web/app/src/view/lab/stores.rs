@@ -12,7 +12,7 @@ use super::{render_each, text_element, translate, translated_element};
 use crate::{
     i18n::{
         Arg,
-        format::{abbreviated_hex, clip, display_bytes, hex},
+        format::{abbreviated_hex, display_bytes, hex, truncate},
         variants::command_text,
     },
     state::lab::Verb,
@@ -88,7 +88,7 @@ fn render_operation(cx: ViewContext<'_>, operation: &Operation) -> Html {
         <li class={format!("op is-{}", operation.state)} data-testid="own-operation"
             data-state={operation.state.to_string()}>
             <i class="op-dot" aria-hidden="true"></i>
-            <code title={request.clone()}>{ clip(&request, 64) }</code>
+            <code title={request.clone()}>{ truncate(&request, 64) }</code>
             <span class="op-state">{ translate(cx, &operation.state_label) }</span>
             if let Some(result) = &operation.result {
                 <span class={classes!("op-result", operation.has_value.then_some("is-value"))}
@@ -187,7 +187,7 @@ fn render_row(row: &DiskRow) -> Html {
             <code role="cell">{ abbreviated_hex(&row.key) }</code>
             <span class="st-mean" role="cell">
                 { text_element("b", row.meaning.clone()) }
-                { text_element("small", clip(&row.values, 60)) }
+                { text_element("small", truncate(&row.values, 60)) }
             </span>
             <span class="n" role="cell">{ row.size }</span>
         </div>

@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    command_button, file_button, render_each, render_file_status, render_paragraph, render_quote,
-    render_remark, text_element, translate, translated_element,
+    command_button, file_button, render_each, render_file_status, render_paragraph, render_remark,
+    render_source_excerpt, text_element, translate, translated_element,
 };
 use crate::{
     i18n::{Arg, format::group_digits},
@@ -88,13 +88,14 @@ fn render_header(cx: ViewContext<'_>, tests: &Tests) -> Html {
     }
 }
 
-fn state_class(status: &Status) -> String {
+fn status_css_class(status: &Status) -> String {
     format!("is-{}", status.state)
 }
 
 fn render_earlier_bug(cx: ViewContext<'_>, bug: &Status) -> Html {
     html! {
-        <li class={state_class(bug)} data-testid="own-earlier" data-fate={bug.state.to_string()}>
+        <li class={status_css_class(bug)} data-testid="own-earlier"
+            data-fate={bug.state.to_string()}>
             { icon(&bug.icon) }{ translated_element(cx, "b", &bug.name) }
             { translated_element(cx, "span", &bug.summary) }
         </li>
@@ -109,16 +110,16 @@ fn render_bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
                 { translated_element(cx, "h2", &bug.title) }
                 { button(cx, class, "own-watch", "play", "bug-watch", bug.watch) }
             </header>
-            { render_each(&bug.quotes, &|one| render_quote(cx, one)) }
+            { render_each(&bug.quotes, &|one| render_source_excerpt(cx, one)) }
             { render_paragraph(cx, "own-why", bug.detail.as_ref()) }
             { render_remark(cx, Some("own-said"), bug.reason.as_ref()) }
             <ul>{ render_each(&bug.tests, &|test| render_failing_test(cx, test)) }</ul>
-            { render_more_button(cx, bug.more.as_ref()) }
+            { render_show_more_button(cx, bug.more.as_ref()) }
         </li>
     }
 }
 
-fn render_more_button(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
+fn render_show_more_button(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
     more.map_or_else(Html::default, |more| command_button(cx, "own-unfold", more))
 }
 
@@ -142,7 +143,7 @@ fn render_failing_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
             { translated_element(cx, "span", &test.summary) }
             <span class="own-schedules">
                 { render_each(&test.schedules, &schedule) }
-                { render_more_button(cx, test.more.as_ref()) }
+                { render_show_more_button(cx, test.more.as_ref()) }
             </span>
         </li>
     }
@@ -155,7 +156,9 @@ fn render_test_group(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
             <summary>
                 { icon("chevron") }{ text_element("b", name.clone()) }
                 { part.title.as_ref().map(|title| translated_element(cx, "span", title)) }
-                <em class={state_class(&part.status)}>{ translate(cx, &part.status.summary) }</em>
+                <em class={status_css_class(&part.status)}>
+                    { translate(cx, &part.status.summary) }
+                </em>
             </summary>
             <ul>{ render_each(&part.tests, &|one| render_test(cx, one)) }</ul>
         </details>
@@ -165,7 +168,7 @@ fn render_test_group(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
 fn render_test(cx: ViewContext<'_>, test: &Test) -> Html {
     let (status, name) = (&test.status, translate(cx, &test.status.name));
     html! {
-        <li class={state_class(status)} data-testid="own-test"
+        <li class={status_css_class(status)} data-testid="own-test"
             data-verdict={status.state.to_string()}>
             { icon(&status.icon) }
             <span title={name.clone()}>{ name }</span>

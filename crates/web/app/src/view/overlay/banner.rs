@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
-        format::{MAX_MESSAGE_CHARS, seconds, shorten},
+        format::{MAX_MESSAGE_CHARS, elide_middle, format_seconds},
         variants, verdicts,
     },
     state::{
@@ -34,17 +34,17 @@ const MAX_OTHER_CLUSTERS: usize = 5;
 pub fn render_banner(cx: ViewContext<'_>) -> Html {
     let is_details_open = cx.state.verdict == Some(Verdict::Invariant);
     if let Some(violation) = cx.state.pausing_violation().filter(|_| !is_details_open) {
-        return violation_banner(cx, violation);
+        return render_violation_banner(cx, violation);
     }
     if let Some(warning) = cx.state.election_warning() {
-        return no_leader_banner(cx, warning);
+        return render_no_leader_banner(cx, warning);
     }
     let reason = match &cx.state.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
     };
     let (text, more, reason) = match (&cx.state.storage, reason) {
-        (None, None) => return settings_mismatch_banner(cx),
+        (None, None) => return render_settings_mismatch_banner(cx),
         (Some((used, _)), None) => ("banner-full", "banner-full-real", format_megabytes(used)),
         (Some((used, _)), Some(_)) => ("banner-full", "banner-full-memory", format_megabytes(used)),
         (None, Some(reason)) => ("banner-memory", "banner-memory-more", reason),
@@ -107,7 +107,7 @@ fn render_delete_buttons(
 
 /// Renders the banner for a violation that paused virtual time. When the details panel is closed,
 /// this banner is the only explanation of why the stores do not respond.
-fn violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
+fn render_violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
     let name = cx.t(verdicts::invariant_key(violation.invariant));
     html! {
         <div class="banner bad" data-testid="banner-stopped" role="status">
@@ -124,7 +124,7 @@ fn violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
 }
 
 /// Renders a warning that the cluster settings prevent a leader from being elected.
-fn no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
+fn render_no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
     html! {
         <div class="banner warn" data-testid="banner-no-leader" role="status">
             { icon("warn") }
@@ -136,7 +136,7 @@ fn no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
 }
 
 /// The banner for an existing cluster whose settings differ from the URL.
-fn settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
+fn render_settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
     let ignored_settings = cx.state.ignored_settings();
     // The user asked for a new cluster, but the name is taken.
     let is_taken = cx.state.setup.is_new && cx.state.resumed;
@@ -184,7 +184,7 @@ pub fn render_notices(cx: ViewContext<'_>) -> Html {
         html! {
             <div class="toast" key={shown.number} data-testid={id} data-notice={name} role="alert">
                 { icon("warn") }
-                <span>{ shorten(&text.join(" "), MAX_MESSAGE_CHARS) }</span>
+                <span>{ elide_middle(&text.join(" "), MAX_MESSAGE_CHARS) }</span>
                 { icon_button(cx, "ib sm", "notice-close", "x", cx.t("close"),
                     PageMsg::Dismiss(shown.number)) }
             </div>
@@ -200,10 +200,10 @@ pub fn render_notices(cx: ViewContext<'_>) -> Html {
 
 /// The progress of a long-running job.
 fn render_job_progress(cx: ViewContext<'_>, ask: RequestId) -> Html {
-    let at = cx.state.job_at.map(|at| seconds(at.get()));
+    let at = cx.state.job_at.map(|at| format_seconds(at.get()));
     html! {
-        // Key by job, so that each job gets a new element. The element appears after a delay, so
-        // short jobs never show it.
+        // Use the job id as the Yew key, so that each job gets a new element. The element appears
+        // after a delay, so it is never visible for short jobs.
         <div class="toast is-job" key={format!("job-{ask}")} data-testid="job" role="status">
             { icon("hourglass") }
             <span>

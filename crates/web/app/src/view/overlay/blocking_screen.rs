@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{MAX_MESSAGE_CHARS, shorten},
+        format::{MAX_MESSAGE_CHARS, elide_middle},
         variants,
     },
     state::{Phase, page::Overlay},
@@ -96,7 +96,7 @@ fn render_card(
                 if !message.is_empty() {
                     <ul class="blocking-message" data-testid="blocked-message">
                         { for message.iter().map(|one| html! {
-                            <li>{ shorten(one, MAX_MESSAGE_CHARS) }</li>
+                            <li>{ elide_middle(one, MAX_MESSAGE_CHARS) }</li>
                         }) }
                     </ul>
                 }

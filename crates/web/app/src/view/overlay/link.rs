@@ -66,7 +66,7 @@ pub fn render_menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
             <button type="button" data-testid="links-choice"
                 aria-pressed={bool_attr(other == links)}
                 onclick={cx.on(Msg::Open(Overlay::LinkMenu(other, at.0, at.1)))}>
-                { links_label(cx, other) }
+                { link_scope_label(cx, other) }
             </button>
         }
     };
@@ -75,21 +75,23 @@ pub fn render_menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     let content = html! {
         <>
             <div class="mn-head">
-                <b>{ explanation::explained_term(cx, "links-title") }</b>
-                <span>{ links_label(cx, links) }</span>
+                <b>{ explanation::glossary_term(cx, "links-title") }</b>
+                <span>{ link_scope_label(cx, links) }</span>
             </div>
-            <div class="seg mn-links">{ for related_links(cx, links).into_iter().map(choice) }</div>
+            <div class="seg mn-links">
+                { for related_link_scopes(cx, links).into_iter().map(choice) }
+            </div>
             { for commands::LINK_COMMANDS.iter().map(entry) }
             <hr />
             { for PROPERTY_ROWS.iter().map(|row| render_value_buttons(cx, links, row)) }
         </>
     };
-    menu::positioned_menu(at, cx.t("links-title"), content)
+    menu::render_menu_at(at, cx.t("links-title"), content)
 }
 
 /// The scopes that the user can switch to from `links`: one direction, both directions, or all
 /// links of a store.
-fn related_links(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
+fn related_link_scopes(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     match links {
         Links::One(a, b) | Links::Both(a, b) => {
             let (a, b) = (a.min(b), a.max(b));
@@ -111,7 +113,7 @@ fn related_links(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     }
 }
 
-fn links_label(cx: ViewContext<'_>, links: Links) -> String {
+fn link_scope_label(cx: ViewContext<'_>, links: Links) -> String {
     match links {
         Links::One(from, to) => format!("{from} → {to}"),
         Links::Both(one, other) => format!("{one} ⇄ {other}"),
@@ -129,21 +131,21 @@ fn render_value_buttons(
         let change = *change;
         html! {
             <button type="button" data-testid="link-value"
-                aria-pressed={bool_attr(cx.state.all_links_have(links, change))}
+                aria-pressed={bool_attr(cx.state.is_link_change_applied(links, change))}
                 onclick={cx.on(NetworkMsg::ChangeLinks(links, Some(change)))}>
-                { format_change(change).trim_end_matches(" KB/s") }
+                { format_link_change(change).trim_end_matches(" KB/s") }
             </button>
         }
     };
     let seg = html! { <span class="seg">{ for changes.iter().map(value) }</span> };
-    menu::item_with_control(icon_name, cx.t(key), seg)
+    menu::menu_item_with_control(icon_name, cx.t(key), seg)
 }
 
 fn format_percent(permille: u64) -> String {
     format!("{} %", decimals(permille as f64 / 10.0, 1))
 }
 
-fn format_change(change: LinkChange) -> String {
+fn format_link_change(change: LinkChange) -> String {
     match change {
         LinkChange::Latency(ms @ 1_000..) => format!("{} s", decimals(ms as f64 / 1e3, 1)),
         LinkChange::Latency(ms) => format!("{ms} ms"),
@@ -163,7 +165,7 @@ pub fn describe_overrides(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
     }
     if latency(&plan) != latency(&default) {
         text.push(match latency(&plan) {
-            (min, max) if min == max => format_change(LinkChange::Latency(min)),
+            (min, max) if min == max => format_link_change(LinkChange::Latency(min)),
             (min, max) => format!("{min}–{max} ms"),
         });
     }
@@ -180,7 +182,7 @@ pub fn describe_overrides(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
         }
     }
     if plan.bytes_per_ms != default.bytes_per_ms {
-        text.push(format_change(LinkChange::Bandwidth(plan.bytes_per_ms)));
+        text.push(format_link_change(LinkChange::Bandwidth(plan.bytes_per_ms)));
     }
     text
 }

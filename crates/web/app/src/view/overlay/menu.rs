@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Renders a menu at page position `(x, y)`, shifted if necessary to fit the window.
-pub fn positioned_menu((x, y): (f64, f64), name: String, content: Html) -> Html {
+pub fn render_menu_at((x, y): (f64, f64), name: String, content: Html) -> Html {
     html! {
         <div class="menu-at" style={format!("--x:{}px;--y:{}px", px(x.round()), px(y.round()))}>
             <div class="menu" role="dialog" data-testid="menu" key={name.clone()} aria-label={name}>
@@ -75,11 +75,11 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
             }) }
             if cx.state.setup.options.allows(Permission::Bugs) {
                 { collapsible_group("shield", cx.t("bugs-label"),
-                    injected_bugs::bug_select(cx, store, "menu-rules")) }
+                    injected_bugs::render_bug_dropdown(cx, store, "menu-rules")) }
             }
         </>
     };
-    positioned_menu((x, y), id.to_string(), content)
+    render_menu_at((x, y), id.to_string(), content)
 }
 
 fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
@@ -129,7 +129,7 @@ pub fn menu_item(
 }
 
 /// Renders a menu entry with a control, such as a dropdown, beside its label.
-pub fn item_with_control(icon_name: &'static str, text: String, choice: Html) -> Html {
+pub fn menu_item_with_control(icon_name: &'static str, text: String, choice: Html) -> Html {
     html! { <div class="mi is-wide">{ icon(icon_name) }<span>{ text }</span>{ choice }</div> }
 }
 

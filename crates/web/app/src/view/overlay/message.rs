@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::{
     commands::{self, DELAY, DELAYS_MS, Handling, MessageCommand},
-    i18n::{format::seconds, variants},
+    i18n::{format::format_seconds, variants},
     motion::{MessageKey, progress},
     platform::measure,
     state::{decimals::decimals, geometry::LANE_OFFSET},
@@ -41,26 +41,26 @@ pub fn render_menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let content = html! {
         <>
             <div class="mn-head">
-                <b>{ explanation::explained_term(cx, variants::message_key(message.kind)) }</b>
+                <b>{ explanation::glossary_term(cx, variants::message_key(message.kind)) }</b>
                 <span>{ format!("{} → {}", message.from, message.to) }</span>
                 <span class="spacer"></span>
                 { term_pill(message.term) }
             </div>
             <p class="mn-facts">
-                { render_detail(cx, message.detail) }
+                { render_message_detail(cx, message.detail) }
                 if matches!(message.detail, MessageDetail::Vote(_) | MessageDetail::Rejected)
                     && let Some(cause) = cx.state.response_cause(message) {
-                    { why::why_button(cx, WhyTopic::Report(message.from, cause)) }
+                    { why::render_why_button(cx, WhyTopic::Report(message.from, cause)) }
                 }
                 { cx.tr("message-times", [
-                    ("sent", seconds(message.sent.get()).into()),
-                    ("due", seconds(message.due.get()).into()),
+                    ("sent", format_seconds(message.sent.get()).into()),
+                    ("due", format_seconds(message.due.get()).into()),
                 ]) }
             </p>
             { for commands::MESSAGE_COMMANDS.iter().map(entry) }
         </>
     };
-    menu::positioned_menu(menu_position(cx, message), name, content)
+    menu::render_menu_at(menu_position(cx, message), name, content)
 }
 
 /// The page position at which the menu for `message` opens.
@@ -80,7 +80,7 @@ fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
     )
 }
 
-fn render_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
+fn render_message_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
     let at = |key: &str, index: LogIndex| cx.tr(key, [("index", index.to_string().into())]);
     let text = match detail {
         MessageDetail::Plain => return Html::default(),
@@ -116,5 +116,5 @@ fn render_delay_buttons(cx: ViewContext<'_>, picked: MessageKey) -> Html {
         }
     };
     let seg = html! { <span class="seg">{ for DELAYS_MS.into_iter().map(choice) }</span> };
-    menu::item_with_control(DELAY.icon, cx.t(DELAY.label), seg)
+    menu::menu_item_with_control(DELAY.icon, cx.t(DELAY.label), seg)
 }

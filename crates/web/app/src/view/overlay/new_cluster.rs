@@ -33,8 +33,8 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
                 { render_name_field(cx) }
             </div>
             <div class="dg-foot">
-                { setting::validation_message(cx) }
-                { render_keep_checkbox(cx) }
+                { setting::render_validation_message(cx) }
+                { render_keep_cluster_checkbox(cx) }
                 { button(cx, "btn", "dialog-cancel", "", "partition-cancel", Msg::Close) }
                 { render_start_button(cx) }
             </div>
@@ -63,7 +63,7 @@ fn render_start_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// The checkbox for keeping the current cluster in this browser.
-fn render_keep_checkbox(cx: ViewContext<'_>) -> Html {
+fn render_keep_cluster_checkbox(cx: ViewContext<'_>) -> Html {
     let key = match cx.state.is_cluster_persisted() {
         true => "dialog-keep",
         false => "dialog-separate",

@@ -15,7 +15,7 @@ use crate::{
         context::{ViewContext, bool_attr},
         overlay::{
             dialog,
-            menu::{item_with_control, menu_item},
+            menu::{menu_item, menu_item_with_control},
         },
         ruler::{format_key_range, is_leader_alive},
         select::Select,
@@ -82,13 +82,13 @@ pub fn store_menu_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
                 { cx.tr("region-here", [("region", region.id.to_string().into())]) }
             </p>
             { command_buttons::menu_entries(cx, &command_buttons::peer_commands(region, id)) }
-            if is_member { { render_move_select(cx, id) } }
+            if is_member { { render_move_peer_dropdown(cx, id) } }
         </>
     }
 }
 
 /// Renders a dropdown for moving the peer on store `from` to another store.
-fn render_move_select(cx: ViewContext<'_>, from: StoreId) -> Html {
+fn render_move_peer_dropdown(cx: ViewContext<'_>, from: StoreId) -> Html {
     let command = commands::MOVE_PEER.on(from);
     if cx.state.availability(command).is_err() {
         return command_buttons::menu_entry(cx, command);
@@ -113,7 +113,7 @@ fn render_move_select(cx: ViewContext<'_>, from: StoreId) -> Html {
             { options }
         </Select>
     };
-    item_with_control(commands::MOVE_PEER.icon, label, list)
+    menu_item_with_control(commands::MOVE_PEER.icon, label, list)
 }
 
 /// Renders the form that asks for the key at which to split the region.

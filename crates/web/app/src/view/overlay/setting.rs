@@ -186,7 +186,7 @@ fn is_enabled_by_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
 }
 
 /// The form's validation error, or a warning about the settings' effect.
-pub fn validation_message(cx: ViewContext<'_>) -> Html {
+pub fn render_validation_message(cx: ViewContext<'_>) -> Html {
     match cx.state.form_settings() {
         Ok(settings) => match settings.election_warning() {
             Some(warning) => html! {

@@ -25,7 +25,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
                 <h2>{ cx.t("settings-live") }</h2>
                 <p class="mut">{ cx.t("settings-live-explained") }</p>
                 { setting::render_groups(cx, live) }
-                { setting::validation_message(cx) }
+                { setting::render_validation_message(cx) }
             </div>
             <div class="dg-foot">
                 { command_buttons::button(cx, commands::SHORTCUTS.command()) }

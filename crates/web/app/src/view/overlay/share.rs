@@ -14,7 +14,7 @@ const EXPORTABLE_PARTS: [&str; 2] = ["stage", "dock"];
 /// Renders the share link and the embed snippet once they are ready.
 pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     if cx.state.can_submit() {
-        return submission_dialog(cx);
+        return render_submission_dialog(cx);
     }
     let content = html! {
         <div class="dg-body">
@@ -40,7 +40,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
 }
 
 /// The submission dialog, which shows only the link.
-fn submission_dialog(cx: ViewContext<'_>) -> Html {
+fn render_submission_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("hand-in-text") }</p>
@@ -106,7 +106,8 @@ fn render_copy_field(
     }
 }
 
-/// The image download buttons for a part, if it is currently on the page.
+/// Renders the buttons that export the element with the id `part` as an image, if that element is
+/// on the page.
 fn render_image_buttons(cx: ViewContext<'_>, part: &'static str) -> Html {
     match measure::area_by_id(part) {
         Some(_) => html! {

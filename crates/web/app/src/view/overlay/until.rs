@@ -24,7 +24,7 @@ pub fn render_menu(cx: ViewContext<'_>) -> Html {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("until-menu")}>
             { entries(commands::RUN_UNTIL) }
             <hr />
-            { entries(commands::BACK_TO) }
+            { entries(commands::SEEK_BACK_TO) }
             <hr />
             { render_custom_event(cx) }
         </div>

@@ -31,7 +31,7 @@ pub fn render_dial(
             { render_timer_ring(id, store) }
             { render_role_shape(store) }
             { render_votes(cx, store) }
-            { render_badge(cx.state.process_state(id).as_ref()) }
+            { render_process_status_badge(cx.state.process_state(id).as_ref()) }
         </svg>
     }
 }
@@ -91,10 +91,12 @@ fn render_role_shape(store: Option<&StoreFrame>) -> Html {
     let classes = classes!("core", term_class(store.term), dead);
     let term = store.term.get();
     let (role, shape, y) = match store.role {
-        Role::Leader if dead.is_none() => ("role-leader", leader_shape(), "12"),
-        Role::Candidate if dead.is_none() => ("role-candidate", candidate_shape(term), "6.5"),
+        Role::Leader if dead.is_none() => ("role-leader", render_leader_shape(), "12"),
+        Role::Candidate if dead.is_none() => {
+            ("role-candidate", render_candidate_shape(term), "6.5")
+        }
         Role::PreCandidate if dead.is_none() => {
-            ("role-pre-candidate", pre_candidate_shape(), "6.5")
+            ("role-pre-candidate", render_pre_candidate_shape(), "6.5")
         }
         Role::Follower if is_learner(store) => (
             "role-learner",
@@ -115,7 +117,7 @@ fn render_role_shape(store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn leader_shape() -> Html {
+fn render_leader_shape() -> Html {
     html! {
         <>
             <polygon class="c-solid"
@@ -125,7 +127,7 @@ fn leader_shape() -> Html {
     }
 }
 
-fn candidate_shape(term: u64) -> Html {
+fn render_candidate_shape(term: u64) -> Html {
     html! {
         <>
             <polygon points="0,-39 39,0 0,39 -39,0" class="c-cand"
@@ -135,7 +137,7 @@ fn candidate_shape(term: u64) -> Html {
     }
 }
 
-fn pre_candidate_shape() -> Html {
+fn render_pre_candidate_shape() -> Html {
     html! { <polygon points="0,-38 38,0 0,38 -38,0" class="c-pre" /> }
 }
 
@@ -179,7 +181,7 @@ pub fn is_partitioned(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
     cx.state.active_partition().len() > 1 && side(a) != side(b)
 }
 
-fn render_badge(life: Option<&ProcessStatus>) -> Html {
+fn render_process_status_badge(life: Option<&ProcessStatus>) -> Html {
     let (class, icon) = match life {
         Some(ProcessStatus::Crashed) => ("badge b-crash", "power"),
         Some(ProcessStatus::Stopped(_)) => ("badge b-crash", "warn"),

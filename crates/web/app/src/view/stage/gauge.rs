@@ -40,7 +40,7 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
     let at = geometry.center;
     if cx.state.frame.is_none() {
-        return render_loading(cx, at);
+        return render_loading_label(cx, at);
     }
     if let Some(progress) = cx.state.joint_progress() {
         return joint::render_gauge(cx, geometry, &progress);
@@ -54,7 +54,7 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
         let x = (place as f64 - middle) * 25.0;
         // A member's store may be gone, or may not exist yet.
         let store = cx.state.store(id);
-        let holds = store.is_some_and(|store| cx.state.has_all_committed(store));
+        let holds = store.is_some_and(|store| cx.state.has_all_committed_entries(store));
         let class = if holds { "q-p ok" } else { "q-p" };
         html! {
             <g class={term_class(term)} data-testid="pip" data-store={id.get().to_string()}
@@ -81,12 +81,13 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// The scale of the gauge. It shrinks when the ring is flat, so that it does not overlap the dials.
+/// The scale factor of the gauge. The gauge shrinks when the ring of stores is a flat ellipse, so
+/// that it does not overlap the stores.
 pub fn gauge_scale(geometry: &Geometry) -> f64 {
     (geometry.radius.y / 92.0).clamp(MIN_SCALE, 1.0)
 }
 
-fn render_loading(cx: ViewContext<'_>, at: Point) -> Html {
+fn render_loading_label(cx: ViewContext<'_>, at: Point) -> Html {
     let key = match cx.state.phase {
         Phase::Booting | Phase::Opening | Phase::Open => "gauge-starting",
         _ => return Html::default(),

@@ -70,7 +70,7 @@ pub fn render_title(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The caption that explains the stage when there is only one region.
+/// Renders the caption about the quorum, which is shown when the cluster has only one region.
 fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
     let (title, more) = match cx.state.leader() {
         Some(_) => ("stage-writes", "stage-writes-more"),
@@ -92,7 +92,7 @@ fn render_text_gauge(cx: ViewContext<'_>) -> Html {
     let voters = cx.state.voting_stores();
     let voters = voters.iter().filter_map(|store| cx.state.store(*store));
     let holders = voters
-        .filter(|store| cx.state.has_all_committed(store))
+        .filter(|store| cx.state.has_all_committed_entries(store))
         .count();
     if cx.state.active_partition().len() > 1 {
         return Html::default();
@@ -179,13 +179,14 @@ pub fn render_island_labels(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     });
     html! {
         <>
-            { for geometry.islands.iter().enumerate().map(|(at, one)| render_island(cx, at, one)) }
+            { for geometry.islands.iter().enumerate()
+                .map(|(at, one)| render_island_label(cx, at, one)) }
             { heal }
         </>
     }
 }
 
-fn render_island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
+fn render_island_label(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
     let quorum = cx.state.has_quorum(&island.stores);
     let names: Vec<String> = island.stores.iter().map(ToString::to_string).collect();
     let numbers: Vec<String> = island
@@ -277,13 +278,13 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
                     <path d="M1 4H19" />
                 </svg>
                 { icon(icon_name) }
-                { explanation::explained_term(cx, variants::message_key(kinds[0])) }
+                { explanation::glossary_term(cx, variants::message_key(kinds[0])) }
                 if is_detailed { <em>{ count(kinds) }</em> }
             </span>
         }
     };
     let role = |role: Role| {
-        let name = explanation::explained_term(cx, variants::role_key(role));
+        let name = explanation::glossary_term(cx, variants::role_key(role));
         html! { <span>{ role_icon(role) }{ name }</span> }
     };
     let stores = cx.state.frame.iter().flat_map(|frame| &frame.stores);
@@ -314,11 +315,11 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
                 { kind("l-snapshot", "snapshot", &[MessageKind::Snapshot]) }
             </div>
             <div class="lgd roles">
-                { render_other_regions(cx) }
+                { render_other_region_message_count(cx) }
                 { role(Role::Leader) }{ role(Role::Follower) }{ role(Role::Candidate) }
                 if has_learners {
                     <span>
-                        { icon("r-learner") }{ explanation::explained_term(cx, "role-learner") }
+                        { icon("r-learner") }{ explanation::glossary_term(cx, "role-learner") }
                     </span>
                 }
                 if preset == Preset::Etcd { { role(Role::PreCandidate) } }
@@ -329,7 +330,7 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders the number of in-flight messages that belong to regions other than the shown one.
-fn render_other_regions(cx: ViewContext<'_>) -> Html {
+fn render_other_region_message_count(cx: ViewContext<'_>) -> Html {
     let Some(frame) = cx
         .state
         .frame

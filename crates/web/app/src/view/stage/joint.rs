@@ -30,7 +30,7 @@ fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
 }
 
 /// Renders a band behind each voter set that connects its adjacent stores.
-pub fn render_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn render_voter_set_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
     };
@@ -97,7 +97,12 @@ pub fn missing_majority_label(cx: ViewContext<'_>, lacks: (bool, bool)) -> Optio
     Some(cx.t(key))
 }
 
-fn subject_label(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &str) -> String {
+fn pending_decision_label(
+    cx: ViewContext<'_>,
+    of: JointSubject,
+    entry: &str,
+    election: &str,
+) -> String {
     match of {
         JointSubject::Entry(index) => cx.tr(entry, [("index", index.to_string().into())]),
         JointSubject::Election(store) => cx.tr(election, [("store", store.to_string().into())]),
@@ -120,7 +125,8 @@ pub fn render_title(cx: ViewContext<'_>) -> Option<Html> {
         <div class="head-title is-caption">
             <div>
                 <b>
-                    { subject_label(cx, progress.of, "joint-entry-needs", "joint-election-needs") }
+                    { pending_decision_label(cx, progress.of, "joint-entry-needs",
+                        "joint-election-needs") }
                 </b>
                 <span>{ cx.tr("joint-needs-more", more) }</span>
             </div>
@@ -147,7 +153,9 @@ pub fn render_text_gauge(cx: ViewContext<'_>, progress: &JointProgress) -> Html 
     };
     html! {
         <div class="mo-head" data-testid="joint">
-            <span>{ subject_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }</span>
+            <span>
+                { pending_decision_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }
+            </span>
             { for progress.sets.iter().zip(VOTER_SET_KEYS).map(row) }
         </div>
     }
@@ -215,7 +223,7 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointPr
             transform={format!("translate({} {}) scale({})", px(at.x), px(at.y),
                 decimals(size, 2))}>
             <text class="q-k" y="-36">
-                { subject_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }
+                { pending_decision_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }
             </text>
             { for progress.sets.iter().zip(VOTER_SET_KEYS).enumerate().map(row) }
         </g>
@@ -249,7 +257,7 @@ pub fn render_preview(cx: ViewContext<'_>) -> Html {
                 <b>{ text }</b>
                 <small>
                     if let Some(why) = why { { cx.t(why.key()) } }
-                    else { { explanation::explained_term(cx, "joint-consensus") } }
+                    else { { explanation::glossary_term(cx, "joint-consensus") } }
                 </small>
             </span>
             <button type="button" class="btn primary sm" data-testid="voters-apply"

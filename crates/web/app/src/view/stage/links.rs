@@ -92,8 +92,8 @@ fn render_override_labels(
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
         let mut text = link::describe_overrides(cx, plan?);
         let (begin, end) = geometry.link_ends(from, to, LABEL_OFFSET)?;
-        // A small stage has room for only one property, but its center is free because it has no
-        // gauge.
+        // A small stage has no gauge in its center, so the label can go in the middle of the link.
+        // It has room for only one property.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
         text.truncate(if geometry.room.small { 1 } else { text.len() });
         let at = begin.lerp(end, share);

@@ -46,7 +46,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             onpointerdown={pointer_listener(cx, |at, _|
                 Some(Msg::Network(NetworkMsg::StartLine(at))))}
             onpointermove={pointer_listener(cx, move |at, event| match event.buttons() {
-                // The button was released outside the stage, so cancel the partition line.
+                // The mouse button was released outside the stage, so cancel the partition line.
                 0 => is_drawing.then_some(Msg::Network(NetworkMsg::CancelLine)),
                 _ => Some(Msg::Network(NetworkMsg::MoveLine(at))),
             })}
@@ -59,7 +59,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             <h1 class="heard">{ cx.t("brand-name") }</h1>
             <svg class="stage-svg" role="img" aria-label={describe_stage(cx)}>
                 { partition::render_side_shading(cx, &geometry) }
-                { joint::render_bands(cx, &geometry) }
+                { joint::render_voter_set_bands(cx, &geometry) }
                 { links::render_background(&geometry) }
                 { links::render_links(cx, &geometry) }
                 if has_gauge { { gauge::render_background(cx, &geometry) } }
@@ -135,7 +135,7 @@ fn pointer_listener(
     })
 }
 
-/// A description of the stage as one sentence.
+/// Describes the state of the cluster on the stage in one sentence.
 #[must_use]
 pub fn describe_stage(cx: ViewContext<'_>) -> String {
     let state = cx.state;

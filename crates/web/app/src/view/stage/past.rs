@@ -4,7 +4,7 @@ use protocol::Goal;
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::seconds,
+    i18n::format::format_seconds,
     update::PastMsg,
     view::{
         context::{ViewContext, bool_attr},
@@ -23,7 +23,7 @@ pub fn render_time_travel_bar(cx: ViewContext<'_>) -> Html {
         return Html::default();
     }
     let ago = past.live.now.since(frame.now);
-    let is_reload = cx.state.shows_moment_before_reload();
+    let is_reload = cx.state.shows_state_before_reload();
     let note = if is_reload {
         "past-reload-note"
     } else {
@@ -53,7 +53,7 @@ pub fn render_time_travel_bar(cx: ViewContext<'_>) -> Html {
             data-moving={bool_attr(cx.state.is_seeking())} role="group"
             aria-label={cx.t("past-label")}>
             <p>
-                <b>{ cx.tr(title, [("seconds", seconds(ago).into())]) }</b>
+                <b>{ cx.tr(title, [("seconds", format_seconds(ago).into())]) }</b>
                 if !past.is_recording() { <span>{ cx.t(note) }</span> }
             </p>
             { beside("past-back", "earlier", "past-back", ",", Goal::Back) }

@@ -44,7 +44,7 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
         Side::Left => "side-l",
         Side::Below => "side-b",
     };
-    let low = geometry.is_below_link(place).then_some("is-low");
+    let low = geometry.is_card_below_link(place).then_some("is-low");
     let stop = |event: &MouseEvent| {
         event.stop_propagation();
         event.prevent_default();
@@ -66,12 +66,12 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
     html! {
         <button type="button" key={id.get()} data-testid="store"
             class={classes!("store", side, selected.then_some("is-sel"), far.then_some("is-far"),
-                mark.map(mark_class), low)}
+                mark.map(mark_css_class), low)}
             style={format!("transform:translate({}px,{}px);--ds:{};--card:{}px", px(place.at.x),
                 px(place.at.y), decimals(geometry.dial, 3), px(geometry.card_width(place)))}
             aria-pressed={bool_attr(cx.state.is_store_button_pressed(id))}
             data-store={id.get().to_string()} data-far={bool_attr(far)}
-            data-mark={mark.map(mark_class)}
+            data-mark={mark.map(mark_css_class)}
             data-role={frame.map(role_name)}
             data-peer={frame.map(|store| {
                 store.peer.map(|peer| peer.get().to_string()).unwrap_or_default()
@@ -97,12 +97,12 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
             { render_violation_entry(cx, frame) }
             if geometry.room.small { { render_compact_label(cx, id, frame) } }
             else { { render_card(cx, id, frame) } }
-            { render_hidden_label(cx, frame) }
+            { render_screen_reader_label(cx, frame) }
         </button>
     }
 }
 
-const fn mark_class(mark: Mark) -> &'static str {
+const fn mark_css_class(mark: Mark) -> &'static str {
     match mark {
         Mark::Violation => "is-broken",
         Mark::Difference => "is-other",
@@ -150,20 +150,20 @@ fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
 
 /// Renders the store's term as text for screen readers only. It follows the visible text in the
 /// button's accessible name, so that voice control users can still say what they see.
-fn render_hidden_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
+fn render_screen_reader_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
     let term = frame.map_or(0, |store| store.term.get());
     let text = cx.tr("store-term", [("term", term.to_string().into())]);
     html! { <span class="heard">{ text }</span> }
 }
 
-/// The name below the dial, on small stages.
+/// Renders the store's name and status below its dial. Small stages use this instead of the card.
 fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     let will_crash = frame.is_some_and(|store| store.crashes_at.is_some());
     html! {
         <span class="tag-under">
             <b>{ id.to_string() }</b>{ " " }{ role_label(cx, frame) }
             if let Some(store) = frame {
-                <span aria-hidden="true">{ injected_bugs::bug_badge(cx, store) }</span>
+                <span aria-hidden="true">{ injected_bugs::render_bug_badge(cx, store) }</span>
             }
             if let Some((class, text)) = frame.and_then(|store| fault_note(cx, store)) {
                 // Keep this label short: the full text for a scheduled crash would cover the dial.
@@ -221,8 +221,8 @@ fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> 
                 <span class="p-more" aria-hidden="true">
                     { ruler::render_region_chips(cx, store) }
                     { render_stop_reason(cx, store) }
-                    { injected_bugs::bug_badge(cx, store) }
-                    { render_disk(cx, store) }
+                    { injected_bugs::render_bug_badge(cx, store) }
+                    { render_disk_status(cx, store) }
                 </span>
             } else {
                 <span class="p-more" aria-hidden="true">
@@ -289,11 +289,11 @@ fn render_stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let ProcessStatus::Stopped(stop) = &store.life else {
         return Html::default();
     };
-    let text = cx.format(&variants::describe_stop(stop));
+    let text = cx.format(&variants::describe_stop_reason(stop));
     html! { <span class="p-stop" title={text.clone()}>{ text }</span> }
 }
 
-fn render_disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     if store.disk_full {
         return html! {
             <span class="p-disk is-full">
@@ -310,7 +310,7 @@ fn render_disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class={classes!("p-disk", writing)}>
             { icon("disk") }
-            { render_write_bars(cx, store.id) }
+            { render_write_rate_chart(cx, store.id) }
             <span>
                 { cx.tr("store-card-writes",
                     [("rate", store.writes_per_second.to_string().into())]) }
@@ -319,7 +319,7 @@ fn render_disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn render_write_bars(cx: ViewContext<'_>, id: StoreId) -> Html {
+fn render_write_rate_chart(cx: ViewContext<'_>, id: StoreId) -> Html {
     let none = std::collections::VecDeque::new();
     let samples = cx.state.feed.writes.get(&id).unwrap_or(&none);
     let most = cx
