@@ -31,7 +31,7 @@ func CutPower(store uint64) {
 	writesLeft[int(store)] = 0
 }
 
-// RestorePower is called before a store restarts.
+// RestorePower cancels a simulated power failure. It is called before the store restarts.
 func RestorePower(store uint64) { delete(writesLeft, int(store)) }
 
 // MarkStoreUp is called after a store has restarted.

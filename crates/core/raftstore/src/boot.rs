@@ -247,7 +247,7 @@ impl Store {
             StoredSnapshot::None => {}
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
             StoredSnapshot::Inconsistent => {
-                peer.storage.queue_rows(vec![snapshot::delete_rows_op(id)])
+                peer.storage.queue_rows(vec![snapshot::delete_rows_op(id)]);
             }
             StoredSnapshot::Installing(installing) => {
                 // Restart the installation from the beginning. Key-value pairs that were written

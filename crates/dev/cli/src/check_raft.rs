@@ -397,7 +397,7 @@ fn run_worker(
 }
 
 /// Locks a mutex, ignoring poisoning so that the results of the other threads are kept.
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -121,7 +121,7 @@ fn start_checker(shared: &Rc<RefCell<Coordinator>>) {
     let mut this = shared.borrow_mut();
     let (id, shared) = (this.checkers.len(), Rc::clone(shared));
     let client = Client::new(worker, move |response| {
-        on_checker_response(&shared, id, response)
+        on_checker_response(&shared, id, response);
     });
     client.send(&this.open);
     let current = None;

@@ -361,10 +361,10 @@ impl Run {
     fn run_step(&mut self, step: ScriptStep) {
         match step {
             ScriptStep::ToLeader(region, command) => {
-                self.send_admin_command(region, command, false)
+                self.send_admin_command(region, command, false);
             }
             ScriptStep::ToFollower(region, command) => {
-                self.send_admin_command(region, command, true)
+                self.send_admin_command(region, command, true);
             }
             ScriptStep::Set(change) => self.update_store_options(change),
             ScriptStep::SetAndWrite(change) => {

@@ -138,7 +138,7 @@ impl Conductor {
                 }
             }
             Action::Link { from, to, plan } => {
-                self.check_link_override(*from, *to, plan.as_ref())?
+                self.check_link_override(*from, *to, plan.as_ref())?;
             }
             Action::Message {
                 id,

@@ -193,8 +193,8 @@ fn detects_entry_without_command() {
     assert_detects(
         |disks| {
             edit_entry(&mut disks[0].1, 1, |entry| {
-                entry.data = to_bytes("nonsense")
-            })
+                entry.data = to_bytes("nonsense");
+            });
         },
         |finding| is_contradiction(finding, "has invalid data"),
     );

@@ -65,7 +65,7 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     let subjects = [Subject::Effect];
     match &evidence.effect {
         Some(Effect::Applies(all, nth)) => {
-            add("fact-applies", &subjects, apply_msg_spans(all, *nth))
+            add("fact-applies", &subjects, apply_msg_spans(all, *nth));
         }
         Some(item) => add(
             "fact-does",

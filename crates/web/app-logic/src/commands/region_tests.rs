@@ -200,7 +200,7 @@ fn missing_scheduler_disables_only_commands_that_need_it() {
 }
 
 #[test]
-fn compact_snapshot_and_campaign_bypass_scheduler() {
+fn single_peer_commands_bypass_scheduler() {
     let state = open_page(frame_with_two_regions());
     let compact = expect_admin_request(&state, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));

@@ -95,7 +95,7 @@ pub(crate) mod tests {
         state::{page::Verdict, tests::frame},
     };
 
-    pub(crate) fn page_with_lesson(step: StepState) -> State {
+    pub(crate) fn with_lesson_step(step: StepState) -> State {
         let text = || Text {
             en: String::new(),
             zh: String::new(),
@@ -125,13 +125,13 @@ pub(crate) mod tests {
 
     #[test]
     fn is_preparing_step_is_true_only_during_setup() {
-        assert!(page_with_lesson(StepState::Preparing).is_preparing_step());
-        assert!(!page_with_lesson(StepState::Reading).is_preparing_step());
+        assert!(with_lesson_step(StepState::Preparing).is_preparing_step());
+        assert!(!with_lesson_step(StepState::Reading).is_preparing_step());
     }
 
     #[test]
     fn lesson_hides_verdicts_unless_invariant_is_violated() {
-        let mut state = page_with_lesson(StepState::Reading);
+        let mut state = with_lesson_step(StepState::Reading);
         assert!(state.should_hide_verdicts());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         frame.checks.broken = Some(Broken {

@@ -199,7 +199,7 @@ mod tests {
     use crate::{
         state::{
             appearance::{Lang, Theme},
-            lesson::tests::page_with_lesson,
+            lesson::tests::with_lesson_step,
             setup::Setup,
             tests::frame,
         },
@@ -227,7 +227,7 @@ mod tests {
 
     #[test]
     fn unknown_step_and_region_are_reported() {
-        let mut state = page_with_lesson(StepState::Reading);
+        let mut state = with_lesson_step(StepState::Reading);
         let view = state.lessons.open.clone().expect("a lesson");
         state.setup.step = 98;
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
@@ -282,7 +282,7 @@ mod tests {
 
     #[test]
     fn timeline_fits_time_since_election() {
-        let mut state = page_with_lesson(StepState::Preparing);
+        let mut state = with_lesson_step(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
         state.frame = Some(now);
         let mut view = state.lessons.open.clone().expect("a lesson");
@@ -300,7 +300,7 @@ mod tests {
 
     #[test]
     fn new_step_selects_first_mentioned_store() {
-        let mut state = page_with_lesson(StepState::Preparing);
+        let mut state = with_lesson_step(StepState::Preparing);
         state.selected = None;
         let mut view = state.lessons.open.clone().expect("a lesson");
         view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
@@ -321,7 +321,7 @@ mod tests {
             is_scripted: false,
             is_late: false,
         };
-        let mut state = page_with_lesson(is_open);
+        let mut state = with_lesson_step(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);

@@ -403,7 +403,7 @@ pub fn read_chosen_files(event: &web_sys::Event, callback: impl FnOnce(Chosen) +
 /// Listens for files dropped anywhere on the page.
 pub fn listen_for_files(callback: impl Fn(Chosen) + Clone + 'static) {
     listen_for_drops(Box::new(move |files| {
-        classify_files(&files, callback.clone())
+        classify_files(&files, callback.clone());
     }));
 }
 

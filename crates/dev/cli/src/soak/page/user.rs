@@ -88,7 +88,7 @@ impl User {
         if self.rng.chance(600) {
             return Ok(Vec::from_iter(self.send_random_request(session)));
         }
-        let mut requests = [Self::change_voters, Self::split_at_random_key];
+        let mut requests = [Self::set_random_voters, Self::split_at_random_key];
         requests.rotate_left(self.pick(&[0, 1]));
         let mut goals = Vec::new();
         for request in requests {

@@ -43,7 +43,7 @@ impl Clients {
         id
     }
 
-    /// Records a put with an expected version, as in the labs since 2025.
+    /// Records a put with an expected version, as in the MIT 6.5840 labs since 2025.
     fn record_versioned_put(&mut self, client: u32, value: &str, version: u64, error: &str) {
         let rest = format!(",\"value\":\"{value}\",\"version\":{version}");
         let id = self.record_request(client, "Put", &rest);

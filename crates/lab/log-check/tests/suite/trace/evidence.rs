@@ -47,7 +47,7 @@ fn vote_evidence_has_request_state_change_and_response() {
 }
 
 #[test]
-fn vote_evidence_marks_intermediate_value() {
+fn evidence_shows_vote_changed_twice_in_one_step() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(2);

@@ -7,7 +7,7 @@ use super::*;
 use crate::{
     state::{
         appearance::{Lang, Theme},
-        lesson::tests::page_with_lesson,
+        lesson::tests::with_lesson_step,
         past::ScenePart,
         presenter::Present,
         setup::Setup,
@@ -231,7 +231,7 @@ fn log_scene_expands_dock_in_short_window() {
     }
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert!(state.is_dock_collapsed());
-    let mut state = page_with_lesson(StepState::Reading);
+    let mut state = with_lesson_step(StepState::Reading);
     state.window.low = true;
     assert!(state.is_dock_collapsed());
     let lesson = state.lessons.open.as_mut().expect("a lesson");

@@ -22,7 +22,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         inspector::Tab,
-        lesson::tests::page_with_lesson,
+        lesson::tests::with_lesson_step,
         setup::Setup,
         tests::frame,
     },
@@ -190,7 +190,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
 
 #[test]
 fn lesson_step_is_kept_in_the_url() {
-    let mut state = page_with_lesson(StepState::Reading);
+    let mut state = with_lesson_step(StepState::Reading);
     let mut view = state.lessons.open.clone().expect("a lesson");
     view.step = 2;
     let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
