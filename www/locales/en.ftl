@@ -67,7 +67,7 @@ ruler-count = { $count ->
     [one] 1 region
    *[other] { $count } regions
 }
-ruler-limit = split at { $size }
+ruler-limit = size limit { $size }
 ruler-region = { $region }, keys { $start } to { $end }, leader { $leader }, epoch { $epoch }
 ruler-no-leader = no leader
 scheduler-title = Scheduler

@@ -323,13 +323,14 @@ fn is_listed(body: &FactBody) -> bool {
             RaftFact::RoleChanged { .. }
             | RaftFact::VoteDecided { .. }
             | RaftFact::ConflictsDeleted { .. }
-            | RaftFact::ConfChanged { .. }
             | RaftFact::SnapshotSent { .. }
             | RaftFact::SnapshotRestored { .. }
             | RaftFact::Compacted { .. }
             | RaftFact::TransferStarted { .. }
             | RaftFact::TransferEnded { .. }
             | RaftFact::AppendRefused { .. } => true,
+            // An uninitialized peer reports an empty configuration when it starts.
+            RaftFact::ConfChanged { conf_state } => !conf_state.voters.is_empty(),
             RaftFact::Committed { evidence, .. } => {
                 matches!(evidence, CommitEvidence::Quorum { .. })
             }
@@ -352,7 +353,7 @@ fn is_listed(body: &FactBody) -> bool {
 mod tests {
     use types::{
         event::EventId,
-        raft::{JointCount, RoleReason, Term},
+        raft::{ConfState, JointCount, RoleReason, Term},
         view::Fact,
     };
 
@@ -409,6 +410,16 @@ mod tests {
         ];
         feed.record(&next);
         assert_eq!(counts(&feed), [1, 1, 191, 191]);
+    }
+
+    #[test]
+    fn empty_configuration_is_not_listed() {
+        let is_shown = |voters| {
+            let conf_state = ConfState::from_voters(voters);
+            is_listed(&FactBody::Raft(RaftFact::ConfChanged { conf_state }))
+        };
+        assert!(is_shown(vec![PeerId::new(1)]));
+        assert!(!is_shown(Vec::new()));
     }
 
     #[test]
