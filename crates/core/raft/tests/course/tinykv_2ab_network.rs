@@ -8,7 +8,7 @@ use crate::harness::{
 };
 
 #[test]
-fn leader_sync_follower_log() {
+fn leader_sync_follower_log_after_election() {
     let leaders = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     for followers in [
         &[1, 1, 1, 4, 4, 5, 5, 6, 6][..],

@@ -379,7 +379,7 @@ fn outage_reports_unresponsive_store() {
         describe(2, "")
             .contains("S1 is the most recent leader, but clients still send requests to S2")
     );
-    assert!(describe(1, "EpochNotMatch").ends_with("Responses with `EpochNotMatch`: 4."));
+    assert!(describe(1, "EpochNotMatch").ends_with("returned `EpochNotMatch` 4 times."));
     let mut served = with_outage(1, "");
     served.emit_event("\"served\":1");
     assert_eq!(describe_stall(&served), None);
