@@ -31,7 +31,7 @@ const MAX_LINE_CHARS: usize = 300;
 /// Placeholder schedule for a run without a test.
 const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 
-/// An event that [`State::update`] handles.
+/// An event that `State::update` handles.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
     /// A command from the page that can be handled without the run's trace.
