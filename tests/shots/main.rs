@@ -456,8 +456,8 @@ async fn capture_multiple_regions() -> Result<()> {
         for size in WINDOW_SIZES {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {
                 let suffix = format!("{}-{theme}", size.0);
-                let cluster = format!("shots-regions-{suffix}");
-                let query = format!("/?hooks=1&cluster={cluster}&theme={theme}&lang={lang}");
+                let cluster = format!("cluster=shots-regions-{suffix}&replicas=3");
+                let query = format!("/?hooks=1&{cluster}&theme={theme}&lang={lang}");
                 let page = Page::new(session.clone(), &fixture.server.url(&query));
                 let scene = Scene { page, suffix, size };
                 scene.resize_viewport().await?;
