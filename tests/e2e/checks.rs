@@ -32,8 +32,10 @@ async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=4").await?;
         let leader = page.wait_for_leader().await?.id;
-        inject_half_commits_bug(&page, leader).await?;
+        // Once the bug is active, any write can cause the violation and pause the cluster.
         page.put("before", "1").await?;
+        page.wait_for_convergence().await?;
+        inject_half_commits_bug(&page, leader).await?;
         let mut others: Vec<StoreId> = (1..=4).map(StoreId::new).collect();
         others.retain(|store| *store != leader);
         page.partition(&[vec![leader, others[0]], others[1..].to_vec()])

@@ -12,9 +12,9 @@ use tokio::process::Command;
 struct Mistake {
     /// The file to patch: `RAFT_FILE` or `SERVICE_FILE`.
     file: &'static str,
-    /// The `--test` filter for the tests that must expose the mistake: a lab part, such as `3C`, or
-    /// a test name.
-    test_filter: &'static str,
+    /// The one test to run. A search over several tests divides its runs by wall-clock time, so
+    /// its result would depend on the load of the machine.
+    test: &'static str,
     /// Number of runs needed to expose the mistake.
     runs: u32,
     /// Replacements to apply to the solution, as `(old, new)`.
@@ -42,8 +42,8 @@ const SERVICE_FILE: &str = "kvraft/server.go";
 
 const VOTE_NOT_PERSISTED: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3C",
-    runs: 16,
+    test: "TestFigure83C",
+    runs: 4,
     changes: &[(
         "\t\trf.votedFor = args.CandidateId\n\t\trf.persist(rf.persister.ReadSnapshot())\n",
         "\t\trf.votedFor = args.CandidateId\n",
@@ -54,8 +54,8 @@ const VOTE_NOT_PERSISTED: Mistake = Mistake {
 
 const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3C",
-    runs: 12,
+    test: "TestFigure83C",
+    runs: 4,
     changes: &[(
         "\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n",
         "",
@@ -66,8 +66,8 @@ const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
 
 const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3B",
-    runs: 14,
+    test: "TestRejoin3B",
+    runs: 4,
     changes: &[("canVote && isUpToDate", "canVote && (isUpToDate || true)")],
     kind: "A server votes for a candidate with an outdated log",
     line: "rf.votedFor = args.CandidateId",
@@ -75,8 +75,8 @@ const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
 
 const NO_STEP_DOWN_ON_HIGHER_TERM: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3A",
-    runs: 6,
+    test: "TestReElection3A",
+    runs: 4,
     changes: &[("\trf.state = follower\n\tif term", "\tif term")],
     kind: "A leader does not step down in a newer term",
     line: "rf.currentTerm = term",
@@ -84,8 +84,8 @@ const NO_STEP_DOWN_ON_HIGHER_TERM: Mistake = Mistake {
 
 const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3B",
-    runs: 24,
+    test: "TestConcurrentStarts3B",
+    runs: 8,
     changes: &[(
         "if index > rf.lastIndex() || rf.entry(index).Term != entry.Term {",
         "if i == 0 || entry.Term < 0 {",
@@ -96,8 +96,8 @@ const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
 
 const DOUBLE_VOTE: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3A",
-    runs: 24,
+    test: "TestInitialElection3A",
+    runs: 4,
     changes: &[(
         "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
         "canVote := true",
@@ -108,8 +108,8 @@ const DOUBLE_VOTE: Mistake = Mistake {
 
 const ENTRY_APPLIED_TWICE: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3B",
-    runs: 8,
+    test: "TestFailNoAgree3B",
+    runs: 4,
     changes: &[(
         "\trf.state = leader\n",
         "\trf.state = leader\n\trf.lastApplied = rf.lastIncludedIndex\n",
@@ -120,8 +120,8 @@ const ENTRY_APPLIED_TWICE: Mistake = Mistake {
 
 const SENT_ENTRIES_MUTATED: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "Figure8Unreliable3C",
-    runs: 12,
+    test: "TestFigure8Unreliable3C",
+    runs: 4,
     changes: &[
         (
             "append([]Entry{}, rf.log[previous+1-rf.lastIncludedIndex:]...)",
@@ -135,7 +135,7 @@ const SENT_ENTRIES_MUTATED: Mistake = Mistake {
 
 const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3C",
+    test: "TestPersist3C",
     runs: 4,
     changes: &[(
         "args.Entries[i:]...)\n\t\t\trf.persist(rf.persister.ReadSnapshot())\n",
@@ -147,8 +147,8 @@ const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
 
 const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "3B",
-    runs: 24,
+    test: "TestFailAgree3B",
+    runs: 4,
     changes: &[(
         "\treply.Term = rf.currentTerm\n\tisUpToDate",
         "\trf.resetElectionTime()\n\treply.Term = rf.currentTerm\n\tisUpToDate",
@@ -159,8 +159,8 @@ const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
 
 const STALE_REPLY_COUNTED: Mistake = Mistake {
     file: RAFT_FILE,
-    test_filter: "Figure8Unreliable3C",
-    runs: 12,
+    test: "TestFigure8Unreliable3C",
+    runs: 6,
     changes: &[(
         "rf.state != leader || rf.currentTerm != args.Term",
         "rf.state != leader",
@@ -171,7 +171,7 @@ const STALE_REPLY_COUNTED: Mistake = Mistake {
 
 const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
     file: SERVICE_FILE,
-    test_filter: "Unreliable3A",
+    test: "TestUnreliable3A",
     runs: 3,
     changes: &[(
         "args.Request > kv.state.Done[args.Client]",
@@ -183,8 +183,8 @@ const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
 
 const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
     file: SERVICE_FILE,
-    test_filter: "Snapshot3B",
-    runs: 30,
+    test: "TestSnapshot3B",
+    runs: 4,
     changes: &[(
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n",
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n\tkv.state.Done = map[int64]int{}\n",
@@ -207,7 +207,7 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(&program);
-    command.args(["--json", "--runner", &page, "--test", mistake.test_filter]);
+    command.args(["--json", "--runner", &page, "--test", mistake.test]);
     // Use a single job, because each job would compile the program separately.
     command.args(["--schedules", &mistake.runs.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
