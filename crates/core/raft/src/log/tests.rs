@@ -135,8 +135,8 @@ fn merging_batches_preserves_state_hash() {
     let mut log = log_with_terms(&[]);
     for index in 6..=5_000 {
         push_entry(&mut log, entry(index, 2));
-        let before = codec::hash_of(&log);
         if index % 100 == 0 {
+            let before = codec::hash_of(&log);
             log.merge_batches();
             assert_eq!(codec::hash_of(&log), before);
         }

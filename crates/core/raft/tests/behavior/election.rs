@@ -3,7 +3,7 @@
 use raft::Restored;
 use types::raft::{EntryKind, HardState, MessageBody, MessageKind, Role};
 
-use crate::group::{
+use super::group::{
     Group, RawNode, append, append_matched, config, drain_messages, elect_leader, entries,
     heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
     restored_log, start, term,
@@ -281,7 +281,7 @@ fn election_succeeds_only_if_majority_responds() {
         (4, 2, Role::Candidate),
         (5, 2, Role::Leader),
     ] {
-        let mut group = Group::new(peers);
+        let mut group = Group::traced(peers);
         for id in 0..silent {
             group.remove_peer(peers - id);
         }
@@ -293,7 +293,7 @@ fn election_succeeds_only_if_majority_responds() {
 
 #[test]
 fn each_peer_can_become_leader() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     for id in 1..=3 {
         group.campaign(id);
         let leaders: Vec<u64> = (1..=3)
@@ -306,7 +306,7 @@ fn each_peer_can_become_leader() {
 
 #[test]
 fn campaign_has_no_effect_on_leader() {
-    let mut group = Group::new(1);
+    let mut group = Group::traced(1);
     group.campaign(1);
     group.campaign(1);
     assert_eq!(
@@ -334,7 +334,7 @@ fn non_member_responds_but_never_campaigns() {
 #[test]
 fn isolated_candidate_adopts_leader_term_on_rejoin() {
     for by_append in [false, true] {
-        let mut group = Group::new(3);
+        let mut group = Group::traced(3);
         group.isolate(3);
         group.campaign(2);
         group.campaign(1);
@@ -355,7 +355,7 @@ fn isolated_candidate_adopts_leader_term_on_rejoin() {
 
 #[test]
 fn response_to_stale_heartbeat_deposes_old_leader() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.member(3).node.advance_ticks(19);
     group.process_readys(3);
@@ -410,7 +410,7 @@ fn stale_requests_are_answered_but_stale_responses_are_not() {
 
 #[test]
 fn split_vote_resolves_in_next_term() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.isolate(1);
     group.member(2).node.campaign();
@@ -425,7 +425,7 @@ fn split_vote_resolves_in_next_term() {
 
 #[test]
 fn dueling_candidates_end_as_followers() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.cut_link(1, 3);
     group.member(1).node.campaign();
     group.member(3).node.campaign();
@@ -444,7 +444,7 @@ fn dueling_candidates_end_as_followers() {
 
 #[test]
 fn isolated_candidate_concedes_and_catches_up() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.isolate(1);
     group.campaign(1);
     group.campaign(3);
@@ -464,11 +464,11 @@ fn isolated_candidate_concedes_and_catches_up() {
 fn new_leader_overwrites_uncommitted_higher_term_entry() {
     // Peer 3 led term 2 with the votes of 4 and 5. Its log has an entry from that term that no
     // other peer has.
-    let mut group = Group::from_logs(&[&[1], &[1], &[2], &[], &[]]);
+    let mut group = Group::with_logs(&[&[1], &[1], &[2], &[], &[]]);
     for id in [4, 5] {
         let member = group.member(id);
         let voted = Restored {
-            hard_state: crate::group::hard_state(2, 3, 0),
+            hard_state: super::group::hard_state(2, 3, 0),
             ..Restored::default()
         };
         member.node = start(member.config.clone(), voted);

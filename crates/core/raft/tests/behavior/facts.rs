@@ -7,7 +7,7 @@ use types::raft::{
     VoteVerdict,
 };
 
-use crate::group::{
+use super::group::{
     Group, RawNode, append, append_matched, config, drain_outputs, elect_leader, entry, hard_state,
     heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
     restored_log, start_instrumented, term,
@@ -267,7 +267,7 @@ fn role_changes_are_reported_with_reason() {
 
 #[test]
 fn equal_logs_have_equal_prefix_hashes() {
-    let mut group = Group::from_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
+    let mut group = Group::with_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
     group.campaign(1);
     group.propose(1, "word");
     let hashes: Vec<u64> = (1..=3)

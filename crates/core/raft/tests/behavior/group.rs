@@ -44,7 +44,7 @@ pub(crate) fn elect_leader<O: Instrumentation>(node: &mut raft::RawNode<O>) {
 }
 
 impl Group {
-    pub(crate) fn new(peers: u64) -> Self {
+    pub(crate) fn traced(peers: u64) -> Self {
         Self::with_rules(peers, &raft::CORRECT)
     }
 
@@ -56,7 +56,7 @@ impl Group {
 
     /// Creates a group with one peer per element of `logs`. Each element lists the terms of that
     /// peer's log entries.
-    pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
+    pub(crate) fn with_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
         let start =
             |(id, terms): (u64, &&[u64])| (config(id, logs.len() as u64), restored_log(terms));

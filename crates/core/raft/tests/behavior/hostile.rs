@@ -10,7 +10,7 @@ use types::raft::{
     Role, Snapshot, Term,
 };
 
-use crate::group::{
+use super::group::{
     RawNode, append, append_matched, drain_messages, elect_leader, entry, hard_state, heartbeat,
     index, message, new_node, position, request_vote, request_vote_response, restored_log,
 };

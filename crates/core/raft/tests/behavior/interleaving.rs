@@ -11,7 +11,7 @@ use raft::{CORRECT, Rules};
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, Role, Term};
 
-use crate::group::{Group, index};
+use super::group::{Group, index};
 
 /// A random event. The argument is a peer ID, or a message index that is taken modulo the number of
 /// messages in flight.

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use raft::{Ready, Restored};
 use types::raft::{AppendResult, MessageBody, MessageKind, RaftFact, Role};
 
-use crate::group::{
+use super::group::{
     Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
     hard_state, heartbeat, index, log_terms, message, new_node, position, request_vote,
     request_vote_response, restored_log, term,
@@ -368,7 +368,7 @@ fn unsent_vote_from_earlier_term_is_dropped() {
 
 #[test]
 fn idle_group_has_no_ready() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.propose(1, "word");
     assert!((1..=3).all(|id| !group.node(id).has_ready()));
@@ -378,7 +378,7 @@ fn idle_group_has_no_ready() {
 
 #[test]
 fn followers_commit_despite_stalled_leader_disk() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.member(1).is_slow = true;
     group.propose(1, "word");
@@ -397,7 +397,7 @@ fn followers_commit_despite_stalled_leader_disk() {
 
 #[test]
 fn follower_does_not_ack_write_lost_in_crash() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.remove_peer(3);
     group.member(2).is_slow = true;
@@ -414,7 +414,7 @@ fn follower_does_not_ack_write_lost_in_crash() {
 
 #[test]
 fn candidate_sends_nothing_before_vote_is_durable() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.member(1).is_slow = true;
     group.campaign(1);
     assert_eq!(

@@ -6,7 +6,7 @@ use raft::progress::ProgressState;
 use raft::{CORRECT, ProposeError, Restored, Rules};
 use types::raft::{AppendResult, EntryKind, HardState, LogIndex, MessageBody, MessageKind, Role};
 
-use crate::group::{
+use super::group::{
     Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
     hard_state, heartbeat, index, log_terms, message, new_node, peer, position, restored_log,
     start, term,
@@ -342,7 +342,7 @@ fn rejection_hint_is_last_possible_match() {
 /// Replicates the log `ours` to a follower whose log is `theirs`. Returns the number of rejected
 /// appends.
 fn count_rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
-    let mut group = Group::from_logs(&[ours, theirs, ours]);
+    let mut group = Group::with_logs(&[ours, theirs, ours]);
     group.member(1).node.campaign();
     let mut rejections = 0;
     group.process_all_readys();
@@ -399,7 +399,7 @@ fn figure_7_followers_converge_to_leader_log() {
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
     for theirs in followers {
-        let mut group = Group::from_logs(&[ours, theirs, ours]);
+        let mut group = Group::with_logs(&[ours, theirs, ours]);
         for id in [1, 2, 3] {
             let member = group.member(id);
             let at_term_seven = Restored {
@@ -489,7 +489,7 @@ fn duplicate_ack_is_ignored() {
 
 #[test]
 fn append_from_earlier_term_is_ignored() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.campaign(2);
     group.campaign(1);
@@ -505,7 +505,7 @@ fn append_from_earlier_term_is_ignored() {
 
 #[test]
 fn all_peers_apply_commands_in_log_order() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.propose(1, "one");
     group.campaign(2);
@@ -518,7 +518,7 @@ fn all_peers_apply_commands_in_log_order() {
 
 #[test]
 fn heartbeat_triggers_catch_up_after_partition() {
-    let mut group = Group::new(5);
+    let mut group = Group::traced(5);
     group.campaign(1);
     group.isolate(5);
     group.propose(1, "one");
@@ -572,7 +572,7 @@ fn heartbeat_response_triggers_commit_index_resend() {
 
 #[test]
 fn lost_ack_is_recovered_by_next_heartbeat() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.drop_messages_of_kind(MessageKind::AppendResponse);
     group.propose(1, "word");
@@ -584,7 +584,7 @@ fn lost_ack_is_recovered_by_next_heartbeat() {
 
 #[test]
 fn heartbeat_does_not_commit_unacked_entries() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.isolate(1);
     for _ in 0..5 {

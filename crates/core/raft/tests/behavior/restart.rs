@@ -5,7 +5,7 @@ use raft::{Config, ConfigError, Instrumentation, Instrumented, RawNode, Restored
 use types::codec::encode;
 use types::raft::{Entry, HardState, LogIndex, Message, Role};
 
-use crate::group::{
+use super::group::{
     Group, config, drain_outputs, elect_leader, entries, entry, hard_state, heartbeat, index,
     message, new_node, peer, position, request_vote, request_vote_response, restored_log,
     start_instrumented, term,
@@ -61,7 +61,7 @@ fn restarted_peer_does_not_vote_twice() {
 
 #[test]
 fn restarted_candidate_ignores_earlier_votes() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.member(1).node.campaign();
     group.process_readys(1);
     while let Some(request) = group.in_transit.pop_front() {
@@ -81,7 +81,7 @@ fn restarted_candidate_ignores_earlier_votes() {
 
 #[test]
 fn committed_entries_survive_full_group_crash() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.propose(1, "one");
     group.propose(1, "two");
@@ -96,7 +96,7 @@ fn committed_entries_survive_full_group_crash() {
 
 #[test]
 fn lost_commit_index_is_recovered_from_leader() {
-    let mut group = Group::new(3);
+    let mut group = Group::traced(3);
     group.campaign(1);
     group.propose(1, "word");
     group.member(3).disk.hard_state.commit = LogIndex::ZERO;
@@ -129,7 +129,7 @@ fn new_region_starts_at_index_5_term_5() {
 #[test]
 fn same_seed_and_inputs_give_same_state() {
     let run = || {
-        let mut group = Group::new(3);
+        let mut group = Group::traced(3);
         group.campaign(1);
         group.propose(1, "word");
         group.member(2).node.advance_ticks(19);

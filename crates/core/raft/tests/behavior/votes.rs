@@ -3,7 +3,7 @@
 use raft::{CORRECT, Instrumented, Restored, Rules};
 use types::raft::{LogPosition, Role};
 
-use crate::group::{
+use super::group::{
     RawNode, config, drain_messages, drain_outputs, elect_leader, entries, hard_state, heartbeat,
     message, new_node, peer, position, request_vote, request_vote_response, start_instrumented,
 };

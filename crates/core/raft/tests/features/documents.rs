@@ -66,7 +66,7 @@ fn parse_tests(module: &[String], source: &str) -> Vec<String> {
 }
 
 /// Returns all tests in this crate. Paths start with `raft::` for tests in `src`, and with the name
-/// of the test target otherwise.
+/// of a directory in `tests` otherwise.
 fn all_tests() -> BTreeSet<String> {
     let mut tests = BTreeSet::new();
     for (root, prefix) in [("src", &["raft".to_owned()][..]), ("tests", &[])] {

@@ -3,8 +3,6 @@
 //! Entries are persisted and applied immediately, unless a test slows down a disk or delays
 //! applying. Peers are `Uninstrumented` by default.
 
-#![allow(dead_code, reason = "each test target uses only some helpers")]
-
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
@@ -135,18 +133,6 @@ impl Network {
     pub(crate) fn with_config(count: u64, configure: impl Fn(Config) -> Config) -> Self {
         let starts = (1..=count).map(|id| (configure(config(id, count)), Restored::default()));
         Self::from_initial_states(starts.collect())
-    }
-
-    /// Creates a group with one peer per element of `logs`, which lists the term of each entry in
-    /// that peer's initial log.
-    pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
-        let starts = (1..).zip(logs);
-        let count = logs.len() as u64;
-        Self::from_initial_states(
-            starts
-                .map(|(id, terms)| (config(id, count), restored_log(terms)))
-                .collect(),
-        )
     }
 
     pub(crate) fn from_initial_states(starts: Vec<(Config, Restored)>) -> Self {

@@ -8,6 +8,7 @@ mod audit;
 mod chaos;
 mod cluster;
 mod commands;
+mod course;
 mod crashes;
 mod damage;
 mod dialects;

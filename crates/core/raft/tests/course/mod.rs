@@ -15,13 +15,6 @@
 //!   count only once persisted, so the test disks complete writes immediately.
 //! - The course allows one outstanding Ready at a time. Here there can be several.
 
-#[cfg(target_arch = "wasm32")]
-#[macro_use(test)]
-extern crate wasm_test as wasm_bindgen_test;
-
-#[path = "../harness/mod.rs"]
-mod harness;
-
 mod tinykv_2aa;
 mod tinykv_2ab;
 mod tinykv_2ab_network;

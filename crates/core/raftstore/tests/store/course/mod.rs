@@ -4,12 +4,5 @@
 //! initial disk, messages, requests and the resulting writes. `docs/reference/course-tests.md`
 //! lists each test and how it differs.
 
-#[cfg(target_arch = "wasm32")]
-#[macro_use(test)]
-extern crate wasm_test as wasm_bindgen_test;
-
-#[path = "../store/harness.rs"]
-mod harness;
-
 mod table;
 mod tinykv;

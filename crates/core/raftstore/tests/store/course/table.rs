@@ -1,6 +1,6 @@
 //! The source of the test table in `docs/reference/course-tests.md`.
 
-use crate::tinykv;
+use super::tinykv;
 
 /// A TinyKV test and its Rust port.
 struct Row {
@@ -81,7 +81,7 @@ fn ports_keep_course_test_names() {
 
 #[test]
 fn course_tests_doc_matches_table() {
-    let page = include_str!("../../../../../docs/reference/course-tests.md");
+    let page = include_str!("../../../../../../docs/reference/course-tests.md");
     let part = page
         .split("\n## ")
         .find(|part| part.starts_with("Part B.3:"));

@@ -2,10 +2,6 @@
 //! 200 random messages for peers of every preset. `tests/fuzz` runs the same sequences with
 //! a coverage-guided fuzzer.
 
-#[cfg(target_arch = "wasm32")]
-#[macro_use(test)]
-extern crate wasm_test as wasm_bindgen_test;
-
 mod sequence;
 
 use rand_core::{Rng as _, SeedableRng};
