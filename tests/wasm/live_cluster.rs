@@ -105,6 +105,12 @@ impl LiveCluster {
         cluster
     }
 
+    /// Sends a message to the conductor, and discards the cached frame.
+    pub(crate) fn send(&self, message: &ToConductor) {
+        self.conductor.send(message);
+        self.inbox.borrow_mut().frame = None;
+    }
+
     /// Calls `probe` until it returns `Ok`.
     async fn poll<T, E: Debug>(&self, what: &str, probe: impl AsyncFn() -> Result<T, E>) -> T {
         let deadline = port::real_us() + TIMEOUT_US;

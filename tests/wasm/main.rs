@@ -10,5 +10,6 @@ mod fresh;
 mod golden;
 mod live_cluster;
 mod operations;
+mod stepping;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

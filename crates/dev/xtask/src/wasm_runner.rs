@@ -12,7 +12,7 @@ use crate::steps::Steps;
 use crate::tools::{self, GECKODRIVER, InstalledTools};
 
 /// Timeout for running one test binary, in seconds.
-const SUITE_TIMEOUT_SECS: &str = "1200";
+const SUITE_TIMEOUT_SECS: &str = "600";
 /// Timeout for starting the browser's WebDriver server, in seconds.
 const DRIVER_TIMEOUT_SECS: &str = "60";
 

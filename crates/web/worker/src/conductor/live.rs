@@ -645,13 +645,14 @@ impl Live {
 
     /// Returns when the next frame may be sent, in real microseconds, or `None` if nothing has
     /// changed or the page has not processed the last frame. While a round is open, the frame is
-    /// delayed briefly so that the round can finish.
+    /// delayed so that the round can finish.
     fn next_frame_us(&self, interval_us: u64) -> Option<u64> {
         let frames = &self.frames;
         let round = self.conductor.is_round_open();
-        // Never send a frame during a simulated round. Such rounds finish quickly, and during the
-        // first one the stores are still starting.
-        if !(frames.credit && frames.stale) || self.is_simulated && round {
+        // During a round, a frame has the new event number but the stores' old state. That is only
+        // useful for telling the user which store a running cluster is waiting for.
+        let can_stall = self.clock.is_running() && !self.is_simulated;
+        if !(frames.credit && frames.stale) || round && !can_stall {
             return None;
         }
         let interval_us = if frames.visible {
