@@ -85,6 +85,7 @@ tests-shorter = minimizing failures
 tests-stop = Stop
 tests-go-on = Resume
 tests-more = Run { $count } more
+worker-restarted = The worker that ran your servers crashed or stopped responding, so the tests started over.
 memory-full = Low on memory.
 memory-full-more = Fewer schedules run in parallel, so testing takes longer. Close other tabs to free memory.
 bug-watch = Watch it happen

@@ -64,6 +64,7 @@ tests-shorter = 正在寻找更短的调度
 tests-stop = 停止
 tests-go-on = 继续
 tests-more = 再运行 { $count } 种
+worker-restarted = 运行你的服务器的 Worker 崩溃或失去响应，测试已重新开始。
 memory-full = 内存已满。
 memory-full-more = 同时运行的调度变少，所以需要更久。关闭其他标签页可以腾出内存。
 bug-watch = 看它如何发生

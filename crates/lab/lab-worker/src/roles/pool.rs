@@ -161,6 +161,7 @@ impl Pool {
             }
         }
         self.0.dispatch_runs();
+        (self.0.emit)(Event::Progress);
     }
 
     /// Reruns a schedule for display. The result arrives as [`Event::Shown`].

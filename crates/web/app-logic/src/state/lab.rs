@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use js_sys::Array;
 use lab_protocol::view::{FileStatus, Page, Panel, Run, RunKind, View};
 use types::{
     action::Action,
@@ -14,7 +15,7 @@ pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
 /// Maximum keys returned by a scan.
 const SCAN_LIMIT: u32 = 100;
 
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct Lab {
     /// The latest view from the worker.
     pub view: Rc<View>,
@@ -29,6 +30,14 @@ pub struct Lab {
     pub saves_output: bool,
     /// Whether the user has copied [`BUILD_COMMAND`] to the clipboard.
     pub has_copied: bool,
+    /// The file that the user has chosen, until the worker has opened or rejected it.
+    pub(crate) chosen_file: Option<Array>,
+    /// The file of the loaded program, kept to reopen it if the worker crashes or hangs.
+    pub(crate) program_file: Option<Array>,
+    /// The number of reply batches received from the worker.
+    pub(crate) reply_count: u32,
+    /// Whether the search started over because the worker had to be replaced.
+    pub has_restarted: bool,
 }
 
 /// The form of the TinyKV client.

@@ -136,6 +136,8 @@ pub struct ShownBug {
     pub is_guessed: bool,
     /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
     pub is_linked: bool,
+    /// The violation in the user's log, if the run was opened from one. See [`Self::texts`].
+    pub proof: Option<Box<log_check::Proof>>,
 }
 
 impl ShownBug {

@@ -87,12 +87,19 @@ impl State {
     pub(super) fn update_lab(&mut self, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             LabMsg::Open(_) | LabMsg::OpenLog(_) if self.setup.embed => {}
-            LabMsg::Open(files) => return self.open_lab_page(files.map(Effect::LabFile)),
+            LabMsg::Open(Some(files)) => return self.open_lab_file(files),
+            LabMsg::Open(None) => return self.open_lab_page(None),
             LabMsg::OpenLog(log) => {
                 return self.open_lab_page(Some(Effect::Lab(ToLab::OpenLog(log))));
             }
             LabMsg::Leave => return self.leave_lab_page(),
-            LabMsg::Command(command) => return vec![Effect::Lab(ToLab::Command(command))],
+            LabMsg::Command(command) => {
+                let mut effects = vec![Effect::Lab(ToLab::Command(command))];
+                if command == Command::Back {
+                    effects.extend(self.start_lab_timer());
+                }
+                return effects;
+            }
             LabMsg::Seek(us, server) => {
                 let at = VirtualTime::try_from(us).unwrap_or_default();
                 return self.seek_watched_run(at, server.map(|server| StoreId::new(server.into())));
@@ -133,10 +140,11 @@ impl State {
             Ok(replies) => replies,
             Err(reason) => return self.on_lab_failure(reason),
         };
+        self.lab.reply_count = self.lab.reply_count.wrapping_add(1);
         let mut effects = Vec::new();
         for reply in replies {
             match reply {
-                FromLab::View(view) => self.lab.view = Rc::from(view),
+                FromLab::View(view) => self.on_lab_view(Rc::from(view)),
                 FromLab::Watch(watch, result) => {
                     (self.lab.run_number, self.lab.is_staged) = (watch.run, true);
                     (self.lab.selected, self.lab.form) = (watch.server, ClientForm::default());
@@ -159,8 +167,21 @@ impl State {
         effects
     }
 
-    /// Handles a failure of the lab worker. Its state is lost, so the lab returns to its start
-    /// page.
+    /// Shows `view`. If the worker has just opened the chosen file as a program, keeps that file.
+    fn on_lab_view(&mut self, view: Rc<View>) {
+        let is_opening = |view: &View| matches!(view.file, Some(FileStatus::Opening(_)));
+        if is_opening(&self.lab.view)
+            && !is_opening(&view)
+            && let Some(file) = self.lab.chosen_file.take()
+            && view.file.is_none()
+            && matches!(view.page, Page::Tests(_))
+        {
+            self.lab.program_file = Some(file);
+        }
+        self.lab.view = view;
+    }
+
+    /// Handles a crash of the lab worker, or its failure to start.
     fn on_lab_failure(&mut self, reason: String) -> Vec<Effect> {
         let advice = Message::new("no-worker-more").with("reason", reason.as_str());
         let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
@@ -168,12 +189,47 @@ impl State {
         if has_started {
             self.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
         }
-        self.lab.view = Rc::new(View {
-            file: (!has_started).then_some(failure),
-            page: Page::Start,
-        });
-        self.lab.is_staged = false;
-        self.close_watched_run()
+        // Reopen the program only if a run was open, because a crash that is caused by the program
+        // or its search would repeat forever.
+        self.lab.chosen_file = None;
+        if self.lab.run().is_none() {
+            self.lab.program_file = None;
+        }
+        self.reset_lab((!has_started).then_some(failure))
+    }
+
+    /// Starts the hang timer when the user tries to leave a run. The user's servers run in the lab
+    /// worker, so an infinite loop in their code blocks it. Other requests have no timeout, because
+    /// taking over a long test can legitimately be slow.
+    fn start_lab_timer(&self) -> Option<Effect> {
+        let timer = Effect::StartLabTimer(self.lab.reply_count);
+        self.lab.run().map(|_| timer)
+    }
+
+    /// Replaces the lab worker if it has not replied since the timer was started.
+    pub(super) fn on_lab_timeout(&mut self, reply_count: u32) -> Vec<Effect> {
+        if reply_count != self.lab.reply_count || self.lab.run().is_none() {
+            return Vec::new();
+        }
+        let mut effects = vec![Effect::StopLabWorker];
+        effects.extend(self.reset_lab(None));
+        effects
+    }
+
+    /// Returns to the start page after the worker's state was lost. Sends a new worker the file
+    /// that the user has just chosen, or else the previous program.
+    fn reset_lab(&mut self, file: Option<FileStatus>) -> Vec<Effect> {
+        let lab = &mut self.lab;
+        let page = Page::Start;
+        (lab.view, lab.is_staged) = (Rc::new(View { file, page }), false);
+        lab.has_restarted = lab.chosen_file.is_none();
+        lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
+        let mut effects = self.close_watched_run();
+        if let Some(files) = self.lab.chosen_file.clone() {
+            effects.push(Effect::Lab(ToLab::Visible(self.setup.own_raft)));
+            effects.push(Effect::LabFile(files));
+        }
+        effects
     }
 
     /// Notifies the lab worker if the user has closed its run or selected another server.
@@ -192,7 +248,15 @@ impl State {
         Some(Effect::Lab(ToLab::Stage(self.lab.run_number, request)))
     }
 
-    pub(super) fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
+    /// Opens the page with the first of `files`, which is a program or a saved run.
+    pub(super) fn open_lab_file(&mut self, files: Array) -> Vec<Effect> {
+        (self.lab.chosen_file, self.lab.has_restarted) = (Some(files.clone()), false);
+        let mut effects = self.open_lab_page(Some(Effect::LabFile(files)));
+        effects.extend(self.start_lab_timer());
+        effects
+    }
+
+    fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
         self.overlay = None;
         (self.setup.own_raft, self.setup.own_raft_lesson) = (true, false);
         let mut effects = self.pause_for_lab();

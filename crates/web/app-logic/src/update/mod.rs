@@ -95,6 +95,8 @@ pub enum Event {
     OwnLog(Result<Box<log_check::Answer>, String>),
     /// Replies of the lab worker, or why it failed.
     Lab(Result<Vec<FromLab>, String>),
+    /// The timer of [`Effect::StartLabTimer`] has expired.
+    LabTimeout(u32),
     /// A message from the lesson worker.
     Lesson(FromLesson),
     /// The content of a scene file. Empty if loading failed.
@@ -205,6 +207,11 @@ pub enum Effect {
     Lab(ToLab),
     /// Pass the first of these files to the lab worker.
     LabFile(Array),
+    /// Schedule an [`Event::LabTimeout`] with this reply count, for when the lab worker's reply is
+    /// overdue.
+    StartLabTimer(u32),
+    /// Terminate the lab worker. The next request starts a new one.
+    StopLabWorker,
     /// Export a part of the page as an image.
     Picture(Picture),
     /// Schedule an [`Event::AdvancePlayback`] for the next playback step.
@@ -295,6 +302,7 @@ impl State {
                 self.with_cluster_phase(|state| state.on_conductor_message(*message, real_ms))
             }
             Event::Lab(replies) => self.on_lab_replies(replies, real_ms),
+            Event::LabTimeout(reply_count) => self.on_lab_timeout(reply_count),
             Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
             Event::NoWorker(error) => {
                 self.with_cluster_phase(|state| state.phase = Phase::NoWorker(error));

@@ -14,9 +14,8 @@ pub enum OwnLogMsg {
     Read(Array),
     /// Stops reading and discards the partial result.
     Cancel,
-    /// Opens a demo of a bug that violates the same invariant as the user's log. Carries the
-    /// localized description of the likely cause.
-    Watch(String),
+    /// Opens a demo of a bug that violates the same invariant as the user's log.
+    Watch,
 }
 
 impl State {
@@ -25,7 +24,7 @@ impl State {
             OwnLogMsg::Read(_) if self.setup.embed => Vec::new(),
             // On the *Run your own Raft* page, let the lab worker report the unsupported file type.
             OwnLogMsg::Read(files) if self.setup.own_raft && self.overlay.is_none() => {
-                self.open_lab_page(Some(Effect::LabFile(files)))
+                self.open_lab_file(files)
             }
             OwnLogMsg::Read(files) => {
                 self.own_log = OwnLog {
@@ -39,7 +38,7 @@ impl State {
                 self.own_log = OwnLog::default();
                 vec![Effect::EndLog]
             }
-            OwnLogMsg::Watch(cause) => self.open_violation_demo(&cause),
+            OwnLogMsg::Watch => self.open_violation_demo(),
         }
     }
 
@@ -54,10 +53,10 @@ impl State {
         }
     }
 
-    fn open_violation_demo(&mut self, cause: &str) -> Vec<Effect> {
+    fn open_violation_demo(&mut self) -> Vec<Effect> {
         let answer = self.own_log.answer.as_ref();
-        let proof = answer.and_then(|answer| answer.report.proof.as_ref());
-        let demo = proof.and_then(|proof| proof.demos.get(self.appearance.lang as usize));
+        let proof = answer.and_then(|answer| answer.report.proof.clone());
+        let demo = proof.as_ref().and_then(|proof| proof.demos.first());
         let Some(demo) = demo.cloned().map(Box::new) else {
             return Vec::new();
         };
@@ -68,30 +67,23 @@ impl State {
         });
         if !effects.is_empty() {
             self.shown_bug = Some(ShownBug {
-                title: first_sentence(cause).to_owned(),
-                effect: demo.effect.clone(),
+                title: String::new(),
+                effect: String::new(),
                 demo,
                 has_bug,
                 guesses: Vec::new(),
                 is_guessed: false,
                 is_linked: false,
+                proof: proof.map(Box::new),
             });
         }
         effects
     }
 }
 
-/// The first sentence of a cause's description. Later sentences are omitted because they may
-/// mention a different cause.
-fn first_sentence(text: &str) -> &str {
-    let ends = [". ", "。"].into_iter();
-    let end = ends.filter_map(|end| Some(text.find(end)? + end.trim_end().len()));
-    &text[..end.min().unwrap_or(text.len())]
-}
-
 #[cfg(test)]
 mod tests {
-    use i18n::{Lang, Message};
+    use i18n::{Lang, Locale, Message};
     use log_check::{Grade, Proof, Report, Verdict};
     use types::verdict::Invariant;
 
@@ -103,13 +95,13 @@ mod tests {
     };
 
     fn analysis_result(percent: u8) -> Box<Answer> {
-        let bug = "vote_cleared_in_the_same_term";
+        let demo = |lang| symptoms::demo("vote_cleared_in_the_same_term", lang);
         let proof = Proof {
             what: Message::new("title"),
             invariant: Invariant::OneVotePerTerm,
             quotes: Vec::new(),
             cause: Message::new("cause"),
-            demos: Vec::from_iter(symptoms::demo(bug, Lang::En)),
+            demos: Lang::ALL.into_iter().filter_map(demo).collect(),
         };
         let report = Report {
             verdict: Verdict::Violation(Grade::Definite),
@@ -128,8 +120,7 @@ mod tests {
     #[test]
     fn watch_button_opens_demo_for_violated_invariant() {
         let mut state = open_page(frame(1_000));
-        let cause = "The vote is cleared. Or it is not.";
-        let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));
+        let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch));
         assert_eq!(state.update(watch(), 0.0), []);
         state.own_log.is_reading = true;
         state.update(Event::OwnLog(Ok(analysis_result(50))), 0.0);
@@ -137,8 +128,23 @@ mod tests {
         state.update(Event::OwnLog(Ok(analysis_result(100))), 0.0);
         assert!(!state.own_log.is_reading);
         assert!(!state.update(watch(), 0.0).is_empty());
-        let title = state.shown_bug.map(|bug| bug.title);
-        assert_eq!(title.as_deref(), Some("The vote is cleared."));
-        assert_eq!(first_sentence("投票被清除。或者没有。"), "投票被清除。");
+        assert!(state.shown_bug.is_some());
+    }
+
+    #[test]
+    fn demo_heading_follows_language() {
+        let mut state = open_page(frame(1_000));
+        state.update(Event::OwnLog(Ok(analysis_result(100))), 0.0);
+        state.update(Event::Msg(Msg::OwnLog(OwnLogMsg::Watch)), 0.0);
+        assert!(state.needs_checker_texts());
+        let bug = state.shown_bug.expect("the demo is open");
+        for (lang, title, rest) in [
+            (Lang::En, "The vote is cleared.", " Or it is not."),
+            (Lang::Zh, "投票被清除。", "或者没有。"),
+        ] {
+            let locale = Locale::parse(lang, &format!("cause = {title}{rest}\n"));
+            let demo = symptoms::demo(&bug.demo.bug, lang).expect("the bug has a demo");
+            assert_eq!(bug.texts(&locale), (title.to_owned(), demo.effect.as_str()));
+        }
     }
 }

@@ -415,6 +415,7 @@ impl State {
                 guesses: Vec::new(),
                 is_guessed: false,
                 is_linked: self.setup.bug.take().is_some(),
+                proof: None,
             }),
             OtherRun::Recording(_)
             | OtherRun::Scene(_)

@@ -324,6 +324,8 @@ pub fn run_effect(effect: &Effect) {
         | Effect::AdvancePlayback
         | Effect::Lab(_)
         | Effect::LabFile(_)
+        | Effect::StartLabTimer(_)
+        | Effect::StopLabWorker
         | Effect::Lesson(_)
         | Effect::FetchFile(_)
         | Effect::FetchLessons

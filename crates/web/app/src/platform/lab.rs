@@ -1,7 +1,7 @@
 //! Browser integration for the *Run your own Raft* page: its worker, its lazily fetched assets, and
 //! focus management.
 
-use lab_protocol::{Command, FromLab, ToLab};
+use lab_protocol::{FromLab, ToLab};
 use wasm_bindgen::JsValue;
 use yew::{AttrValue, Callback};
 
@@ -9,6 +9,7 @@ use crate::{
     i18n::Locale,
     platform::{browser, focus, helper::Helper},
     state::{State, appearance::Lang},
+    update::Event,
 };
 
 /// The Fluent files of the lab page, without their language tag and extension.
@@ -19,7 +20,7 @@ const HANG_TIMEOUT_MS: f64 = 10_000.0;
 /// The connection to the lab worker.
 pub struct Worker {
     helper: Helper<ToLab, Vec<FromLab>>,
-    replies: Callback<Result<Vec<FromLab>, String>>,
+    events: Callback<Event>,
     /// When the oldest unanswered request was sent.
     waiting_since_ms: Option<f64>,
 }
@@ -27,43 +28,47 @@ pub struct Worker {
 impl Worker {
     /// Creates the handle. The worker is not started until the first request.
     #[must_use]
-    pub fn new(replies: Callback<Result<Vec<FromLab>, String>>) -> Self {
+    pub fn new(events: Callback<Event>) -> Self {
         Self {
-            helper: Helper::new("trace", replies.clone()),
-            replies,
+            helper: Helper::new("trace", events.reform(Event::Lab)),
+            events,
             waiting_since_ms: None,
         }
     }
 
     pub fn send(&mut self, request: &ToLab) {
-        self.terminate_if_hung(matches!(request, ToLab::Command(Command::Back)));
+        self.waiting_since_ms.get_or_insert_with(browser::now_ms);
         self.helper.send(request);
     }
 
     /// Sends the user's compiled program or a saved run to the worker, which opens it.
     pub fn open(&mut self, file: &JsValue) {
-        self.terminate_if_hung(true);
+        self.waiting_since_ms.get_or_insert_with(browser::now_ms);
         self.helper.send_value(file);
     }
 
-    /// Resets the hang timer when the worker replies. On an error, terminates the worker, so that
-    /// the next request starts a new one.
+    /// Records that the worker has replied. On an error, terminates the worker.
     pub fn on_reply(&mut self, is_error: bool) {
         self.waiting_since_ms = None;
         if is_error {
-            self.helper.terminate();
+            self.terminate();
         }
     }
 
-    /// Terminates the worker if it is hung and the user is leaving the run. The user's servers run
-    /// in the worker, so an infinite loop in their code blocks it.
-    fn terminate_if_hung(&mut self, leaves_run: bool) {
+    /// Terminates the worker. The next request starts a new one.
+    pub fn terminate(&mut self) {
+        self.waiting_since_ms = None;
+        self.helper.terminate();
+    }
+
+    /// Emits [`Event::LabTimeout`] once the oldest unanswered request is overdue.
+    pub fn start_timer(&self, reply_count: u32) {
         let now = browser::now_ms();
-        let since = *self.waiting_since_ms.get_or_insert(now);
-        if leaves_run && now - since > HANG_TIMEOUT_MS {
-            self.helper.terminate();
-            self.replies.emit(Ok(vec![FromLab::Close]));
-        }
+        let left_ms = self.waiting_since_ms.unwrap_or(now) + HANG_TIMEOUT_MS - now;
+        let events = self.events.clone();
+        browser::set_timeout(left_ms.max(0.0) as i32, move || {
+            events.emit(Event::LabTimeout(reply_count));
+        });
     }
 }
 

@@ -156,7 +156,7 @@ impl Component for App {
             finder: Helper::new("finder", page.reform(PageEvent::Finder)),
             own_log: Helper::new("reader", page.reform(PageEvent::OwnLog)),
             lesson: Helper::new("lesson", page.reform(PageEvent::Lesson).reform(lesson)),
-            lab: lab::Worker::new(page.reform(PageEvent::Lab)),
+            lab: lab::Worker::new(page.clone()),
             lab_assets: lab::Assets::default(),
             lab_focus: lab::Focus::default(),
             page,
@@ -307,7 +307,7 @@ impl Component for App {
             browser::enable_deferred_stylesheets();
             fetch_locale_file("more", self.locale.lang, ctx, AppMsg::More);
         }
-        if !self.has_checker_texts && self.state.overlay == Some(Overlay::OwnLog) {
+        if !self.has_checker_texts && self.state.needs_checker_texts() {
             self.has_checker_texts = true;
             fetch_locale_file("checker", self.locale.lang, ctx, AppMsg::More);
         }
@@ -447,6 +447,8 @@ impl App {
                 Effect::Send(message) => self.send(message),
                 Effect::Lab(request) => self.lab.send(request),
                 Effect::LabFile(files) => self.lab.open(&files.get(0)),
+                Effect::StartLabTimer(reply_count) => self.lab.start_timer(*reply_count),
+                Effect::StopLabWorker => self.lab.terminate(),
                 Effect::Finder(question) => self.finder.request(question.clone()),
                 Effect::ReadLog(files) => self.own_log.restart(files),
                 Effect::EndLog => self.own_log.terminate(),

@@ -15,7 +15,8 @@ use crate::{
 pub fn render_comparison(cx: ViewContext<'_>) -> Option<Html> {
     let comparison = cx.state.comparison.as_deref()?;
     let [with_bug, correct] = &comparison.runs;
-    let title = cx.state.shown_bug.as_ref().map(|bug| bug.title.clone());
+    let bug = cx.state.shown_bug.as_ref();
+    let title = bug.map(|bug| bug.texts(cx.locale).0);
     Some(html! {
         <main class="compare" data-testid="compare">
             <h1 class="heard">{ cx.t("compare-open") }</h1>

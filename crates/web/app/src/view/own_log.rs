@@ -151,7 +151,7 @@ fn render_violation_evidence(cx: ViewContext<'_>, proof: &Proof, report: &Report
                 if !proof.demos.is_empty() {
                     { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn",
                         "own-log-watch",
-                        "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch(cause.clone()))) }
+                        "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch)) }
                 }
             </p>
         </section>

@@ -71,9 +71,10 @@ pub fn scene_caption(cx: ViewContext<'_>) -> Option<String> {
 
 /// The heading of a run with an injected bug, with a button to toggle the bug.
 fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
+    let (title, effect) = bug.texts(cx.locale);
     let (text, other) = match bug.has_bug {
         true => (
-            html! { <>{ bug_store_hint(cx, bug) }{ " " }{ render_code_spans(&bug.effect) }</> },
+            html! { <>{ bug_store_hint(cx, bug) }{ " " }{ render_code_spans(effect) }</> },
             "shown-bug-off",
         ),
         false => (cx.t("shown-bug-is-off").into(), "shown-bug-on"),
@@ -83,7 +84,7 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
             data-seed={bug.demo.seed.to_string()} aria-label={cx.t("run-label")}>
             <p>
                 if bug.is_guessed { <b role="status">{ cx.t("guess-right") }</b> }
-                <b>{ render_code_spans(&bug.title) }</b><span>{ text }</span>
+                <b>{ render_code_spans(&title) }</b><span>{ text }</span>
             </p>
             <div class="gd-act">
                 { back_to_dialog_button(cx) }

@@ -127,6 +127,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
             <div id={format!("hit-{place}")} role="option" aria-selected={bool_attr(is_on)}
                 aria-disabled={bool_attr(hit.msg.is_none())} data-testid="search-hit"
                 data-hit={hit.id.clone()} class={classes!("ck-i", is_on.then_some("on"))}
+                data-runnable={bool_attr(matches!(hit.msg, Some(Msg::Run(_))))}
                 onclick={click.reform(|_: MouseEvent| ())}>
                 { icon(hit.icon_name) }
                 <b>{ highlight_match(&hit.text, &cx.state.forms.search.text) }</b>

@@ -13,7 +13,7 @@ use crate::{
     view::{
         button::icon_button,
         command_buttons,
-        context::ViewContext,
+        context::{ViewContext, bool_attr},
         dock::{lanes, log},
         icons::{icon, logo},
         ruler, search, stage, topbar,
@@ -143,9 +143,12 @@ fn render_server_controls(cx: ViewContext<'_>) -> Html {
 fn render_playback_controls(cx: ViewContext<'_>) -> Html {
     let step =
         |id, icon_name, key, to| icon_button(cx, "ib", id, icon_name, cx.t(key), PastMsg::GoTo(to));
+    let now = cx.state.frame.as_ref().map(|frame| frame.now.get());
     html! {
         <>
-            <div class="transport" role="group" aria-label={cx.t("transport-label")}>
+            <div class="transport" role="group" aria-label={cx.t("transport-label")}
+                data-testid="own-transport" data-now={now.map(|now| now.to_string())}
+                data-moving={bool_attr(cx.state.is_seeking())}>
                 { step("past-back", "earlier", "past-back", Goal::Back) }
                 { topbar::play_button(cx) }
                 { step("past-forward", "step", "past-forward", Goal::Forward) }

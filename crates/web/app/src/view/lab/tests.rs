@@ -26,6 +26,9 @@ pub(super) fn render_tests_page(cx: ViewContext<'_>, tests: &Tests) -> Html {
         <>
             { render_header(cx, tests) }
             { render_file_status(cx) }
+            if cx.state.lab.has_restarted {
+                <p class="own-note" role="status">{ icon("warn") }{ cx.t("worker-restarted") }</p>
+            }
             if tests.is_memory_full {
                 <p class="own-note" role="status">
                     { icon("memory") }
