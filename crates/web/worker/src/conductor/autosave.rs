@@ -200,3 +200,23 @@ impl Live {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use cluster::{ClusterConfig, Conductor};
+    use types::settings::Settings;
+
+    use super::*;
+
+    #[test]
+    fn running_cluster_is_saved_once_per_second() {
+        let (settings, workload) = (Settings::default(), None);
+        let saved = Conductor::create(ClusterConfig { settings, workload }).saved_state();
+        let mut autosave = Autosave::new(1);
+        autosave.is_requested = false;
+        autosave.last = Some((saved.clone(), 0));
+        assert_eq!(autosave.next_check_us(true, true), Some(1_000_000));
+        assert!(autosave.can_defer_save(&saved, 999_999, true));
+        assert!(!autosave.can_defer_save(&saved, 1_000_000, true));
+    }
+}

@@ -39,9 +39,9 @@ use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 /// How long to wait for a store or disk before reporting its response as overdue, in real
 /// microseconds.
 const STORE_TIMEOUT_US: u64 = 100_000;
-/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens. It is long because a timeout would make
-/// the run nondeterministic, and waiting does no harm before the first event.
-const STARTUP_TIMEOUT_US: u64 = 3_000_000;
+/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens or is paused. It is long because a timeout
+/// would make the run nondeterministic, and waiting does not hold up a clock that is not running.
+const PAUSED_STORE_TIMEOUT_US: u64 = 3_000_000;
 /// Interval between event batches, in real microseconds. All events that became due in the interval
 /// run together and produce one UI frame, because a timer wakeup costs more than processing the
 /// events.
@@ -608,8 +608,8 @@ impl Live {
         if self.is_simulated {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
-        } else if self.conductor.event().seq == 0 {
-            STARTUP_TIMEOUT_US
+        } else if self.conductor.event().seq == 0 || !self.clock.is_running() {
+            PAUSED_STORE_TIMEOUT_US
         } else {
             STORE_TIMEOUT_US
         }
