@@ -76,6 +76,14 @@ async fn error_pasted_into_search_opens_finder() {
 }
 
 #[wasm_bindgen_test]
+async fn unknown_bug_link_shows_error_and_cluster_runs() {
+    let mut page = Page::mount("bug=no_such_bug").await;
+    answer_query(&mut page).await;
+    assert!(page.has_element(&by("finder-none")));
+    assert!(page.frame().pace.running);
+}
+
+#[wasm_bindgen_test]
 async fn unknown_symptom_suggests_catalog_and_running_own_raft() {
     let mut page = Page::mount("symptom=nothing works today&lang=zh").await;
     answer_query(&mut page).await;

@@ -11,9 +11,11 @@ mod page;
 
 mod checks;
 mod commands;
+mod errors;
 mod finder;
 mod first_visit;
 mod forms;
+mod lessons;
 mod message_menu;
 mod network;
 mod regions;

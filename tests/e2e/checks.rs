@@ -3,15 +3,18 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, Run};
+use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, ReplayResult, Run};
+use serde_json::json;
 use tests::harness::{Page, by, run_exclusive, run_parallel, until};
 use thirtyfour::By;
 use types::action::Action;
-use types::frame::Frame;
+use types::frame::{Frame, ProcessStatus};
 use types::id::StoreId;
 use types::store::Command;
 use types::verdict::HistoryVerdict;
 use types::workload::Workload;
+
+use crate::reload::wait_until_actions_saved;
 
 /// An injected bug must be reported within this time.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
@@ -74,9 +77,15 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         for round in 0..2 {
+            if round > 0 {
+                wait_until_actions_saved(&page).await?;
+                page.open().await?;
+            }
             let leader = page.wait_for_leader().await?;
             page.put("key", &round.to_string()).await?;
             page.crash(leader.id).await?;
+            page.wait_for_state(leader.id, &ProcessStatus::Crashed)
+                .await?;
             page.wait_for_leader().await?;
             page.start_store(leader.id).await?;
             page.wait_for_convergence().await?;
@@ -84,7 +93,6 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
             let checks = page.frame().await?.checks;
             ensure!(checks.broken.is_none(), "{:?}", checks.broken);
             ensure!(checks.checked > 50, "only {} checked", checks.checked);
-            page.open().await?;
         }
         Ok(())
     })
@@ -164,17 +172,18 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         page.put("key", "1").await?;
         inject_half_commits_bug(&page, leader.id).await?;
         page.crash(leader.id).await?;
+        page.wait_for_state(leader.id, &ProcessStatus::Crashed)
+            .await?;
         page.wait_for_leader().await?;
         let (store, name) = (leader.id, None);
         page.act(Action::Rule { store, name }).await?;
         page.start_store(leader.id).await?;
-        page.wait_for_convergence().await?;
-        page.pause().await?;
-        let early = page.state_hashes().await?;
+        page.pause_when_converged().await?;
+        let early = page.wait_for_all_hashes().await?;
         page.play().await?;
         page.put("key", "2").await?;
-        page.pause().await?;
-        let late = page.state_hashes().await?;
+        page.pause_when_converged().await?;
+        let late = page.wait_for_all_hashes().await?;
         page.play().await?;
         for hashes in [&late, &early] {
             let moment = ReplayMoment {
@@ -202,36 +211,64 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
     .await
 }
 
+/// Terminates the replay worker while `job` is waiting for it, and returns the job's result.
+async fn terminate_worker_during_job(
+    page: &Page,
+    job: ReplayJob,
+) -> Result<Result<ReplayResult, ReplayError>> {
+    page.inject_fault(Hook::BusyReplay { ms: 20_000 }).await?;
+    let job = page.start_replay(job).await?;
+    // The conductor dispatches queued jobs before it answers a hash query.
+    let event = page.state_hashes().await?.event;
+    page.wait_for_frame("the cluster advances during a replay", |frame| {
+        (frame.event.seq > event.seq + 20).then_some(())
+    })
+    .await?;
+    page.stop_replay_worker().await?;
+    page.wait_for_replay_result(&job).await
+}
+
+/// Makes the replay worker panic while `job` is waiting for it, and returns the job's result.
+async fn panic_worker_during_job(
+    page: &Page,
+    job: ReplayJob,
+) -> Result<Result<ReplayResult, ReplayError>> {
+    // Send all three messages from one script, so that the job arrives before the panic.
+    let script = "window.playground.hook(a[0]);
+        window.playground.hook(a[1]);
+        return await window.playground.replay(a[2]);";
+    let messages = [
+        serde_json::to_string(&Hook::BusyReplay { ms: 1_000 })?,
+        serde_json::to_string(&Hook::PanicReplay)?,
+        serde_json::to_string(&job)?,
+    ];
+    let args = messages.map(|text| json!(text));
+    let result: String = page.eval_async(script, &args).await?;
+    Ok(serde_json::from_str(&result)?)
+}
+
 #[tokio::test]
 async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;
         page.put("key", "1").await?;
+        let event = page.frame().await?.event;
+        let job = || ReplayJob::Replay(ReplayMoment { event, now: None });
+        // Load the recording first. A job that is still waiting for it survives the worker.
+        page.run_replay_job(job()).await??;
         for panics in [false, true] {
-            let ms = if panics { 1_000 } else { 20_000 };
-            page.inject_fault(Hook::BusyReplay { ms }).await?;
-            if panics {
-                page.inject_fault(Hook::PanicReplay).await?;
-            }
-            let event = page.frame().await?.event;
-            let moment = ReplayMoment { event, now: None };
-            let job = page.start_replay(ReplayJob::Replay(moment)).await?;
-            if !panics {
-                page.wait_for_frame("the cluster advances during a replay", |frame| {
-                    (frame.event.seq > event.seq + 20).then_some(())
-                })
-                .await?;
-                page.stop_replay_worker().await?;
-            }
-            let result = page.wait_for_replay_result(&job).await?;
+            let result = match panics {
+                true => panic_worker_during_job(&page, job()).await?,
+                false => terminate_worker_during_job(&page, job()).await?,
+            };
             ensure!(
                 matches!(result, Err(ReplayError::Ended { .. })),
                 "{result:?}"
             );
             page.put("key", "2").await?;
-            page.pause().await?;
-            let hashes = page.state_hashes().await?;
+            page.pause_when_converged().await?;
+            let hashes = page.wait_for_all_hashes().await?;
             let moment = ReplayMoment {
                 event: hashes.event,
                 now: Some(hashes.now),

@@ -3,14 +3,64 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use cluster::Recording;
+use cluster::{Recording, SavedCluster};
 use serde_json::{Value, json};
 use tests::harness::{
     Hosting, ONE_REGION, Options, Page, TIMEOUT, by, run_parallel, storage_name, until,
 };
-use types::frame::StoreFrame;
+use types::{
+    action::Action,
+    frame::{ProcessStatus, StoreFrame},
+    id::StoreId,
+    store::{AdminCommand, AdminRequest},
+    time::VirtualTime,
+};
 
 use crate::rows::press;
+
+/// Query parameters for timeouts that are so long that a stalled worker causes neither an election
+/// nor a client timeout. Call [`elect_leader`] to get a leader.
+pub(crate) const LONG_TIMEOUTS: &str = "&election_ticks=400&client_timeout_ms=60000";
+
+/// Script that returns the segment number and the encoded state that are saved in the cluster
+/// database `a[0]`.
+const READ_SAVED_CLUSTER: &str = "
+    const database = await new Promise((resolve, reject) => {
+        const request = indexedDB.open(a[0]);
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
+    });
+    const table = database.transaction('cluster').objectStore('cluster');
+    const row = await new Promise((resolve) => {
+        table.get('saved').onsuccess = (event) => resolve(event.target.result);
+    });
+    database.close();
+    return [row.segment, Array.from(new Uint8Array(row.bytes))];";
+
+/// Waits until the run is saved up to the time `now`. Saving is asynchronous, so a reload can lose
+/// the latest events.
+pub(crate) async fn wait_until_saved(page: &Page, now: VirtualTime) -> Result<()> {
+    let read_name = "return document.documentElement.dataset.cluster";
+    let name: String = page.eval(read_name, &[]).await?;
+    let database = [json!(storage_name(&name))];
+    until("the run is saved", TIMEOUT, || async {
+        let (_, bytes): (u32, Vec<u8>) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
+        Ok((SavedCluster::decode(&bytes)?.now >= now).then_some(()))
+    })
+    .await
+}
+
+/// Starts an election on `store` once all stores are up, and returns the elected leader.
+pub(crate) async fn elect_leader(page: &Page, store: StoreId) -> Result<StoreFrame> {
+    let is_ready = |store: &StoreFrame| store.life == ProcessStatus::Up && store.peer.is_some();
+    let region = page.wait_for_frame("all stores are up", |frame| {
+        frame.stores.iter().all(is_ready).then_some(frame.region.id)
+    });
+    let (region, command) = (region.await?, AdminCommand::Campaign);
+    let request = AdminRequest { region, command };
+    page.act(Action::Admin { store, request }).await?;
+    page.wait_for_leader().await
+}
 
 /// Opens another tab in the same browser and switches to it.
 async fn open_tab(page: &Page, url: &str) -> Result<Page> {
@@ -22,19 +72,17 @@ async fn open_tab(page: &Page, url: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// Returns the page's URL, or `None` while Firefox is navigating.
-async fn current_url(page: &Page) -> Result<Option<String>> {
-    page.eval("return location.href", &[]).await
+/// Returns the page's URL, or `None` while the page is navigating.
+async fn current_url(page: &Page) -> Option<String> {
+    page.eval("return location.href", &[]).await.ok()
 }
 
 /// Branches a new cluster from the current playback position, and returns the cluster's URL.
-async fn create_branch(page: &Page) -> Result<String> {
-    let before = current_url(page).await?;
+pub(crate) async fn create_branch(page: &Page) -> Result<String> {
+    let before: String = page.eval("return location.href", &[]).await?;
     page.click(&by("past-branch")).await?;
     until("the URL changes", TIMEOUT, || async {
-        Ok(current_url(page)
-            .await?
-            .filter(|after| Some(after) != before.as_ref()))
+        Ok(current_url(page).await.filter(|after| *after != before))
     })
     .await
 }
@@ -56,6 +104,7 @@ async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
         first.wait_until_open().await?;
         first.wait_for_leader().await?;
         first.put("kept", "1").await?;
+        wait_until_saved(&first, first.frame().await?.now).await?;
         driver.switch_to_window(second_window.clone()).await?;
         let second_url = create_branch(&second).await?;
         driver.switch_to_window(first_window).await?;
@@ -79,9 +128,10 @@ async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
 #[tokio::test]
 async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.live_page("&stores=3").await?;
+        let params = format!("&stores=3{LONG_TIMEOUTS}");
+        let page = fixture.live_page(&params).await?;
+        let leader = elect_leader(&page, StoreId::new(1)).await?;
         page.put("before", "1").await?;
-        let leader = page.wait_for_leader().await?;
         page.put("left", "2").await?;
         press(&page, ",").await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
@@ -92,7 +142,7 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
             let current = page.wait_for_leader().await?;
             let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
             ensure!(identity(&current) == identity(&leader), "{current:?}");
-            page.get(key).await?;
+            wait_until_saved(&page, page.frame().await?.now).await?;
             page.session.driver.goto(branch_url.as_str()).await?;
         }
         page.wait_until_open().await?;
@@ -117,20 +167,6 @@ const WRITE_NEWER_SEGMENT: &str = "
     await new Promise((resolve) => { transaction.oncomplete = resolve; });
     database.close();";
 
-/// Script that returns the segment number that is saved in the cluster database `a[0]`.
-const READ_SAVED_SEGMENT: &str = "
-    const database = await new Promise((resolve, reject) => {
-        const request = indexedDB.open(a[0]);
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-    });
-    const table = database.transaction('cluster').objectStore('cluster');
-    const row = await new Promise((resolve) => {
-        table.get('saved').onsuccess = (event) => resolve(event.target.result);
-    });
-    database.close();
-    return row.segment;";
-
 #[tokio::test]
 async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
@@ -142,7 +178,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
         page.put("late", "1").await?;
         page.put("later", "2").await?;
         page.find(&by("notice").with("notice", "Unsaved")).await?;
-        let segment: u32 = page.eval_async(READ_SAVED_SEGMENT, &database).await?;
+        let (segment, _): (u32, Value) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
         ensure!(segment == 99, "segment {segment} is saved");
         Ok(())
     })
@@ -220,7 +256,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
 #[tokio::test]
 async fn duplicate_cluster_name_prompts_user() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
+        let page = fixture.live_page("&stores=3").await?;
         page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         page.click(&by("cluster-menu")).await?;
@@ -234,7 +270,7 @@ async fn duplicate_cluster_name_prompts_user() -> Result<()> {
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         page.click(&by("banner-beside")).await?;
         until("another cluster is open", TIMEOUT, || async {
-            let url = current_url(&page).await?;
+            let url = current_url(&page).await;
             Ok(url.filter(|url| url.contains("cluster=cluster-")).map(drop))
         })
         .await?;

@@ -3,6 +3,12 @@
 use anyhow::Result;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
+/// Script that pauses playback. It checks the button first, because once the test has played to its
+/// end, a click would restart it.
+const PAUSE_PLAYBACK: &str = "
+    document.querySelector('[data-testid=transport-play][data-running=true]')?.click();
+    return true;";
+
 /// Waits until the caption shows that the course test is at `step`.
 async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
     page.wait_for_data(&by("course-caption"), "step", step)
@@ -24,7 +30,8 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
             Ok(is_shown.then_some(()))
         })
         .await?;
-        page.click(&by("transport-play")).await?;
+        let _: bool = page.eval(PAUSE_PLAYBACK, &[]).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         page.click(&by("course-step").with("step", "4")).await?;
         wait_for_step(&page, "4").await?;
         page.click(&by("course-back")).await?;

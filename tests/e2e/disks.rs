@@ -1,6 +1,6 @@
 //! Tests that disks are durable: a crash loses no acknowledged write.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
@@ -8,14 +8,16 @@ use bytes::Bytes;
 use cluster::{ExternalInput, Recording};
 use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
-use serde_json::json;
 use tests::harness::{
     Database, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel, target_dir,
     until,
 };
+use types::action::Action;
 use types::disk::Table;
-use types::frame::{OperationState, ProcessStatus, StoreFrame};
+use types::frame::{ProcessStatus, StoreFrame};
 use types::id::{Cycle, StoreId};
+use types::raft::Role;
+use types::settings::Settings;
 use types::store::{ColumnFamily, Command};
 use types::view::RowView;
 
@@ -69,16 +71,16 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
         if (!list) return [0, []];
         const rows = Array.from(list.querySelectorAll('[data-testid=row]'),
             (row) => Object.assign({}, row.dataset));
-        list.scrollTop = arguments[0];
+        // Start over at the end, because rows are missed if the page renders late.
+        const isAtEnd = list.scrollTop + list.clientHeight >= list.scrollHeight - 1;
+        list.scrollTop = isAtEnd ? 0 : list.scrollTop + 60;
         return [Number(list.dataset.count), rows];";
     let found: RefCell<BTreeMap<(usize, String), InspectorRow>> = RefCell::default();
-    let top = Cell::new(0);
     until(
         format!("all rows of {store} were shown"),
         TIMEOUT,
         || async {
-            let (count, rows): (usize, Vec<InspectorRow>) =
-                page.eval(script, &[json!(top.get())]).await?;
+            let (count, rows): (usize, Vec<InspectorRow>) = page.eval(script, &[]).await?;
             for row in rows {
                 let table = Table::ALL
                     .iter()
@@ -86,11 +88,6 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
                 let table = table.with_context(|| format!("no such table: {row:?}"))?;
                 found.borrow_mut().insert((table, row.row_key.clone()), row);
             }
-            top.set(if top.get() > 10_000 {
-                0
-            } else {
-                top.get() + 60
-            });
             let total = found.borrow().len();
             ensure!(
                 total <= count.max(1),
@@ -112,11 +109,10 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
             page.put(key, value).await?;
         }
         page.execute(Command::delete("pear")).await?;
-        let crashed = page.wait_for_convergence().await?.stores[0].id;
+        let crashed = page.pause_when_converged().await?.stores[0].id;
         page.crash(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Crashed)
             .await?;
-        page.pause().await?;
         let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
         for store in stores {
             let view = page.rows(store).await?;
@@ -172,11 +168,7 @@ async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
         ids.push(page.submit(put, None).await?);
     }
     for id in ids {
-        let state = page.wait_for_operation(id).await?.state;
-        ensure!(
-            matches!(state, OperationState::Done { .. }),
-            "{id} ended as {state:?}"
-        );
+        page.wait_for_result(id).await?;
     }
     Ok(())
 }
@@ -208,47 +200,40 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
             "{}",
             after.event
         );
-        for (key, value) in pairs {
-            let read = page.get(&key).await?;
-            ensure!(
-                read.as_deref() == Some(value.as_str()),
-                "{key} reads {read:?}"
-            );
-        }
+        let values = scan_all(&page).await?;
+        ensure!(values == BTreeMap::from_iter(pairs), "{values:?}");
         Ok(())
     })
     .await
 }
 
-/// Maximum number of polls for an open transaction. After that, the store is crashed even if it is
-/// idle.
-const MAX_TRANSACTION_POLLS: usize = 10;
-
-/// Crashes one store, if possible during a transaction. Returns the store and that transaction.
-async fn crash_one_store(
-    page: &Page,
-    is_leader: bool,
-    round: usize,
-) -> Result<(StoreId, Option<Cycle>)> {
-    let polls = Cell::new(0);
-    let victim = until("there is a store to crash", TIMEOUT, || async {
-        let leader_id = page.wait_for_leader().await?.id;
-        let frame = page.frame().await?;
-        let is_eligible = |store: &&StoreFrame| {
-            store.life == ProcessStatus::Up && (store.id == leader_id) == is_leader
-        };
-        let mut eligible: Vec<&StoreFrame> = frame.stores.iter().filter(is_eligible).collect();
-        if eligible.is_empty() {
-            return Ok(None);
-        }
-        polls.set(polls.get() + 1);
-        let chosen = eligible.swap_remove(round % eligible.len());
-        Ok((chosen.writing.is_some() || polls.get() > MAX_TRANSACTION_POLLS).then_some(chosen.id))
-    });
-    let victim = victim.await?;
+/// Crashes the leader or a follower while the cluster runs, and returns that store.
+async fn crash_while_running(page: &Page, is_leader: bool, round: usize) -> Result<StoreId> {
+    let leader = page.wait_for_leader().await?.id;
+    let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
+    let eligible: Vec<StoreId> = stores.filter(|id| (*id == leader) == is_leader).collect();
+    let victim = eligible[round % eligible.len()];
     page.crash(victim).await?;
-    let crashed = page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
-    Ok((victim, crashed.writing))
+    Ok(victim)
+}
+
+/// Steps the cluster until the leader or a follower has an open transaction. Crashes and returns
+/// that store.
+async fn crash_during_transaction(page: &Page, is_leader: bool) -> Result<StoreId> {
+    let is_eligible = |store: &&StoreFrame| {
+        store.life == ProcessStatus::Up
+            && store.writing.is_some()
+            && (store.role == Role::Leader) == is_leader
+    };
+    page.pause().await?;
+    let victim = page
+        .step_until("a store has an open transaction", |frame| {
+            frame.stores.iter().find(is_eligible).map(|store| store.id)
+        })
+        .await?;
+    page.crash(victim).await?;
+    page.play().await?;
+    Ok(victim)
 }
 
 /// Counts the transactions that were open during a crash and are missing from the store's disk
@@ -287,18 +272,18 @@ async fn count_aborted_transactions(
 
 #[tokio::test]
 async fn acknowledged_writes_survive_crashes() -> Result<()> {
-    crash_while_writing(4, 2).await
+    crash_while_writing(4).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more crashes"]
 async fn acknowledged_writes_survive_twenty_crashes() -> Result<()> {
-    crash_while_writing(20, 5).await
+    crash_while_writing(20).await
 }
 
-/// Crashes stores while a client writes, and checks that no acknowledged write is lost. Continues
-/// until there have been `min_crashes` crashes, `min_hits` of them during a transaction.
-async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> {
+/// Crashes stores while a client writes, and checks that no acknowledged write is lost. At least
+/// half of the crashes happen during a transaction.
+async fn crash_while_writing(crash_count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture
             .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
@@ -306,25 +291,21 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
         page.wait_for_leader().await?;
         let writer = Writer::start(&page).await?;
         let mut crashes = Vec::new();
-        let hits = |crashes: &[(StoreId, Option<Cycle>)]| {
-            crashes
-                .iter()
-                .filter(|(_, writing)| writing.is_some())
-                .count()
-        };
-        while crashes.len() < min_crashes
-            || (hits(&crashes) < min_hits && crashes.len() < 4 * min_crashes)
-        {
+        for round in 0..crash_count {
             writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-            let round = crashes.len();
-            let crash = crash_one_store(&page, round % 4 == 0, round).await?;
-            crashes.push(crash);
-            page.start_store(crash.0).await?;
-            page.wait_for_state(crash.0, &ProcessStatus::Up).await?;
+            let is_leader = round % 3 == 0;
+            let store = match round % 2 {
+                0 => crash_while_running(&page, is_leader, round).await?,
+                _ => crash_during_transaction(&page, is_leader).await?,
+            };
+            let crashed = page.wait_for_state(store, &ProcessStatus::Crashed).await?;
+            crashes.push((store, crashed.writing));
+            page.start_store(store).await?;
+            page.wait_for_state(store, &ProcessStatus::Up).await?;
         }
         writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;
-        let open = hits(&crashes);
+        let open = crashes.iter().filter_map(|(_, writing)| *writing).count();
         log_line(&format!(
             "{} writes acknowledged over {} crashes; {open} crashes hit an open transaction, \
              {} of which never reached the disk",
@@ -333,10 +314,14 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
             count_aborted_transactions(&page, &crashes).await?
         ));
         ensure!(
-            open >= min_hits,
+            open >= crash_count / 2,
             "only {open} crashes hit an open transaction"
         );
 
+        // Only the writer needs the short timeout.
+        let name = "client_timeout_ms".to_owned();
+        let value = Settings::default().client_timeout_ms;
+        page.act(Action::Set { name, value }).await?;
         page.wait_for_convergence().await?;
         let values = scan_all(&page).await?;
         for key in &acknowledged {
@@ -345,7 +330,7 @@ async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> 
                 .with_context(|| format!("{key} was acknowledged but lost"))?;
             ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
         }
-        page.pause().await?;
+        page.pause_when_converged().await?;
         let disks = page.disk_images().await?;
         let file = target_dir("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
         std::fs::write(&file, types::export::encode(&disks))?;

@@ -202,6 +202,13 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
     .await
 }
 
+/// Switches the driver to the embed's frame and waits for the test hooks, which can load after the
+/// embed is ready.
+async fn enter_embed_with_hooks(page: &Page) -> Result<()> {
+    page.session.driver.enter_frame(0).await?;
+    page.wait_until_open().await
+}
+
 #[tokio::test]
 async fn embed_with_share_link_resumes_run() -> Result<()> {
     run_parallel(|fixture| async move {
@@ -217,6 +224,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let link = send("link").await?;
         let goal = "up(S5); leaders = 1";
         replace(json!({ "link": link, "goal": goal, "hooks": 1 })).await?;
+        send("speed 4").await?;
         let reached: Vec<bool> = page.eval_async(RUN_UNTIL_GOAL_OUTCOME, &[]).await?;
         ensure!(reached.is_empty(), "the goal was decided: {reached:?}");
         let state = send("state").await?;
@@ -231,7 +239,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("pause").await?;
         let link = send("link").await?;
         let hashes = async || {
-            page.session.driver.enter_frame(0).await?;
+            enter_embed_with_hooks(&page).await?;
             let hashes = page.state_hashes().await;
             page.session.driver.enter_default_frame().await?;
             hashes
@@ -247,7 +255,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let scene = "figure-8";
         replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         send("state").await?;
-        page.session.driver.enter_frame(0).await?;
+        enter_embed_with_hooks(&page).await?;
         let live = page.frame().await?;
         page.run_replay_job(ReplayJob::Scene(scene.to_owned()))
             .await??;
@@ -329,14 +337,14 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
             Ok(driver.enter_frame(0).await.ok())
         })
         .await?;
-        let hidden = "const text = document.querySelector('[data-state=open]');
-            if (!text) return null;
-            return [text, text.closest('.em-side')].some((box) =>
-                box.scrollHeight > box.clientHeight + 1);";
-        let hidden = until("the step is ready", TIMEOUT * 3, || async {
-            page.eval::<Option<bool>>(hidden, &[]).await
-        });
-        ensure!(!hidden.await?, "the text is clipped");
+        // The host page resizes the frame only some time after the step appears.
+        let fits = "const text = document.querySelector('[data-state=open]');
+            return !!text && [text, text.closest('.em-side')].every((box) =>
+                box.scrollHeight <= box.clientHeight + 1);";
+        until("the step is shown unclipped", TIMEOUT * 3, || async {
+            Ok(page.eval::<bool>(fits, &[]).await?.then_some(()))
+        })
+        .await?;
         page.click(&by("do-partition")).await?;
         for store in ["1", "2"] {
             page.click(&by("store").with("store", store)).await?;

@@ -24,6 +24,19 @@ const COUNT_STORES: &str = "
     await customElements.whenDefined('raft-playground');
     return (await document.querySelector(a[0]).ask('state')).stores.length;";
 
+/// Script that waits until the embed has run the module that forwards key presses. The module can
+/// load after the embed is ready. A second script element for it does not run it again.
+const WAIT_FOR_KEY_FORWARDING: &str = "
+    const src = new URL('embed.frame.js', location.href).href;
+    while (!performance.getEntriesByName(src).length) {
+        await new Promise((resolve) => setTimeout(resolve, 10));
+    }
+    const script = Object.assign(document.createElement('script'), { type: 'module', src });
+    await new Promise((resolve) => {
+        script.addEventListener('load', () => resolve());
+        document.head.append(script);
+    });";
+
 /// Collects all files under a directory, keyed by relative path.
 fn collect_files(dir: &Path, prefix: &str, found: &mut BTreeMap<String, Vec<u8>>) -> Result<()> {
     for entry in std::fs::read_dir(dir)? {
@@ -114,6 +127,8 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             // an iframe that reveal.js has scaled.
             let store = by("store").with("store", "3");
             page.find(&store).await?;
+            page.eval_async::<Value>(WAIT_FOR_KEY_FORWARDING, &[])
+                .await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
             let args = [json!(store.to_string())];
             page.eval::<Value>(focus, &args).await?;

@@ -9,7 +9,10 @@ use types::{
     store::Command,
 };
 
-use crate::rows::{press, select_store};
+use crate::{
+    own_raft::wait_for_text,
+    rows::{press, select_store},
+};
 
 /// Waits until the explanation panel contains every string in `expected`.
 async fn wait_for_explanation(page: &Page, expected: &[&str]) -> Result<()> {
@@ -91,8 +94,7 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
             .page("&bug=vote_given_before_it_is_durable&paused=1")
             .await?;
         page.click(&by("bug-compare")).await?;
-        let text = page.text(&by("compare-difference")).await?;
-        ensure!(text.contains("First difference at 2."), "{text}");
+        wait_for_text(&page, "compare-difference", "First difference at 2.").await?;
         page.click(&by("compare-close")).await?;
         page.find(&by("past")).await?;
         // The user can then inject the bug into their own cluster.
@@ -112,6 +114,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.wait_for_data(&by("disks"), "value", "simulated")
             .await?;
         page.crash(leader).await?;
+        page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
         page.start_store(leader).await?;
         page.wait_for_state(leader, &ProcessStatus::Up).await?;

@@ -49,14 +49,10 @@ async fn welcome_card_appears_only_on_first_visit() -> Result<()> {
 }
 
 #[tokio::test]
-async fn keyboard_submits_split_form_and_search() -> Result<()> {
+async fn enter_key_runs_first_search_result() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&scheduler=on").await?;
+        let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        page.put("apple", "1").await?;
-        // The split key is typed at once, possibly before its field has the focus.
-        press(&page, &format!("sk{ENTER}")).await?;
-        page.find(&by("region").with("start", "k")).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "crash s3").await?;
         page.find(&by("search-hit").with("hit", "crash")).await?;

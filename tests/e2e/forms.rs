@@ -1,7 +1,7 @@
 //! Tests of forms that depend on real keyboard focus.
 
 use anyhow::Result;
-use tests::harness::{Page, Selector, run_parallel};
+use tests::harness::{Page, Selector, by, run_parallel};
 
 use crate::rows::{MULTI_REGION, press, wait_for_leader};
 
@@ -31,11 +31,7 @@ async fn split_form_keeps_text_typed_before_it_has_focus() -> Result<()> {
             page.put(key, "1").await?;
         }
         press(&page, &format!("sk{ENTER}")).await?;
-        page.wait_for_frame("a region starts at the typed key", |frame| {
-            let mut regions = frame.regions.iter();
-            regions.any(|entry| entry.region.start == "k").then_some(())
-        })
-        .await
+        page.find(&by("region").with("start", "k")).await.map(drop)
     })
     .await
 }

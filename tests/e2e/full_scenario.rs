@@ -9,9 +9,9 @@ use types::id::StoreId;
 
 use crate::registry;
 use crate::rows::{
-    MULTI_REGION, SPLIT_KEY, TestEnv, field_value, numeric_field, running_members, show_region,
-    split_region, store_without_peer, wait_for_key_on_disk, wait_for_membership,
-    wait_for_region_row, wait_for_stable_leader, wait_for_truncation,
+    MULTI_REGION, SPLIT_KEY, TestEnv, field_value, find_stable_leader, numeric_field,
+    running_members, show_region, split_region, store_without_peer, wait_for_key_on_disk,
+    wait_for_membership, wait_for_region_row, wait_for_stable_leader, wait_for_truncation,
 };
 
 /// Moves the shown region's peer from store `from` to store `to`, by running the command from the
@@ -38,7 +38,9 @@ async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
 /// snapshot.
 async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
     let page = ctx.1;
-    let leader = wait_for_stable_leader(page).await?.id;
+    // Pause for each step that depends on which store is the leader.
+    let has_leader = "the region has a stable leader";
+    let leader = page.pause_when(has_leader, find_stable_leader).await?.id;
     let isolated = *running_members(page, &[leader])
         .await?
         .first()
@@ -52,14 +54,22 @@ async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
         .filter(|store| *store != isolated)
         .collect();
     page.partition(&[vec![isolated], others]).await?;
+    page.play().await?;
     for number in 0..5 {
         page.put("zebra", &number.to_string()).await?;
     }
-    let frame = page.frame().await?;
-    let commit = frame.stores.iter().map(|store| store.commit.get()).max();
-    let commit = commit.context("no stores")?;
+    let (leader, commit) = page
+        .pause_when("the leader has flushed its whole log", |frame| {
+            let mut connected = frame.clone();
+            // The isolated store keeps starting elections, so it has the highest term.
+            connected.stores.retain(|store| store.id != isolated);
+            let leader = find_stable_leader(&connected)?;
+            (leader.flushed == leader.last.index).then(|| (leader.id, leader.commit.get()))
+        })
+        .await?;
     page.click(&by("region-menu")).await?;
     page.click(&by("menu-compact")).await?;
+    page.play().await?;
     wait_for_truncation(ctx, leader, commit).await?;
     let row = wait_for_region_row(ctx, isolated, "raft_apply_state", "its apply state", |_| {
         true
@@ -115,7 +125,11 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         // The same cluster continues after a reload, with every key.
         page.session.driver.refresh().await?;
         page.wait_until_open().await?;
-        wait_for_stable_leader(&page).await?;
+        page.wait_for_frame("both regions have a leader", |frame| {
+            let leaders = frame.regions.iter().filter_map(|entry| entry.leader);
+            (leaders.count() == 2).then_some(())
+        })
+        .await?;
         for key in keys {
             ensure!(
                 page.get(key).await?.as_deref() == Some(key),
@@ -123,12 +137,8 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
             );
         }
         ensure!(page.get("zebra").await?.as_deref() == Some("4"));
-        for check in ["check-invariants", "check-history"] {
-            let state: Vec<serde_json::Value> = page.datasets(&by(check)).await?;
-            ensure!(
-                !state.is_empty() && !format!("{state:?}").contains("broken"),
-                "unexpected state of {check}: {state:?}"
-            );
+        for (check, state) in [("check-invariants", "hold"), ("check-history", "yes")] {
+            page.wait_for_data(&by(check), "state", state).await?;
         }
         Ok(())
     })

@@ -171,6 +171,8 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
             send_command(&page, "crash S1").await.is_err(),
             "crash was allowed"
         );
+        // S5 can win the election only if its log is up to date.
+        send_command(&page, "same-logs").await?;
         for line in ["partition S1 S2 | S3 S4 S5", "campaign S5", "leads(S5)"] {
             send_command(&page, line).await?;
         }

@@ -172,13 +172,15 @@ const distance = (box, { x, y }) => ({
 });
 
 // Check that no link or message crosses a label, by sampling points along each straight link.
+const bareLabels = shown.filter(
+  ({ element }) => element.closest('.store-card, .tag-under, .isl-label') && !isOpaque(element),
+);
+const bareNames = bareLabels.filter(({ element }) => element.matches('.p-name'));
 for (const link of document.querySelectorAll('#stage .link')) {
   const matrix = link.getScreenCTM();
   const length = link.getTotalLength();
   const pointAt = (fraction) => link.getPointAtLength(length * fraction).matrixTransform(matrix);
   const points = Array.from({ length: 41 }, (_, step) => pointAt(step / 40));
-  const isBareLabel = (item) =>
-    item.element.closest('.store-card, .tag-under, .isl-label') && !isOpaque(item.element);
   // Every position that a message can have on this link, whether or not one is there now.
   const [from, to] = [points[0], points[40]];
   const side = {
@@ -189,14 +191,14 @@ for (const link of document.querySelectorAll('#stage .link')) {
   const pills = points
     .slice(clear, -clear)
     .flatMap(({ x, y }) => [-1, 1].map((sign) => ({ x: x + sign * side.x, y: y + sign * side.y })));
-  for (const item of shown.filter((item) => item.element.matches('.p-name') && isBareLabel(item))) {
+  for (const item of bareNames) {
     const covers = (pill) => {
       const { x, y } = distance(item, pill);
       return x < MESSAGE_HALF_SIZE.x * matrix.a && y < MESSAGE_HALF_SIZE.y * matrix.a;
     };
     if (pills.some(covers)) problems.add(`messages pass over ${item.what}`);
   }
-  for (const item of shown.filter(isBareLabel)) {
+  for (const item of bareLabels) {
     const inside = ({ x, y }) =>
       x > item.left + 1 && x < item.right - 1 && y > item.top + 1 && y < item.bottom - 1;
     if (points.some(inside)) problems.add(`a link runs through ${item.what}`);

@@ -1,6 +1,7 @@
 //! Tests of completing a lesson with real clicks, and of playing recorded scenes.
 
 use anyhow::{Result, ensure};
+use protocol::Run;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
@@ -11,16 +12,31 @@ struct Step {
     state: String,
 }
 
+/// Returns the state of `step`, or `None` if another step is shown or its setup script is running.
+async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
+    let shown: Vec<Step> = page.datasets(&by("lesson-step")).await?;
+    let ready = shown
+        .into_iter()
+        .next()
+        .filter(|shown| shown.step == step.to_string() && shown.state != "preparing");
+    Ok(ready.map(|shown| shown.state))
+}
+
 /// Waits until the lesson's setup script for `step` has finished, and returns the step's state.
 pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
     // Use a longer timeout, because the setup script can be slow on a busy machine.
+    until(format!("step {step} is ready"), TIMEOUT * 3, || {
+        read_step_state(page, step)
+    })
+    .await
+}
+
+/// Like [`wait_for_lesson_step`], but plays the previous step in real time instead of slow motion.
+async fn fast_forward_to_step(page: &Page, step: usize) -> Result<String> {
     until(format!("step {step} is ready"), TIMEOUT * 3, || async {
-        let shown: Vec<Step> = page.datasets(&by("lesson-step")).await?;
-        let ready = shown
-            .into_iter()
-            .next()
-            .filter(|shown| shown.step == step.to_string() && shown.state != "preparing");
-        Ok(ready.map(|shown| shown.state))
+        // Set the speed on every poll, because the lesson worker sets its own asynchronously.
+        page.control_playback(Run::Speed(1_000)).await?;
+        read_step_state(page, step).await
     })
     .await
 }
@@ -35,28 +51,24 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
         page.click(&by("client-put")).await?;
-        ensure!(wait_for_lesson_step(&page, 1).await? == "open", "no task");
+        ensure!(fast_forward_to_step(&page, 1).await? == "open", "no task");
         page.click(&by("lesson-do")).await?;
         ensure!(
-            wait_for_lesson_step(&page, 2).await? == "reading",
+            fast_forward_to_step(&page, 2).await? == "reading",
             "no question"
         );
         page.click(&by("lesson-answer").with("answer", "3")).await?;
         page.find(&by("lesson-reply")).await?;
         page.click(&by("lesson-next")).await?;
-        for step in 3.. {
-            let state = wait_for_lesson_step(&page, step).await?;
-            if page.is_visible(&by("lesson-after")).await? {
-                return Ok(());
-            }
-            let button = if state == "open" {
-                "lesson-do"
-            } else {
-                "lesson-next"
-            };
-            page.click(&by(button)).await?;
+        for step in [3, 4] {
+            ensure!(
+                wait_for_lesson_step(&page, step).await? == "open",
+                "no task"
+            );
+            page.click(&by("lesson-do")).await?;
+            fast_forward_to_step(&page, step + 1).await?;
         }
-        Ok(())
+        page.find(&by("lesson-after")).await.map(drop)
     })
     .await
 }
@@ -104,26 +116,18 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
 }
 
 #[tokio::test]
-async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=no-such-lesson").await?;
-        let reason = page.text(&by("lesson-failure")).await?;
-        ensure!(reason.contains("no-such-lesson"), "{reason}");
-        page.wait_for_leader().await?;
-        page.put("key", "1").await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn scene_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        let before = page.frame().await?.now;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("scene-election")).await?;
         page.find(&by("scene")).await?;
+        let paused_at = page
+            .wait_for_frame("the user's cluster pauses", |frame| {
+                (!frame.pace.running).then_some(frame.now)
+            })
+            .await?;
         let clock = "return document.querySelector('[data-testid=clock]').textContent";
         let first: String = page.eval(clock, &[]).await?;
         page.click(&by("transport-play")).await?;
@@ -134,7 +138,7 @@ async fn scene_plays_and_user_cluster_resumes_afterward() -> Result<()> {
         .await?;
         page.click(&by("past-live")).await?;
         page.wait_for_frame("the user's cluster resumes", |frame| {
-            (frame.now > before).then_some(())
+            (frame.now > paused_at).then_some(())
         })
         .await
     })

@@ -4,19 +4,21 @@ use anyhow::{Result, ensure};
 use tests::harness::{Page, by, run_parallel};
 use types::frame::Frame;
 
+use crate::own_raft::wait_for_text;
+
 #[tokio::test]
 async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let old = fixture.live_page("").await?;
+        old.wait_for_leader().await?;
         old.put("apple", "1").await?;
         let link = fixture.page_url("&stores=3&preset=etcd&utm_source=mail");
         let page = Page::new(old.session.clone(), &link);
         page.open().await?;
-        let diff = page.text(&by("banner-differences")).await?;
-        ensure!(
-            diff.contains("3 instead of 5") && diff.contains("etcd instead of tinykv"),
-            "unexpected banner: {diff:?}"
-        );
+        for difference in ["3 instead of 5", "etcd instead of tinykv"] {
+            wait_for_text(&page, "banner-differences", difference).await?;
+        }
+        page.wait_for_leader().await?;
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
         page.click(&by("do-reset-as-asked")).await?;
         page.click(&by("confirm-yes")).await?;

@@ -1,5 +1,7 @@
 //! Tests of selecting an in-flight message in the cluster diagram.
 
+use std::collections::BTreeSet;
+
 use anyhow::Result;
 use protocol::Run;
 use tests::harness::{TIMEOUT, by, run_parallel, until};
@@ -12,9 +14,14 @@ async fn clicking_held_message_opens_its_menu() -> Result<()> {
         let page = fixture.page("&latency_ms_min=40&latency_ms_max=45").await?;
         page.wait_for_leader().await?;
         page.pause().await?;
-        until("a message is in flight", TIMEOUT, || async {
+        // Two messages on one link can overlap, so that the click would hit the wrong one.
+        until("each message has its own link", TIMEOUT, || async {
             let frame = page.frame().await?;
-            if !frame.messages.is_empty() {
+            let messages = frame.messages.iter();
+            let links: BTreeSet<_> = messages
+                .map(|message| (message.from.min(message.to), message.from.max(message.to)))
+                .collect();
+            if !links.is_empty() && links.len() == frame.messages.len() {
                 return Ok(Some(()));
             }
             page.control_playback(Run::Step).await?;

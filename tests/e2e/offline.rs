@@ -12,8 +12,9 @@ const FILL_CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
-/// Script that waits until the deployed build is cached.
+/// Script that waits until the service worker is active and has cached the deployed build.
 pub(crate) const WAIT_FOR_CACHE: &str = "
+    await navigator.serviceWorker.ready;
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
         const names = (await caches.keys()).filter((name) => name.endsWith(list.build));
@@ -161,7 +162,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
     run_parallel(|fixture| async move {
         let server = fixture.serve(cacheable_hosting()).await?;
         let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, &server.url(SUB_PATH));
+        let page = Page::new(session, &server.url(&format!("{SUB_PATH}?disks=simulated")));
         page.session.driver.goto(page.url.as_str()).await?;
         page.wait_for_phase("open").await?;
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;

@@ -1,7 +1,7 @@
 //! Tests of *Run your own Raft*: loading a student's build, finding failures, and returning to the
 //! cluster.
 
-use std::time::Duration;
+use std::{cell::RefCell, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
@@ -47,6 +47,15 @@ pub(crate) const DROP_FILE: &str = "
     data.items.add(new File([new Uint8Array(a[1])], a[0]));
     const options = { dataTransfer: data, bubbles: true, cancelable: true };
     document.body.dispatchEvent(new DragEvent('drop', options));
+    return null;";
+
+/// Script that sets `window.hasPlayed` once playback starts. Playback stops by itself, so polling
+/// the play button could miss it.
+const OBSERVE_PLAYBACK: &str = "
+    new MutationObserver(() => {
+        window.hasPlayed ||= !!document.querySelector(
+            '[data-testid=transport-play][data-running=true]');
+    }).observe(document.body, { subtree: true, attributeFilter: ['data-running'] });
     return null;";
 
 /// A WebAssembly module with no functions.
@@ -100,7 +109,9 @@ fn module_with_wrong_kit_version() -> Vec<u8> {
 /// for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
     page.find_within(&by("own-stop"), TIMEOUT * 4).await?;
-    page.click(&by("own-stop")).await
+    page.click(&by("own-stop")).await?;
+    // Results that arrive until the search has stopped can still move the page's buttons.
+    page.find(&by("own-go-on")).await.map(drop)
 }
 
 async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
@@ -202,16 +213,23 @@ async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
         choose_file(&page, &program).await?;
         let read_cards = "return [...document.querySelectorAll('[data-testid=own-bug]')]
             .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
-        let cards = until("every failure has a card", SEARCH_TIMEOUT, || async {
-            let cards: Vec<String> = page.eval_async(read_cards, &[]).await?;
-            Ok((cards.len() >= EXPECTED_FAILURE_CARDS.len()).then_some(cards))
+        // Wait for these cards, not for a number of cards, because the order of the runs depends on
+        // wall-clock time and a repeated test can fail in another way.
+        let cards = RefCell::new(Vec::<String>::new());
+        until("every failure has a card", SEARCH_TIMEOUT, || async {
+            cards.replace(page.eval_async(read_cards, &[]).await?);
+            let has_card = |(title, line): (&str, &str)| {
+                let is_match = |card: &String| card.starts_with(title) && card.contains(line);
+                cards.borrow().iter().any(is_match)
+            };
+            Ok(EXPECTED_FAILURE_CARDS
+                .into_iter()
+                .all(has_card)
+                .then_some(()))
         })
-        .await?;
+        .await
+        .with_context(|| format!("cards: {:#?}", cards.borrow()))?;
         stop_search(&page).await?;
-        for (title, line) in EXPECTED_FAILURE_CARDS {
-            let is_match = |card: &String| card.starts_with(title) && card.contains(line);
-            ensure!(cards.iter().any(is_match), "{title}, {line}: {cards:#?}");
-        }
         audit_page(&page, fixture.kind, "all failure cards").await
     })
     .await
@@ -240,10 +258,16 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         wait_for_text(&page, "own-output", "0.").await?;
         wait_for_text(&page, "own-fields", "votedFor").await?;
         // The playback buttons control the student's run, not the cluster in the background.
+        let _: serde_json::Value = page.eval_async(OBSERVE_PLAYBACK, &[]).await?;
         page.click(&by("own-play")).await?;
-        page.find(&by("transport-play").with("running", "true"))
-            .await?;
+        until("playback has started", TIMEOUT, || async {
+            let has_played: bool = page.eval("return !!window.hasPlayed", &[]).await?;
+            Ok(has_played.then_some(()))
+        })
+        .await?;
         page.click(&by("own-back")).await?;
+        // Every further failing schedule would have to be rerun with the fixed build.
+        stop_search(&page).await?;
         wait_for_text(&page, "own-title", "found").await?;
         audit_page(&page, fixture.kind, "the tests").await?;
         // Load the fixed build while a run of the buggy build is on the stage.
@@ -256,8 +280,9 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
             !page.is_visible(&by("store")).await?,
             "the old run is still shown"
         );
-        page.click(&by("own-stop")).await?;
+        stop_search(&page).await?;
         page.click(&by("own-go-on")).await?;
+        page.find(&by("own-stop")).await?;
         page.click(&by("own-raft-leave")).await?;
         page.put("apple", "red").await
     })
@@ -266,6 +291,10 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
 
 #[tokio::test]
 async fn cli_exit_code_reflects_test_outcome() -> Result<()> {
+    run_parallel(|_| check_cli_exit_codes()).await
+}
+
+async fn check_cli_exit_codes() -> Result<()> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let dir = tempfile::tempdir()?;

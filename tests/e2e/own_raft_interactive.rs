@@ -271,19 +271,44 @@ async fn interactive_session_is_deterministic() -> Result<()> {
     .await
 }
 
+/// Script that checks whether a message stays in flight for at least three more milliseconds. The
+/// servers run in steps of one millisecond, so a message that is about to arrive cannot be held.
+const HAS_HOLDABLE_MESSAGE: &str = "
+    const now = Number(document.querySelector('[data-testid=own-transport]').dataset.now);
+    const messages = [...document.querySelectorAll('[data-testid=message]')];
+    return messages.some(({ dataset }) => dataset.sent <= now && dataset.due >= now + 3000);";
+
+/// Script that clicks the element `a[0]` unless another message covers it, and returns whether it
+/// did. The check and the click are atomic, because other messages may still be moving.
+const CLICK_IF_ON_TOP: &str = "
+    const pill = document.querySelector(a[0]);
+    if (!pill) return false;
+    const { x, y, width, height } = pill.getBoundingClientRect();
+    const top = document.elementFromPoint(x + width / 2, y + height / 2);
+    if (!pill.closest('[data-testid=message]').contains(top)) return false;
+    top.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+    return true;";
+
+/// Advances paused servers by one step, and waits for the result.
+async fn step_forward(page: &Page) -> Result<()> {
+    page.click(&by("past-forward")).await?;
+    page.wait_for_data(&by("own-transport"), "moving", "false")
+        .await
+}
+
 /// Checks that a held message stays in flight while time passes, until the user releases it.
 async fn check_message_hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
     page.wait_for_data(&play, "running", "false").await?;
-    // Step until a message is in flight. An extra step is harmless, because the leader sends
-    // several heartbeats at once.
-    until("a message is in flight", TIMEOUT, || async {
-        page.click(&by("past-forward")).await?;
-        Ok((!page.message_dots().await?.is_empty()).then_some(()))
+    until("a message can be held", TIMEOUT, || async {
+        step_forward(page).await?;
+        let can_hold: bool = page.eval(HAS_HOLDABLE_MESSAGE, &[]).await?;
+        Ok(can_hold.then_some(()))
     })
     .await?;
-    press(page, "n").await?;
+    // Select the message that arrives last.
+    press(page, "N").await?;
     page.click(&by("menu-hold")).await?;
     page.find(&held).await?;
     for running in ["true", "false"] {
@@ -291,22 +316,15 @@ async fn check_message_hold_and_release(page: &Page) -> Result<()> {
         page.wait_for_data(&play, "running", running).await?;
     }
     // Another message may be covering the held one. If so, advance time until it can be clicked.
-    let pill = held.clone().inside("pill");
-    let is_on_top = "const pill = document.querySelector(a[0]);
-        const { x, y, width, height } = pill.getBoundingClientRect();
-        const top = document.elementFromPoint(x + width / 2, y + height / 2);
-        return pill.closest('[data-testid=message]').contains(top);";
-    until("the held message is on top", TIMEOUT, || async {
-        let is_on_top: bool = page
-            .eval_async(is_on_top, &[serde_json::json!(pill.to_string())])
-            .await?;
-        if !is_on_top {
-            page.click(&by("past-forward")).await?;
+    let pill = [serde_json::json!(held.clone().inside("pill").to_string())];
+    until("the held message is clicked", TIMEOUT, || async {
+        let is_clicked: bool = page.eval_async(CLICK_IF_ON_TOP, &pill).await?;
+        if !is_clicked {
+            step_forward(page).await?;
         }
-        Ok(is_on_top.then_some(()))
+        Ok(is_clicked.then_some(()))
     })
     .await?;
-    page.click_center(&pill).await?;
     page.click(&by("menu-release")).await?;
     until("no message is held", TIMEOUT, || async {
         Ok(page.datasets::<Dot>(&held).await?.is_empty().then_some(()))

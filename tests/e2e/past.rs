@@ -16,8 +16,10 @@ use types::{
 };
 
 use crate::{
+    clusters::{LONG_TIMEOUTS, create_branch, elect_leader, wait_until_saved},
     forms::select_option,
-    rows::{SPLIT_KEY, press, select_store, wait_for_stable_leader},
+    own_raft::wait_for_text,
+    rows::{SPLIT_KEY, press, select_store},
 };
 
 /// WebDriver code of the End key.
@@ -144,17 +146,11 @@ async fn replay_matches_live_view_for_100_events() -> Result<()> {
 /// five phases.
 async fn compare_replay_with_live(count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture
-            .live_page("&stores=3&replicas=3&scheduler=on")
-            .await?;
-        let leader = page.wait_for_leader().await?.id;
-        let stores = page.frame().await?.stores;
-        let mut others: Vec<_> = stores.iter().map(|store| store.id).collect();
-        let follower = others.iter().position(|id| *id != leader);
-        let follower = others.remove(follower.context("no follower")?);
-        let third = others.iter().copied().find(|id| *id != leader);
-        let third = third.context("no third store")?;
-        let groups = vec![vec![follower], others];
+        let params = format!("&stores=3&replicas=3&scheduler=on{LONG_TIMEOUTS}");
+        let page = fixture.live_page(&params).await?;
+        let [leader, follower, third] = [1, 2, 3].map(StoreId::new);
+        elect_leader(&page, leader).await?;
+        let groups = vec![vec![follower], vec![leader, third]];
         let mut phases = Vec::new();
         for fault in [
             Action::Crash { store: follower },
@@ -178,15 +174,17 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
         .await?;
         select_store(&page, third).await?;
         phases.push(record_view_states(&page, third, count, None).await?);
-        // Run for two more seconds, because the last events before a reload may not be saved.
+        // Let the stores persist their commit indexes, so that no entry commits again after the
+        // reload.
         page.play().await?;
         let now = page.frame().await?.now;
-        page.wait_for_frame("the moments are saved", |frame| {
+        page.wait_for_frame("the cluster has run for 2 s", |frame| {
             (frame.now.since(now) > 2_000_000).then_some(())
         })
         .await?;
+        wait_until_saved(&page, now).await?;
         page.open().await?;
-        wait_for_stable_leader(&page).await?;
+        elect_leader(&page, leader).await?;
         select_store(&page, third).await?;
         phases.push(
             record_view_states(&page, third, count, Some(Action::Crash { store: leader })).await?,
@@ -234,24 +232,26 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         })
         .await?;
         page.crash(first.id).await?;
+        page.wait_for_state(first.id, &ProcessStatus::Crashed)
+            .await?;
         page.wait_for_leader().await?;
         let now = page.frame().await?.now;
         page.wait_for_frame("the second leader has led for 1 s", |frame| {
             (frame.now.since(now) > 1_000_000).then_some(())
         })
         .await?;
-        // The timeline's scale is 100 pixels per second.
-        let back = page.frame().await?.now.since(elected_at) / 10_000;
+        // The timeline scrolls by 100 pixels per second, so compute the position and click in one
+        // script.
         let click = "const lanes = document.getElementById('lanes');
             const area = lanes.getBoundingClientRect();
-            const clientX = area.right - arguments[0];
+            const { now } = JSON.parse(window.playground.frame());
+            const clientX = area.right - (now - arguments[0]) / 10000;
             const at = { bubbles: true, clientX, clientY: area.top + 60 };
             lanes.dispatchEvent(new PointerEvent('pointerdown', at));
             lanes.dispatchEvent(new MouseEvent('click', at));
             return true;";
-        let _: bool = page
-            .eval(click, &[(back.saturating_sub(50)).into()])
-            .await?;
+        let clicked_us = elected_at.plus(1_000_000).get();
+        let _: bool = page.eval(click, &[clicked_us.into()]).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let leader = by("store").with("store", &first.id.get().to_string());
         page.wait_for_data(&leader, "role", "leader").await?;
@@ -285,6 +285,7 @@ async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> 
         let second = page.wait_for_leader().await?.id;
         select_store(&page, second).await?;
         page.click(&by("why-ask")).await?;
+        wait_for_text(&page, "why-reasons", "became leader of term").await?;
         let reasons = page.text(&by("why-reasons")).await?;
         let (prefix, end) = (
             format!("You crashed {first}"),
@@ -403,7 +404,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
             .wait_for_data(&by("run-hash"), "value", &hash)
             .await?;
         // Branching continues the run from the shared position as a new cluster.
-        student.click(&by("past-branch")).await?;
+        create_branch(&student).await?;
         student.wait_until_open().await?;
         let frame = student
             .wait_for_frame("the run continues", |frame| {
@@ -430,6 +431,8 @@ async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
             page.wait_for_data(&store, "term", "8").await?;
             page.wait_for_data(&store, "commit", "6").await?;
         }
+        // Speed up the playback, which starts at a tenth of real time.
+        press(&page, "]").await?;
         page.click(&by("transport-play")).await?;
         let last = by("store").with("store", "5");
         page.wait_for_data(&last, "term", "9").await?;
@@ -439,18 +442,26 @@ async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
     .await
 }
 
+/// Waits until the cluster has run on from the frame `paused` and has paused again.
+async fn wait_for_next_pause(page: &Page, paused: &Frame) -> Result<Frame> {
+    page.wait_for_frame("the cluster pauses again", |frame| {
+        (frame.now > paused.now && !frame.pace.running).then(|| frame.clone())
+    })
+    .await
+}
+
 #[tokio::test]
 async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3").await?;
         let first = page.wait_for_leader().await?;
-        page.pause().await?;
+        let paused = page.pause().await?;
         page.crash(first.id).await?;
         page.click(&by("until-menu")).await?;
         page.click(&by("menu-until-leader")).await?;
+        let elected = wait_for_next_pause(&page, &paused).await?;
         page.wait_for_data(&by("live-pill"), "state", "paused")
             .await?;
-        let elected = page.frame().await?;
         let mut leaders = elected
             .stores
             .iter()
@@ -472,21 +483,20 @@ async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
 async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
-        let first = page.wait_for_leader().await?.id;
-        page.pause().await?;
+        let leader = page.wait_for_leader().await?;
+        let (first, paused) = (leader.id, page.pause().await?);
         page.crash(first).await?;
         page.click(&by("until-menu")).await?;
         select_option(&page, &by("until-message"), "request-vote").await?;
         page.click(&by("until-next")).await?;
-        page.wait_for_data(&by("live-pill"), "state", "paused")
-            .await?;
-        let frame = page.frame().await?;
+        let frame = wait_for_next_pause(&page, &paused).await?;
         let survivors = frame.stores.iter().filter(|store| store.id != first);
-        let (candidates, voters): (Vec<_>, Vec<_>) =
-            survivors.partition(|store| store.role == Role::Candidate);
+        let survivors: Vec<_> = survivors.collect();
+        // The receiver is a candidate too if both stores time out at almost the same time.
         ensure!(
-            candidates.len() == 1 && voters[0].term == candidates[0].term,
-            "not paused at a RequestVote: {candidates:?} {voters:?}"
+            survivors.iter().any(|store| store.role == Role::Candidate)
+                && survivors.iter().all(|store| store.term > leader.term),
+            "not paused at a RequestVote: {survivors:?}"
         );
         page.play().await?;
         let second = page.wait_for_leader().await?.id;

@@ -5,7 +5,7 @@ use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
 
-use crate::{lessons::wait_for_lesson_step, rows::press};
+use crate::{clusters::wait_until_saved, lessons::wait_for_lesson_step, rows::press};
 
 async fn reload_page(page: &Page) -> Result<()> {
     page.session.driver.refresh().await?;
@@ -31,7 +31,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
         page.put("kept", "1").await?;
         press(&page, "j1245\u{e007}").await?;
         page.find(&by("joint")).await?;
-        page.pause().await?;
+        wait_until_saved(&page, page.pause().await?.now).await?;
         page.click(&by("tab-log")).await?;
         let before = read_store_attributes(&page).await?;
         for _ in 0..2 {
@@ -86,6 +86,8 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         };
         page.open().await?;
         wait_for_start().await?;
+        // S5 can win the election only if its log is up to date.
+        page.wait_for_convergence().await?;
         let [s1, s2, s3, s4, store] = [1, 2, 3, 4, 5].map(StoreId::new);
         page.partition(&[vec![s1, s2], vec![s3, s4, store]]).await?;
         let (region, command) = (page.frame().await?.region.id, AdminCommand::Campaign);

@@ -18,18 +18,14 @@ use tests::harness::{
 use types::action::Action;
 use types::frame::{ProcessStatus, StoreFrame};
 use types::id::StoreId;
-use types::raft::Role;
 use types::settings::Settings;
 use types::time::VirtualTime;
 
-use crate::rows::press;
+use crate::reload::wait_until_actions_saved;
 
 /// How long the cluster runs in Web Workers for each seed, in virtual time.
 const RUN_DURATION: VirtualTime = VirtualTime::new(8_000_000);
 const SPEED_PERMILLE: u32 = 4_000;
-/// Maximum attempts per seed. A run is retried if a store responded late, because that makes the
-/// run nondeterministic.
-const MAX_ATTEMPTS: u32 = 6;
 
 /// Converts the page's hashes for comparison with the result of a replay.
 fn to_segment_end(hashes: &Hashes) -> SegmentEnd {
@@ -118,18 +114,13 @@ async fn run_fault_sequence(page: &Page) -> Result<()> {
         .filter(|store| *store != leader)
         .collect();
     page.partition(&[vec![leader], others]).await?;
-    let new = page
-        .wait_for_frame("the others elect a leader", |frame| {
-            let is_new_leader =
-                |store: &&StoreFrame| store.role == Role::Leader && store.id != leader;
-            frame
-                .stores
-                .iter()
-                .find(is_new_leader)
-                .map(|store| store.id)
-        })
-        .await?;
-    page.put_via("three", "3", new).await?;
+    page.wait_for_frame("the others follow another leader", |frame| {
+        let follows_other = |store: &&StoreFrame| store.leader.is_some_and(|id| id != leader);
+        (frame.stores.iter().filter(follows_other).count() >= 3).then_some(())
+    })
+    .await?;
+    page.put("three", "3").await?;
+    wait_until_actions_saved(page).await?;
     page.session.driver.refresh().await?;
     page.wait_until_open().await?;
     page.wait_for_leader().await?;
@@ -153,15 +144,21 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         run_fault_sequence(&page).await?;
-        page.pause().await?;
-        page.control_playback(Run::Step).await?;
-        page.control_playback(Run::Step).await?;
-        let shown = page.state_hashes().await?;
+        page.pause_when_converged().await?;
+        page.step().await?;
+        // A late response would change the conductor's state during the pause.
+        let is_idle =
+            |store: &StoreFrame| store.life == ProcessStatus::Up && store.writing.is_none();
+        page.step_until("no store response or write is outstanding", |frame| {
+            frame.stores.iter().all(is_idle).then_some(())
+        })
+        .await?;
+        let shown = page.wait_for_all_hashes().await?;
 
         let path = target_dir("e2e")?.join(format!("{}.recording", fixture.file_stem()));
         let bytes = download_from_menu(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
-            page.state_hashes().await? == shown,
+            page.wait_for_all_hashes().await? == shown,
             "the download changed the cluster state"
         );
         let recording = Recording::decode(&bytes)?;
@@ -195,32 +192,35 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
     .await
 }
 
-/// Runs the page's cluster for `RUN_DURATION`, pauses it, and returns its hashes. Returns `None` if
-/// a store responded late, which makes the run nondeterministic.
-async fn run_in_workers(page: &Page) -> Result<Option<Hashes>> {
+/// Runs the page's cluster for `RUN_DURATION`, pauses it, and returns its hashes and its recording.
+async fn run_in_workers(page: &Page) -> Result<(Hashes, Recording)> {
     page.open().await?;
     page.control_playback(Run::Speed(SPEED_PERMILLE)).await?;
     page.wait_for_frame("the run duration has elapsed", |frame| {
         (frame.now >= RUN_DURATION).then_some(())
     })
     .await?;
-    page.pause().await?;
-    let hashes = page.state_hashes().await?;
-    let recording = Recording::decode(&page.recording().await?)?;
+    page.pause_when_converged().await?;
+    let hashes = page.wait_for_all_hashes().await?;
+    Ok((hashes, Recording::decode(&page.recording().await?)?))
+}
+
+/// Repeats a run natively up to `end`. The seed alone determines the run, unless a store or a disk
+/// responded late. In that case, the native run takes those delays from the recording.
+fn run_natively(settings: Settings, recording: &Recording, end: VirtualTime) -> Result<SegmentEnd> {
     let [segment] = recording.segments.as_slice() else {
         bail!("more than one segment")
     };
-    let late = segment
-        .inputs
-        .iter()
-        .find(|recorded| !matches!(recorded.input, ExternalInput::Loaded { .. }));
-    if let Some(late) = late {
-        log_line(&format!(
-            "retrying after a nondeterministic input: {late:?}"
-        ));
-        return Ok(None);
+    let mut inputs = segment.inputs.iter().map(|recorded| &recorded.input);
+    if let Some(late) = inputs.find(|input| !matches!(input, ExternalInput::Loaded { .. })) {
+        log_line(&format!("replaying the recording because of {late:?}"));
+        return replay(recording)?.segments.pop().context("no segment");
     }
-    Ok(Some(hashes))
+    let mut config = SimulationConfig::without_faults(settings.seed);
+    config.cluster.settings = settings;
+    let mut native = Simulation::<Server>::new(config);
+    native.run_until(end);
+    Ok(native.segment_end())
 }
 
 #[tokio::test]
@@ -252,24 +252,13 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
                 settings.set(name, &value.to_string())?;
                 query.push_str(&format!("&{name}={value}"));
             }
-            let mut live = None;
-            for attempt in 0..MAX_ATTEMPTS {
-                let cluster = fixture.cluster_name(&format!("x{seed}-{attempt}"));
-                let url = fixture
-                    .server
-                    .url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
-                live = run_in_workers(&Page::new(session.clone(), &url)).await?;
-                if live.is_some() {
-                    break;
-                }
-            }
-            let live =
-                live.with_context(|| format!("seed {seed}: all {MAX_ATTEMPTS} runs were late"))?;
-            let mut config = SimulationConfig::without_faults(seed);
-            config.cluster.settings = settings;
-            let mut native = Simulation::<Server>::new(config);
-            native.run_until(live.now);
-            let (native, live) = (native.segment_end(), to_segment_end(&live));
+            let cluster = fixture.cluster_name(&format!("x{seed}"));
+            let url = fixture
+                .server
+                .url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
+            let (live, recording) = run_in_workers(&Page::new(session.clone(), &url)).await?;
+            let native = run_natively(settings, &recording, live.now)?;
+            let live = to_segment_end(&live);
             ensure!(
                 native == live,
                 "seed {seed}: natively {native:#?}, in workers {live:#?}"
@@ -280,24 +269,6 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
             ));
         }
         Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn recording_can_be_exported_while_cluster_runs() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.wait_for_leader().await?;
-        page.put("one", "1").await?;
-        let recording = Recording::decode(&page.recording().await?)?;
-        let replayed = replay(&recording)?;
-        ensure!(
-            replayed.segments.len() == 1,
-            "{} segments",
-            replayed.segments.len()
-        );
-        page.put("two", "2").await
     })
     .await
 }
@@ -316,9 +287,11 @@ async fn cluster_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
         );
         page.open().await?;
         page.wait_for_leader().await?;
+        page.click(&by("share-open")).await?;
+        // The buttons move when the link appears above them.
+        page.find(&by("share-link")).await?;
         for part in ["stage", "dock"] {
             for format in ["svg", "png"] {
-                page.click(&by("share-open")).await?;
                 page.click(&by(&format!("picture-{part}-{format}"))).await?;
                 let file = wait_for_download(dir.path()).await?;
                 let bytes = std::fs::read(&file)?;
@@ -333,7 +306,6 @@ async fn cluster_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
                     }
                 };
                 ensure!(is_image, "the {format} of the {part} is empty");
-                press(&page, "\u{e00c}").await?;
             }
         }
         Ok(())

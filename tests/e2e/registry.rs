@@ -20,7 +20,7 @@ use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
 use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
 use crate::{
-    rows::{find_follower, press, store_selector},
+    rows::{find_follower, find_leader, press, store_selector, wait_for_leader},
     screens::resize_window,
 };
 
@@ -53,15 +53,16 @@ pub(crate) async fn run_command(page: &Page, command: Command) -> Result<()> {
     page.click(&search_command(page, command).await?).await
 }
 
-/// Types a command into the open search dialog, and returns the selector of its search result.
+/// Enters a command in the open search dialog, and returns the selector of its search result. The
+/// selector matches only once the command is enabled, which may take another frame.
 async fn search_command(page: &Page, command: Command) -> Result<Selector> {
     let id = command.id();
     let query = match command.store() {
         None => id.to_owned(),
         Some(store) => format!("{id} {store}"),
     };
-    page.fill(&by("search-text"), &query).await?;
-    Ok(by("search-hit").with("hit", id))
+    page.paste(&by("search-text"), &query).await?;
+    Ok(by("search-hit").with("hit", id).with("runnable", "true"))
 }
 
 /// Taps the center of an element once nothing covers it.
@@ -75,27 +76,43 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
     let args = [json!(selector.to_string())];
     let find_center = || page.eval::<Option<Value>>(FIND_CENTER, &args);
     let point = until(format!("{selector} can be tapped"), TIMEOUT, find_center).await?;
-    let touch = async |kind, points| {
-        let touch = json!({ "type": kind, "touchPoints": points });
-        let browser = page.session.driver.cdp();
-        browser.send_raw("Input.dispatchTouchEvent", touch).await
-    };
-    touch("touchStart", json!([point])).await?;
-    touch("touchEnd", json!([])).await?;
+    // Send one command, because a delay between separate touch events would be a long press.
+    let tap = json!({ "x": point["x"], "y": point["y"], "gestureSourceType": "touch" });
+    let browser = page.session.driver.cdp();
+    browser.send_raw("Input.synthesizeTapGesture", tap).await?;
     Ok(())
 }
 
-/// Waits until the recording has more than `before` actions.
-async fn wait_until_command_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
+/// Waits until the recording has more than `before` actions, and returns their number.
+async fn wait_until_command_recorded(
+    page: &Page,
+    command: Command,
+    before: usize,
+) -> Result<usize> {
     until(format!("{} is recorded", command.id()), TIMEOUT, || async {
-        Ok((count_recorded_actions(page).await? > before).then_some(()))
+        let count = count_recorded_actions(page).await?;
+        Ok((count > before).then_some(count))
+    })
+    .await
+}
+
+/// Pauses the cluster while it has a leader, and returns a follower. On real disks, an election can
+/// start at any time until the cluster is paused.
+async fn pause_and_find_follower(page: &Page) -> Result<StoreId> {
+    until("the cluster is paused with a leader", TIMEOUT, || async {
+        wait_for_leader(page).await?;
+        if find_leader(&page.pause().await?).is_none() {
+            page.play().await?;
+            return Ok(None);
+        }
+        find_follower(page).await.map(Some)
     })
     .await
 }
 
 /// Removes a follower with joint consensus, by deselecting it in the voter selection tool.
 async fn remove_follower(page: &Page) -> Result<()> {
-    let store = find_follower(page).await?;
+    let store = pause_and_find_follower(page).await?;
     run_command(page, CHANGE_VOTERS.command()).await?;
     page.click(&store_selector(store)).await?;
     page.click(&by("voters-apply")).await?;
@@ -132,10 +149,10 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     remove_follower(page).await?;
     let store = find_follower(page).await?;
     page.pause().await?;
+    let mut count = count_recorded_actions(page).await?;
     for command in commands_in_runnable_order(store) {
-        let before = count_recorded_actions(page).await?;
         run_command(page, command).await?;
-        wait_until_command_recorded(page, command, before).await?;
+        count = wait_until_command_recorded(page, command, count).await?;
     }
     page.play().await?;
     page.put("key", "2").await?;
@@ -191,16 +208,15 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
             tap(page, &by("search-open")).await?;
             tap(page, &search_command(page, command).await?).await
         };
-        let before = count_recorded_actions(page).await?;
+        let mut count = count_recorded_actions(page).await?;
         run_command(CHANGE_VOTERS.command()).await?;
         tap(page, &store_selector(store)).await?;
         tap(page, &by("voters-apply")).await?;
-        wait_until_command_recorded(page, CHANGE_VOTERS.command(), before).await?;
+        count = wait_until_command_recorded(page, CHANGE_VOTERS.command(), count).await?;
         page.pause().await?;
         for command in commands_in_runnable_order(store) {
-            let before = count_recorded_actions(page).await?;
             run_command(command).await?;
-            wait_until_command_recorded(page, command, before).await?;
+            count = wait_until_command_recorded(page, command, count).await?;
         }
         run_command(STEP_BACK.command()).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;

@@ -12,8 +12,14 @@ use types::id::StoreId;
 use types::io::Stop;
 use types::time::US_PER_MS;
 
-/// Maximum unsaved virtual time that may be lost when a tab closes, in microseconds.
-const MAX_UNSAVED_US: u64 = 1_500 * US_PER_MS;
+use crate::clusters::wait_until_saved;
+
+/// Waits until the running cluster has been saved with all actions so far.
+pub(crate) async fn wait_until_actions_saved(page: &Page) -> Result<()> {
+    // A state saved at the current time may precede an action taken at that time.
+    let later = page.state_hashes().await?.now.plus(1);
+    wait_until_saved(page, later).await
+}
 
 /// Closes the tab and opens the page in a new one.
 async fn reopen_tab(page: &Page) -> Result<()> {
@@ -28,17 +34,14 @@ async fn reopen_tab(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn reopened_tab_restores_cluster() -> Result<()> {
-    run_exclusive(|fixture| async move {
+    run_parallel(|fixture| async move {
         let page = fixture.live_page("&latency_ms_max=30").await?;
-        let leader = page.wait_for_leader().await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
-        let stores: Vec<StoreId> = page
-            .wait_for_convergence()
-            .await?
-            .stores
-            .iter()
-            .map(|s| s.id)
-            .collect();
+        // Pause, so that the leader cannot change before the faults are injected.
+        let paused = page.pause_when_converged().await?;
+        let stores: Vec<StoreId> = paused.stores.iter().map(|store| store.id).collect();
+        let leader = page.wait_for_leader().await?;
         let followers: Vec<StoreId> = stores
             .iter()
             .copied()
@@ -52,8 +55,10 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
             .filter(|store| *store != isolated)
             .collect();
         page.partition(&[vec![isolated], rest]).await?;
+        page.play().await?;
         page.put("kept too", "2").await?;
         let before = page.frame().await?;
+        wait_until_actions_saved(&page).await?;
         reopen_tab(&page).await?;
         let after = page.frame().await?;
         ensure!(
@@ -62,7 +67,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
             after.event
         );
         ensure!(
-            after.now.get() + MAX_UNSAVED_US >= before.now.get(),
+            after.now >= before.now,
             "the clock went back from {} to {}",
             before.now,
             after.now
@@ -106,8 +111,10 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
             (frame.stores.len() == 3).then(|| frame.clone())
         });
         let fresh = fresh.await?;
+        // A clock that restarted at zero cannot exceed the real time since before the reset.
+        let real_us = (fresh.pace.real_ms - before.pace.real_ms) * US_PER_MS;
         ensure!(
-            fresh.now < before.now,
+            fresh.now.get() <= real_us,
             "the clock was not reset: {} to {}",
             before.now,
             fresh.now
@@ -164,6 +171,7 @@ const DELETE_DATABASE: &str = "
 async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
@@ -172,6 +180,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         let _: Value = page
             .eval_async(DELETE_DATABASE, &[json!(database.name())])
             .await?;
+        wait_until_actions_saved(&page).await?;
         page.open().await?;
         page.start_store(lost).await?;
         let gone = Stop::CorruptRow {
@@ -180,6 +189,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         };
         page.wait_for_state(lost, &ProcessStatus::Stopped(gone))
             .await?;
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -203,6 +213,7 @@ const CLEAR_DATABASE: &str = "
 async fn store_with_emptied_database_does_not_vote() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         let stores = page.wait_for_convergence().await?.stores;
         let (emptied, deleted) = (stores[0].id, stores[1].id);
@@ -224,6 +235,7 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
             page.wait_for_state(store, &ProcessStatus::Stopped(stop))
                 .await?;
         }
+        page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -234,6 +246,7 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
 async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
+        page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         let url = fixture.page_url("");
         let (site, _) = url.split_once("/?").context("no query")?;

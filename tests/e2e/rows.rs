@@ -186,21 +186,23 @@ pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
 /// A test's fixture and page. Helpers use the fixture to look up the cluster name.
 pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 
-/// Waits for a leader of the shown region that has a running follower in the latest term. This
+/// Returns the leader of the shown region if it has a running follower in the latest term. This
 /// excludes a stale leader behind a partition.
+pub(crate) fn find_stable_leader(frame: &Frame) -> Option<StoreFrame> {
+    let members = || frame.stores.iter().filter(|store| store.peer.is_some());
+    let newest = members().map(|store| store.term).max()?;
+    let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
+    let is_leader = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
+    let leader = members().find(is_leader)?;
+    let follows = |store: &StoreFrame| store.leader == Some(leader.id);
+    let mut others = members().filter(|store| store.id != leader.id);
+    let is_followed = others.any(|store| is_up(&store) && follows(store));
+    is_followed.then(|| leader.clone())
+}
+
 pub(crate) async fn wait_for_stable_leader(page: &Page) -> Result<StoreFrame> {
-    page.wait_for_frame("the region has a stable leader", |frame| {
-        let members = || frame.stores.iter().filter(|store| store.peer.is_some());
-        let newest = members().map(|store| store.term).max()?;
-        let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
-        let is_leader = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
-        let leader = members().find(is_leader)?;
-        let follows = |store: &StoreFrame| store.leader == Some(leader.id);
-        let mut others = members().filter(|store| store.id != leader.id);
-        let is_followed = others.any(|store| is_up(&store) && follows(store));
-        is_followed.then(|| leader.clone())
-    })
-    .await
+    page.wait_for_frame("the region has a stable leader", find_stable_leader)
+        .await
 }
 
 /// Returns the running stores that have a peer of the shown region, except those in `excluded`.

@@ -40,6 +40,8 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         page.click(&by("share-open")).await?;
+        // The buttons move when the link appears above them.
+        page.find(&by("share-link")).await?;
         page.click(&by("share-scenario")).await?;
         let text = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
         ensure!(text.contains(&format!("\"crash {first}\"")), "{text}");
@@ -144,16 +146,6 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
             "the button remains"
         );
         Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn unknown_bug_link_shows_error_and_cluster_runs() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&bug=no_such_bug").await?;
-        page.find(&by("finder-none")).await?;
-        page.put("key", "1").await
     })
     .await
 }

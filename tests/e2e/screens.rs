@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, ensure};
 use protocol::SCENES;
 use serde_json::{Value, json};
-use tests::harness::{Kind, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Kind, Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{
     frame::{Frame, ProcessStatus, StoreFrame},
     raft::Role,
@@ -69,15 +69,16 @@ const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
     }`;
     document.head.append(style);";
 
-/// Query parameters for high latency, so that there is always an in-flight message to select.
+/// Query parameters for a round-trip time that exceeds the heartbeat interval, so that there is
+/// always an in-flight message to select.
 const SLOW_NETWORK: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
 pub(crate) async fn resize_window(page: &Page, size: (u32, u32)) -> Result<()> {
     emulate_viewport(page, size, true).await
 }
 
-/// Emulates a viewport size. If `with_window` is false, the browser window keeps its size, which is
-/// faster but can make clicks miss.
+/// Emulates a viewport size, and waits until the page has adapted its layout. If `with_window` is
+/// false, the browser window keeps its size, which is faster but can make clicks miss.
 async fn emulate_viewport(
     page: &Page,
     (width, height): (u32, u32),
@@ -90,11 +91,27 @@ async fn emulate_viewport(
     let driver = &page.session.driver;
     let method = "Emulation.setDeviceMetricsOverride";
     driver.cdp().send_raw(method, metrics).await?;
+    // The page switches its layout in the first frame, and the stage adapts in the second.
+    page.eval_async::<Value>(WAIT_THREE_FRAMES, &[]).await?;
     Ok(())
 }
 
-/// Returns the text layout issues on the page. Only persistent issues are reported, because the
-/// stage adapts to a resize one animation frame later.
+/// Waits until the page has downloaded its deferred style sheets and the locale file
+/// `{kind}.{lang}.ftl`. Until then, some labels are empty and some dialogs are unstyled.
+async fn wait_for_deferred_files(page: &Page, kind: &str) -> Result<()> {
+    let script = "const links = [...document.querySelectorAll('link[rel=stylesheet]')];
+        const isLocale = ({ name }) => name.includes(`/${arguments[0]}.`) && name.includes('.ftl');
+        return links.every((link) => link.sheet)
+            && performance.getEntriesByType('resource').some(isLocale);";
+    let args = [json!(kind)];
+    until(format!("the {kind} texts have loaded"), TIMEOUT, || async {
+        Ok(page.eval::<bool>(script, &args).await?.then_some(()))
+    })
+    .await
+}
+
+/// Returns the text layout issues on the page. Only issues that persist for three animation frames
+/// are reported, because the stage adapts to a size change one frame later.
 async fn find_layout_issues(page: &Page, min_font_px: u32) -> Result<Vec<String>> {
     let min_font_px = [json!(min_font_px)];
     let found: Vec<String> = page.eval(CHECK_LAYOUT, &min_font_px).await?;
@@ -113,7 +130,10 @@ async fn visit_all_states(
 ) -> Result<()> {
     page.wait_for_leader().await?;
     page.put("apple", "red").await?;
+    wait_for_deferred_files(page, "more").await?;
     visit("start", "html").await?;
+    // A running cluster would keep re-rendering the page during the checks.
+    page.pause().await?;
     visit_inspector_tabs(page, &mut visit).await?;
     for panel in ["dock-client", "dock-events", "dock-timeline"] {
         page.click(&by(panel)).await?;
@@ -140,7 +160,7 @@ async fn visit_all_states(
     visit("shortcuts", ".dialog").await?;
     press(page, ESCAPE).await?;
     press(page, "w").await?;
-    page.fill(&by("finder-text"), "find no region").await?;
+    page.paste(&by("finder-text"), "find no region").await?;
     page.find(&by("finder-found")).await?;
     visit("finder", ".dialog").await?;
     press(page, ESCAPE).await?;
@@ -196,10 +216,13 @@ async fn visit_log_reports(
     page.click(&by("own-log-open")).await?;
     page.click(&by("own-log-example")).await?;
     page.find(&by("own-log-report")).await?;
+    wait_for_deferred_files(page, "checker").await?;
     visit("own log", ".dialog").await?;
     let _: Value = page
         .eval_async(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)])
         .await?;
+    // The example's report stays visible until the page has started to read the dropped file.
+    wait_for_text(page, "own-log-report", "raft.log").await?;
     wait_for_text(page, "own-log-proof", "S1").await?;
     visit("own log with entries", ".dialog").await?;
     let _: Value = page.eval_async(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
@@ -208,27 +231,17 @@ async fn visit_log_reports(
     press(page, ESCAPE).await
 }
 
-/// Visits the message menu, a partition, a membership change and a crash.
+/// Visits the message menu, a partition, a membership change and a crash. The cluster must be
+/// paused.
 async fn visit_fault_states(
     page: &Page,
     visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    until("paused with a message in flight", TIMEOUT, || async {
-        let is_in_flight = |frame: &Frame| (!frame.messages.is_empty()).then_some(());
-        page.wait_for_frame("a message is in flight", is_in_flight)
-            .await?;
-        if page.pause().await?.messages.is_empty() {
-            page.play().await?;
-            return Ok(None);
-        }
-        Ok(Some(()))
-    })
-    .await?;
     press(page, "n").await?;
     page.find(&by("menu")).await?;
     visit("message menu", ".menu").await?;
     press(page, ESCAPE).await?;
-    page.play().await?;
+    let term = page.wait_for_leader().await?.term;
     for key in ["p", "1", "2"] {
         press(page, key).await?;
     }
@@ -236,8 +249,18 @@ async fn visit_fault_states(
     visit("partition preview", ".stage").await?;
     press(page, ENTER).await?;
     page.find(&by("island")).await?;
+    // Run until an election starts. After a shorter partition, the cluster would seem converged
+    // while the election timer of a disconnected follower is about to fire.
+    page.play().await?;
+    page.wait_for_frame("the partition causes an election", |frame| {
+        let mut stores = frame.stores.iter();
+        stores.any(|store| store.term > term).then_some(())
+    })
+    .await?;
+    page.pause().await?;
     visit("partition", ".stage").await?;
     press(page, "h").await?;
+    page.play().await?;
     visit_joint_consensus(page, visit).await?;
     // After the membership change, only three of the stores are voters.
     let leader = wait_for_stable_leader(page).await?.id;
@@ -266,6 +289,7 @@ async fn visit_joint_consensus(
     };
     page.wait_for_frame("all stores follow one leader", is_converged)
         .await?;
+    page.pause().await?;
     for key in ["j", "4", "5"] {
         press(page, key).await?;
     }
@@ -329,10 +353,11 @@ const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
 async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
     run_parallel(|fixture| async move {
         let mut issues = Vec::new();
-        let first = fixture.page(REPLAY_AND_EMBED_PAGES[0].1).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for (state, query) in REPLAY_AND_EMBED_PAGES {
-            let page = Page::new(first.session.clone(), &fixture.page_url(query));
+            let page = Page::new(session.clone(), &fixture.page_url(query));
             page.open().await?;
+            wait_for_deferred_files(&page, "more").await?;
             let opener = match state {
                 "guesses" => Some("finder-guess"),
                 "compare" => Some("bug-compare"),
@@ -355,7 +380,8 @@ async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
     .await
 }
 
-/// Checks that all text in the current state fits at these window sizes.
+/// Checks that all text in the current state fits at these window sizes, and then restores the
+/// default size. Listing the default size last saves a resize.
 async fn check_text_fits(
     page: &Page,
     state: &str,
@@ -363,10 +389,7 @@ async fn check_text_fits(
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
     for &size in sizes {
-        emulate_viewport(page, size, false).await?;
-        let wait_for_paint = "await new Promise((done) => setTimeout(done, 60));
-            await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: Value = page.eval_async(wait_for_paint, &[]).await?;
+        emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
         let min_font_px = if state == "presenter" && size == (1280, 720) {
             MIN_FONT_PX.1
         } else {
@@ -379,7 +402,10 @@ async fn check_text_fits(
             .map(|issue| format!("{width}x{height} {state}: {issue}"));
         issues.extend(labeled);
     }
-    resize_window(page, WINDOW_SIZES[0]).await
+    if sizes.last() != Some(&WINDOW_SIZES[0]) {
+        resize_window(page, WINDOW_SIZES[0]).await?;
+    }
+    Ok(())
 }
 
 fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
@@ -453,7 +479,7 @@ async fn chinese_text_fits_small_windows() -> Result<()> {
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn english_text_fits_desktop_windows() -> Result<()> {
-    check_all_states_fit("en", &[WINDOW_SIZES[0], WINDOW_SIZES[1], WINDOW_SIZES[3]]).await
+    check_all_states_fit("en", &[WINDOW_SIZES[3], WINDOW_SIZES[1], WINDOW_SIZES[0]]).await
 }
 
 #[tokio::test]
@@ -509,9 +535,6 @@ async fn check_scene_fits(
     let mut now = wait_for_position_after(page, 0).await?;
     check_text_fits(page, scene, sizes, issues).await?;
     for fraction in [0.5, 1.0] {
-        // Wait for the wide layout, because the previous check may have left the narrow one on
-        // screen.
-        page.find(&by("dock").inside("playhead")).await?;
         let _: Value = page.eval_async(SEEK_FORWARD, &[json!(fraction)]).await?;
         now = wait_for_position_after(page, now).await?;
         check_text_fits(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
@@ -527,6 +550,7 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
     run_parallel(|fixture| async move {
         let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
+        wait_for_deferred_files(&page, "more").await?;
         resize_window(&page, WINDOW_SIZES[0]).await?;
         let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();

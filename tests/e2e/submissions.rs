@@ -72,6 +72,13 @@ async fn solve_exercise(page: &Page, element: &str, lines: &[&str]) -> Result<Su
         .await
 }
 
+/// Like [`solve_exercise`], but first waits until all logs match, so that any store can win an
+/// election.
+async fn solve_with_same_logs(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
+    let lines: Vec<&str> = ["same-logs"].iter().chain(lines).copied().collect();
+    solve_exercise(page, element, &lines).await
+}
+
 async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
     let url = format!("{}&{query}", crate::instructors::snippet_url(fixture, 2));
     page.session.driver.goto(url).await?;
@@ -133,16 +140,13 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
             "campaign S4",
             "play",
         ];
-        let ada = solve_exercise(&page, &element, &lines).await?;
-        let bob = solve_exercise(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
+        let ada = solve_with_same_logs(&page, &element, &lines).await?;
+        let lines = ["campaign S2", "leads(S2)", "link"];
+        let bob = solve_with_same_logs(&page, &element, &lines).await?;
         // Eve is a cheating student who has edited the element to allow more commands.
         let tampered = element.replace("scenario", "allow='pause partition campaign' scenario");
-        let eve = solve_exercise(
-            &page,
-            &tampered,
-            &["pause S2", PARTITION_COMMAND, "campaign S4"],
-        )
-        .await?;
+        let lines = ["pause S2", PARTITION_COMMAND, "campaign S4"];
+        let eve = solve_with_same_logs(&page, &tampered, &lines).await?;
         ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
 
         open_checker(&fixture, &page, "hooks=1&lang=en").await?;
@@ -336,6 +340,9 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let files = json!({ "list.csv": list, "week5.toml": format!("{EXERCISE_PREFIX}]") });
         fill_form(&page, json!({}), files).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
+        // The two files are read concurrently, and loading the list would cancel a running check.
+        let list = "return document.getElementById('list').value || null";
+        let _: String = until("the list is loaded", TIMEOUT, || page.eval(list, &[])).await?;
         let rows = run_check(&page, 20 * TIMEOUT).await?;
         let names: Vec<String> = (0..=count)
             .map(|index| format!("Student {index}"))

@@ -34,7 +34,11 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
             .goto(format!("http://{address}/"))
             .await?;
         let is_running = "return !window.isOld && document.querySelector('.store') !== null";
-        let running = async || Ok(page.eval::<bool>(is_running, &[]).await?.then_some(()));
+        let running = async || {
+            // Ignore errors, because scripts fail while the page is navigating.
+            let result = page.eval::<bool>(is_running, &[]).await;
+            Ok(result.unwrap_or(false).then_some(()))
+        };
         until("the stores are drawn", TIMEOUT, running).await?;
         page.eval::<bool>("return window.isOld = true", &[]).await?;
         std::fs::write(watched.path().join("view.rs"), "changed")?;

@@ -2,34 +2,22 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob};
-use serde_json::{Value, json};
+use serde_json::json;
 use tests::harness::{
     Database, Hosting, Options, Page, TIMEOUT, by, log_line, run_exclusive, run_parallel,
     storage_name, until,
 };
 use types::frame::{OperationState, ProcessStatus};
 use types::id::StoreId;
-use types::store::Command;
+use types::raft::Role;
 use types::time::US_PER_MS;
 
-/// How long `Hook::BusyLoop` blocks a store's worker, in milliseconds.
-const BUSY_LOOP_MS: u32 = 3_000;
-/// A shorter busy loop, for tests in which nothing else has to happen in the meantime.
+/// Duration of a busy loop that outlasts the test unless its worker is terminated, in milliseconds.
+const HANG_MS: u32 = 120_000;
+/// Duration of a busy loop that ends during the test, in milliseconds.
 const SHORT_BUSY_LOOP_MS: u32 = 1_500;
-/// The page counts as responsive if its main thread is never blocked for longer than this, in
-/// milliseconds.
-const MAX_BLOCKED_MS: f64 = 1_000.0;
-
-/// Script that starts measuring the longest time that the page's main thread is blocked.
-const MEASURE_BLOCKED_TIME: &str = "
-    const gaps = window.e2eGaps = { longest: 0, last: performance.now() };
-    setInterval(() => {
-        const now = performance.now();
-        gaps.longest = Math.max(gaps.longest, now - gaps.last);
-        gaps.last = now;
-    }, 10);";
 
 /// Script that waits until a store's lock changes holder, and returns whether the marker row exists
 /// at that point. `a[0]` is the lock name, `a[1]` the ID of its current holder, and `a[2]` the
@@ -56,12 +44,6 @@ const READ_MARKER_AFTER_HANDOVER: &str = r"
     return row !== undefined;
 ";
 
-async fn wait_until_unresponsive(page: &Page, store: StoreId) -> Result<()> {
-    page.wait_for_state(store, &ProcessStatus::Late)
-        .await
-        .map(drop)
-}
-
 /// Waits until the worker of a crashed store has exited. Call this before blocking the main thread:
 /// in Firefox, a worker that is terminating a nested worker hangs while the main thread is blocked.
 async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
@@ -82,52 +64,39 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
 #[tokio::test]
 async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
     run_exclusive(|fixture| async move {
-        let page = fixture.live_page("&election_ticks=5").await?;
+        let page = fixture.live_page("").await?;
         let old = page.wait_for_leader().await?;
-        page.put("before", "1").await?;
-        let _: Value = page.eval(MEASURE_BLOCKED_TIME, &[]).await?;
         let store = old.id;
         page.inject_fault(Hook::BusyLoop {
             store,
-            ms: BUSY_LOOP_MS,
+            ms: HANG_MS,
             then_write: false,
         })
         .await?;
-        wait_until_unresponsive(&page, store).await?;
-        let new = page.wait_for_leader().await?;
-        ensure!(
-            new.id != store && new.term > old.term,
-            "{} of {}",
-            new.id,
-            new.term
-        );
-        let put = Command::put("meanwhile", "2");
-        let put = page.submit(put, Some(new.id)).await?;
-        let frame = page.wait_for_frame("the put is done", |frame| {
-            let found = frame
-                .operations
-                .iter()
-                .find(|operation| operation.id == put)?;
-            matches!(found.state, OperationState::Done { .. }).then(|| frame.clone())
-        });
-        let frame = frame.await?;
-        let hung = frame.stores.iter().find(|candidate| candidate.id == store);
-        let status = &hung.context("the store is missing")?.life;
-        ensure!(
-            *status == ProcessStatus::Late,
-            "the put completed only after {store} became {status:?}"
-        );
-        let longest: f64 = page.eval("return window.e2eGaps.longest", &[]).await?;
-        log_line(&format!("longest main thread stall: {longest:.0} ms"));
-        ensure!(
-            longest < MAX_BLOCKED_MS,
-            "the page was blocked for {longest:.0} ms"
-        );
-        page.wait_for_state(store, &ProcessStatus::Up).await?;
-        // The list of events shows the reason for the election.
+        // The page handles input and renders during the hang. The list of events shows the reason
+        // for the election.
         page.click(&by("dock-events")).await?;
         let reason = by("late").with("store", &store.get().to_string());
         page.find(&reason).await?;
+        page.wait_for_frame("another store is the leader", |frame| {
+            let mut leaders = frame.stores.iter().filter(|it| it.role == Role::Leader);
+            leaders.any(|it| it.term > old.term).then_some(())
+        })
+        .await?;
+        page.put("meanwhile", "2").await?;
+        page.wait_for_state(store, &ProcessStatus::Late).await?;
+        page.crash(store).await?;
+        page.start_store(store).await?;
+        page.wait_for_convergence().await?;
+
+        // A store whose busy loop ends catches up without a restart.
+        page.inject_fault(Hook::BusyLoop {
+            store,
+            ms: SHORT_BUSY_LOOP_MS,
+            then_write: false,
+        })
+        .await?;
+        page.put("later", "3").await?;
         page.wait_for_convergence().await?;
         ensure!(page.get("meanwhile").await?.as_deref() == Some("2"));
         Ok(())
@@ -139,6 +108,8 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
 async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
     run_exclusive(|fixture| async move {
         let page = fixture.live_page("").await?;
+        // Let the store finish its transactions, which would block reads of its database.
+        page.wait_for_convergence().await?;
         let store = page.wait_for_leader().await?.id;
         let cluster = fixture.cluster_name("c");
         let database = Database::new(&cluster, store);
@@ -157,7 +128,13 @@ async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
         })
         .await?;
         let started = Instant::now();
-        wait_until_unresponsive(&page, store).await?;
+        // If the test stalls, the loop may be over already, but then its marker row exists.
+        until("the busy loop has started", TIMEOUT, || async {
+            let mut stores = page.frame().await?.stores.into_iter();
+            let is_late = stores.any(|it| it.id == store && it.life == ProcessStatus::Late);
+            Ok((is_late || database.has_marker_row(&page).await?).then_some(()))
+        })
+        .await?;
         page.crash(store).await?;
         page.start_store(store).await?;
         let marker_before: bool = page

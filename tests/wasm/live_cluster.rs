@@ -4,17 +4,23 @@ use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
 
 use gloo_timers::future::TimeoutFuture;
 use port::Client;
-use protocol::{BUILD, ClusterName, DiskKind, FromConductor, RequestId, Run, ToConductor};
+use protocol::{
+    Answer, BUILD, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError,
+    RequestId, Run, ToConductor,
+};
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
+use scheduler::region::RegionInfo;
 use types::{
     action::{Action, ActionOutcome, Misuse},
     admin::AdminState,
-    disk::RowKey,
-    frame::{Frame, OperationState, ProcessStatus},
+    codec,
+    disk::{RowKey, SchedulerKey},
+    frame::{Frame, OperationState, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
+    io::Stop,
     raft::{LogIndex, Role},
     settings::Settings,
-    store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult},
+    store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
 use wasm_bindgen::prelude::wasm_bindgen;
 use worker::{
@@ -40,6 +46,8 @@ const SPEED_PERMILLE: u32 = 4_000;
 pub fn start_worker() {
     match port::worker_role().as_str() {
         "replay" => worker::start_replay(),
+        "trace" => lab_worker::start(),
+        "runner" => crate::lab_recovery::start_crashing_runner(),
         _ => worker::start(),
     }
 }
@@ -49,6 +57,11 @@ pub fn start_worker() {
 struct Inbox {
     frame: Option<Box<Frame>>,
     results: BTreeMap<RequestId, Result<ActionOutcome, Misuse>>,
+    answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
+    /// The store whose worker the test has made panic.
+    panicked: Option<StoreId>,
+    /// Why that store stopped, according to the conductor's notice.
+    stop: Option<Stop>,
     /// Violations, crashed workers and other unexpected messages.
     errors: Vec<String>,
 }
@@ -57,7 +70,11 @@ impl Inbox {
     fn receive(&mut self, message: Result<FromConductor, port::Error>) {
         match message {
             Ok(FromConductor::Frame(frame)) => self.frame = Some(frame),
-            Ok(FromConductor::Acted { id, result }) => drop(self.results.insert(id, result)),
+            Ok(FromConductor::Acted { id, result }) => {
+                self.results.insert(id, result);
+                self.frame = None;
+            }
+            Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
             Ok(
                 FromConductor::Hello { .. }
                 | FromConductor::Opened {
@@ -65,6 +82,11 @@ impl Inbox {
                     ..
                 },
             ) => {}
+            Ok(FromConductor::Notice(Notice::StoreStopped { store, stop }))
+                if self.panicked == Some(store) =>
+            {
+                self.stop = Some(stop);
+            }
             other => self.errors.push(format!("{other:?}")),
         }
     }
@@ -105,10 +127,8 @@ impl LiveCluster {
         cluster
     }
 
-    /// Sends a message to the conductor, and discards the cached frame.
     pub(crate) fn send(&self, message: &ToConductor) {
         self.conductor.send(message);
-        self.inbox.borrow_mut().frame = None;
     }
 
     /// Calls `probe` until it returns `Ok`.
@@ -173,8 +193,49 @@ impl LiveCluster {
         self.conductor.send(&ToConductor::Act { id, action });
         let result = async || self.inbox.borrow().results.get(&id).cloned().ok_or(());
         let result = self.poll("result of the action", result).await;
-        self.inbox.borrow_mut().frame = None;
         result.expect("the action is valid")
+    }
+
+    /// Sends a query and returns its answer.
+    pub(crate) async fn query(&self, query: Query) -> Answer {
+        let id = self.inbox.borrow().answers.len() as RequestId;
+        self.conductor.send(&ToConductor::Query { id, query });
+        let answer = async || self.inbox.borrow().answers.get(&id).cloned().ok_or(());
+        let answer = self.poll("answer to the query", answer).await;
+        answer.expect("the query succeeds")
+    }
+
+    /// Sends a playback command, and returns the first frame that satisfies `is_done`.
+    pub(crate) async fn control_playback(
+        &self,
+        run: Run,
+        is_done: impl Fn(&Frame) -> bool,
+    ) -> Frame {
+        self.conductor.send(&ToConductor::Run(run));
+        let find = |frame: &Frame| is_done(frame).then(|| frame.clone());
+        self.wait_for_frame(&format!("effect of {run:?}"), find)
+            .await
+    }
+
+    pub(crate) async fn play(&self) {
+        self.control_playback(Run::Play, |frame| frame.pace.running)
+            .await;
+    }
+
+    /// Pauses when all stores have flushed the leader's log, and returns the paused frame.
+    pub(crate) async fn pause_when_converged(&self) -> Frame {
+        loop {
+            self.wait_for_frame("convergence", |frame| is_converged(frame).then_some(()))
+                .await;
+            let frame = self
+                .control_playback(Run::Pause, |frame| !frame.pace.running)
+                .await;
+            // The cluster was ahead of the first frame, so check the paused state too.
+            if is_converged(&frame) {
+                return frame;
+            }
+            self.play().await;
+        }
     }
 
     /// Sends an admin command for the first region to a store, and waits until it has succeeded.
@@ -243,6 +304,15 @@ impl LiveCluster {
         }
     }
 
+    /// Makes a store's worker panic, and returns the reason that the conductor reports.
+    pub(crate) async fn panic_store(&self, store: StoreId) -> Stop {
+        self.inbox.borrow_mut().panicked = Some(store);
+        let hook = Hook::PanicStore { store };
+        self.conductor.send(&ToConductor::Hook(hook));
+        let stop = async || self.inbox.borrow_mut().stop.take().ok_or(());
+        self.poll("notice about the panic", stop).await
+    }
+
     /// Starts a crashed store, and waits until it has loaded its database.
     pub(crate) async fn start_store(&self, store: StoreId) {
         self.act(Action::Start { store }).await;
@@ -252,6 +322,20 @@ impl LiveCluster {
         };
         self.wait_for_frame("restart", is_up).await;
     }
+}
+
+/// Whether all stores are up, are in the leader's term, and have flushed the leader's log.
+fn is_converged(frame: &Frame) -> bool {
+    let Some(leader) = frame.stores.iter().find(|store| store.role == Role::Leader) else {
+        return false;
+    };
+    let is_caught_up = |store: &StoreFrame| {
+        store.life == ProcessStatus::Up
+            && store.term == leader.term
+            && store.flushed == leader.last.index
+            && store.writing.is_none()
+    };
+    frame.stores.iter().all(is_caught_up)
 }
 
 /// The decoded rows of one database.
@@ -301,6 +385,16 @@ impl Rows {
             Some(Content::ApplyState(state)) => *state,
             other => panic!("expected an apply state, found {other:?}"),
         }
+    }
+
+    /// A region as the scheduler has persisted it, or `None` if it has no row.
+    pub(crate) fn scheduler_region(&self, region: RegionId) -> Option<Region> {
+        let key = RowKey::Scheduler(SchedulerKey::Region { region });
+        let Content::Scheduler(bytes) = self.0.get(&key)? else {
+            return None;
+        };
+        let info: RegionInfo = codec::decode(bytes).expect("the row is valid");
+        Some(info.region)
     }
 
     /// The states of all regions, sorted by region ID.

@@ -8,8 +8,9 @@
 mod disk;
 mod fresh;
 mod golden;
+mod lab_recovery;
 mod live_cluster;
 mod operations;
-mod stepping;
+mod playback;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

@@ -4,8 +4,15 @@
 
 use raftstore::rows::PeerState;
 use types::{
-    action::Action, frame::Frame, id::StoreId, raft::Role, scheduler::OperatorRequest,
-    settings::Settings, store::AdminCommand, verdict::HistoryVerdict, workload::Workload,
+    action::{Action, CrashMoment},
+    frame::{Frame, ProcessStatus},
+    id::StoreId,
+    raft::Role,
+    scheduler::OperatorRequest,
+    settings::Settings,
+    store::{AdminCommand, AdminRequest},
+    verdict::HistoryVerdict,
+    workload::Workload,
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -15,7 +22,7 @@ const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)]
 
 /// Returns settings for three replicas on `stores` stores. The timeouts are long, so that a busy
 /// machine causes neither an election nor a client timeout.
-fn three_replica_settings(stores: u64) -> Settings {
+pub(crate) fn three_replica_settings(stores: u64) -> Settings {
     Settings {
         stores,
         replicas: 3,
@@ -84,6 +91,55 @@ async fn crashed_store_keeps_its_rows_and_catches_up() {
     let has_both = |rows: &Rows| has_first_write(rows) && rows.has_value("after", "2");
     assert_durable(&cluster, &STORES, has_both).await;
     cluster.assert_value("before", "1").await;
+}
+
+#[wasm_bindgen_test]
+async fn panicked_leader_stops_with_message_and_restarts() {
+    let cluster = LiveCluster::start("panic", three_replica_settings(3)).await;
+    cluster.put("before", "1").await;
+    let store = cluster.wait_for_leader().await;
+    let stop = cluster.panic_store(store).await;
+    assert!(format!("{stop:?}").contains("a test asked"), "{stop:?}");
+    let is_stopped = |frame: &Frame| {
+        let found = frame.stores.iter().find(|found| found.id == store)?;
+        matches!(found.life, ProcessStatus::Stopped(_)).then_some(())
+    };
+    cluster.wait_for_frame("stopped store", is_stopped).await;
+    cluster.wait_for_leader().await;
+    cluster.assert_value("before", "1").await;
+    cluster.put("after", "2").await;
+
+    cluster.start_store(store).await;
+    let has_both = |rows: &Rows| rows.has_value("before", "1") && rows.has_value("after", "2");
+    cluster.wait_for_rows(store, has_both).await;
+}
+
+#[wasm_bindgen_test]
+async fn scheduled_crash_before_vote_leaves_hard_state_unchanged() {
+    let cluster = LiveCluster::start("vote", three_replica_settings(3)).await;
+    let paused = cluster.pause_when_converged().await;
+    let follower = paused.stores.iter().find(|it| it.role == Role::Follower);
+    let follower = follower.expect("there is a follower");
+    let store = follower.id;
+    let before = cluster.rows(store).await.raft_state().hard_state;
+    assert_eq!(before.term, follower.term);
+
+    let moment = Some(CrashMoment::BeforeVote);
+    cluster.act(Action::CrashAt { store, moment }).await;
+    let (region, command) = (FIRST_REGION, AdminCommand::Campaign);
+    let request = AdminRequest { region, command };
+    cluster.act(Action::Admin { store, request }).await;
+    cluster.play().await;
+    let is_crashed = |frame: &Frame| {
+        let found = frame.stores.iter().find(|found| found.id == store)?;
+        (found.life == ProcessStatus::Crashed).then_some(())
+    };
+    cluster.wait_for_frame("crash", is_crashed).await;
+    let after = cluster.rows(store).await.raft_state().hard_state;
+    assert_eq!((after.term, after.vote), (before.term, before.vote));
+
+    cluster.start_store(store).await;
+    cluster.put("k", "v").await;
 }
 
 #[wasm_bindgen_test]
@@ -204,6 +260,37 @@ async fn split_persists_both_regions_on_every_store() {
     assert_durable(&cluster, &STORES, is_split).await;
     cluster.assert_value("a", "left").await;
     cluster.assert_value("z", "right").await;
+}
+
+#[wasm_bindgen_test]
+async fn restarted_scheduler_persists_new_region() {
+    let settings = Settings {
+        scheduler: true,
+        ..three_replica_settings(3)
+    };
+    let cluster = LiveCluster::start("scheduler", settings).await;
+    let store = StoreId::SCHEDULER;
+    let has_first_region = |rows: &Rows| rows.scheduler_region(FIRST_REGION).is_some();
+    let is_up = |frame: &Frame| (frame.scheduler == Some(ProcessStatus::Up)).then_some(());
+    cluster.wait_for_frame("scheduler", is_up).await;
+    cluster.wait_for_rows(store, has_first_region).await;
+    cluster.act(Action::Crash { store }).await;
+    cluster.act(Action::Start { store }).await;
+    cluster.wait_for_frame("restarted scheduler", is_up).await;
+
+    let (region, key) = (FIRST_REGION, Some("m".into()));
+    let request = OperatorRequest::Split { region, key };
+    cluster.act(Action::Operator { request }).await;
+    let right_region = |frame: &Frame| {
+        let mut regions = frame.regions.iter().map(|entry| &entry.region);
+        regions.find(|it| it.start == "m".as_bytes()).cloned()
+    };
+    let right = cluster.wait_for_frame("split", right_region).await;
+    let has_right_region = |rows: &Rows| {
+        let found = rows.scheduler_region(right.id);
+        found.is_some_and(|found| found.start == right.start)
+    };
+    cluster.wait_for_rows(store, has_right_region).await;
 }
 
 #[wasm_bindgen_test]

@@ -11,7 +11,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use types::action::{Action, ActionOutcome, Misuse, OperationId};
 use types::disk::DiskImage;
-use types::frame::{Frame, OperationFrame, OperationState, ProcessStatus, StoreFrame};
+use types::frame::{Frame, OperationState, ProcessStatus, StoreFrame};
 use types::id::StoreId;
 use types::raft::Role;
 use types::store::{Command, CommandResult};
@@ -19,6 +19,9 @@ use types::view::{RowsView, StoreView};
 
 use super::browser::{Session, from_json};
 use super::wait::{TIMEOUT, until};
+
+/// Maximum number of events that [`Page::step_until`] processes.
+const MAX_STEPS: u32 = 1_000;
 
 /// A browser window that shows the page with `?hooks=1`.
 #[derive(Debug, Clone)]
@@ -195,19 +198,21 @@ impl Page {
         }
     }
 
-    /// Waits until an operation is no longer pending.
+    /// Waits for the result of an operation. A client timeout does not end the wait, because the
+    /// reply of a stalled store still resolves the operation.
     ///
     /// # Errors
     ///
-    /// Fails on timeout.
-    pub async fn wait_for_operation(&self, id: OperationId) -> Result<OperationFrame> {
+    /// Fails on timeout, or if the operation does not succeed.
+    pub async fn wait_for_result(&self, id: OperationId) -> Result<CommandResult> {
         until(format!("{id} completes"), TIMEOUT, || async {
-            let frame = self.frame().await?;
-            let found = frame
-                .operations
-                .into_iter()
-                .find(|operation| operation.id == id);
-            Ok(found.filter(|operation| operation.state != OperationState::Open))
+            let mut operations = self.frame().await?.operations.into_iter();
+            let found = operations.find(|operation| operation.id == id);
+            match found.map(|operation| operation.state) {
+                None | Some(OperationState::Open | OperationState::Unknown { .. }) => Ok(None),
+                Some(OperationState::Done { result, .. }) => Ok(Some(result)),
+                Some(other) => bail!("{id} ended as {other:?}"),
+            }
         })
         .await
     }
@@ -223,10 +228,8 @@ impl Page {
 
     async fn execute_via(&self, command: Command, via: Option<StoreId>) -> Result<CommandResult> {
         let id = self.submit(command.clone(), via).await?;
-        match self.wait_for_operation(id).await?.state {
-            OperationState::Done { result, .. } => Ok(result),
-            other => bail!("{command:?} did not succeed: {other:?}"),
-        }
+        let result = self.wait_for_result(id).await;
+        result.with_context(|| format!("{command:?} did not succeed"))
     }
 
     /// Writes a key through the client.
@@ -311,6 +314,74 @@ impl Page {
         .await
     }
 
+    /// Pauses a running cluster in a state for which `find` returns `Some`, and returns that value.
+    ///
+    /// # Errors
+    ///
+    /// Fails on timeout.
+    pub async fn pause_when<T>(
+        &self,
+        description: &str,
+        find: impl Fn(&Frame) -> Option<T>,
+    ) -> Result<T> {
+        let find = &find;
+        until(description, TIMEOUT, || async move {
+            if find(&self.frame().await?).is_none() {
+                return Ok(None);
+            }
+            // The cluster is ahead of the displayed frame, so check the paused state too.
+            let found = find(&self.pause().await?);
+            if found.is_none() {
+                self.play().await?;
+            }
+            Ok(found)
+        })
+        .await
+    }
+
+    /// Like [`Page::wait_for_convergence`], but pauses the cluster in that state. No store response
+    /// or disk write is then outstanding, so nothing changes during the pause.
+    ///
+    /// # Errors
+    ///
+    /// Fails on timeout.
+    pub async fn pause_when_converged(&self) -> Result<Frame> {
+        self.pause_when("all stores have flushed the same log", converged_frame)
+            .await
+    }
+
+    /// Processes one event of a paused cluster, and returns the resulting frame.
+    ///
+    /// # Errors
+    ///
+    /// Fails on timeout.
+    pub async fn step(&self) -> Result<Frame> {
+        let before = self.frame().await?.event;
+        self.control_playback(Run::Step).await?;
+        self.wait_for_frame("a step was taken", |frame| {
+            (frame.event > before).then(|| frame.clone())
+        })
+        .await
+    }
+
+    /// Steps a paused cluster at least once, until `find` returns `Some`. Returns that value.
+    ///
+    /// # Errors
+    ///
+    /// Fails if that takes too many steps.
+    pub async fn step_until<T>(
+        &self,
+        description: &str,
+        find: impl Fn(&Frame) -> Option<T>,
+    ) -> Result<T> {
+        for _ in 0..MAX_STEPS {
+            if let Some(found) = find(&self.step().await?) {
+                return Ok(found);
+            }
+        }
+        bail!("gave up after {MAX_STEPS} steps waiting until {description}")
+    }
+
     /// Injects a fault into a worker.
     ///
     /// # Errors
@@ -387,6 +458,22 @@ impl Page {
             Answer::Hashes(hashes) => Ok(hashes),
             other => bail!("expected hashes, got {other:?}"),
         }
+    }
+
+    /// Like [`Page::state_hashes`], but waits until the hashes include every store. The conductor
+    /// omits a store that does not respond within 100 ms. All stores must be up.
+    ///
+    /// # Errors
+    ///
+    /// Fails on timeout.
+    pub async fn wait_for_all_hashes(&self) -> Result<Hashes> {
+        let frame = self.frame().await?;
+        let count = frame.stores.len() + usize::from(frame.scheduler.is_some());
+        until("every store has sent its hash", TIMEOUT, || async {
+            let hashes = self.state_hashes().await?;
+            Ok((hashes.stores.len() == count).then_some(hashes))
+        })
+        .await
     }
 
     /// Returns a store's full state.
@@ -523,19 +610,23 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn wait_for_convergence(&self) -> Result<Frame> {
-        self.wait_for_frame("all stores have flushed the same log", |frame| {
-            let leader = majority_leader(frame)?;
-            let is_caught_up = |store: &StoreFrame| {
-                store.life == ProcessStatus::Up
-                    && store.last == leader.last
-                    && store.flushed == leader.last.index
-                    && store.commit == leader.last.index
-                    && store.writing.is_none()
-            };
-            frame.stores.iter().all(is_caught_up).then(|| frame.clone())
-        })
-        .await
+        self.wait_for_frame("all stores have flushed the same log", converged_frame)
+            .await
     }
+}
+
+/// Returns a copy of `frame` if all stores are up and have applied and flushed the same entries.
+fn converged_frame(frame: &Frame) -> Option<Frame> {
+    let leader = majority_leader(frame)?;
+    let is_caught_up = |store: &StoreFrame| {
+        store.life == ProcessStatus::Up
+            && store.term == leader.term
+            && store.last == leader.last
+            && store.flushed == leader.last.index
+            && store.commit == leader.last.index
+            && store.writing.is_none()
+    };
+    frame.stores.iter().all(is_caught_up).then(|| frame.clone())
 }
 
 /// Returns the running leader with the highest term if a majority of the stores follow it.

@@ -215,6 +215,25 @@ impl Page {
         Ok(())
     }
 
+    /// Replaces the text of an input with a single `input` event. Unlike [`Page::fill`], the page
+    /// never sees a prefix of `text`, so it renders once and sends no intermediate queries.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the input does not exist.
+    pub async fn paste(&self, selector: &Selector, text: &str) -> Result<()> {
+        let script = "const input = document.querySelector(arguments[0]);
+            if (!input) return false;
+            input.value = arguments[1];
+            input.dispatchEvent(new InputEvent('input', { bubbles: true }));
+            return true;";
+        let args = [json!(selector.0), json!(text)];
+        until(format!("{selector} exists"), TIMEOUT, || async {
+            Ok(self.eval::<bool>(script, &args).await?.then_some(()))
+        })
+        .await
+    }
+
     /// Returns the data attributes of all matching elements, in document order.
     ///
     /// # Errors
