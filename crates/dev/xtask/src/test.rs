@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use clap::{Args, ValueEnum};
 
 use crate::browsers::{Browser, InstalledBrowser};
@@ -19,6 +19,21 @@ use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
 use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
 use crate::{examples, release, wasm_runner};
+
+/// The main user journeys: the end-to-end tests that run without `--all` or a filter.
+const JOURNEYS: &[&str] = &[
+    "basics::cluster_elects_leader_and_serves_put_and_get",
+    "commands::drawing_partition_line_isolates_leader",
+    "element::host_page_observes_cluster_and_crashes_leader",
+    "finder::finder_loads_on_demand_and_plays_bug_demo",
+    "full_scenario::keys_survive_split_faults_peer_move_and_reload",
+    "lessons::completing_lesson_offers_next_one",
+    "offline::page_opens_offline_after_one_visit",
+    "own_raft::bug_is_located_and_reported_fixed_after_rebuild",
+    "past::share_link_opens_at_same_event",
+    "screens::axe_finds_no_issues_in_replays_and_embeds",
+    "submissions::exercise_is_solved_submitted_and_checked",
+];
 
 /// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
 const CHROMIUM_ONLY_TESTS: &[&str] = &[
@@ -49,7 +64,6 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "own_tinykv::",
     "past::",
     "recording::worker_runs_match_native_runs_on_many",
-    "regions::",
     "registry::",
     "releases::dropped_recording_opens",
     "releases::golden_hash_is",
@@ -60,18 +74,16 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "screens::chinese_text_fits",
     "screens::english_text_fits",
     "screens::scenes_fit",
-    "time::step_delivers_exactly",
     "time::drawn_messages_match",
     "trunk_serve::",
     "commands::",
-    "browser_faults::invalid_url_shows",
 ];
 
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also test the release page in Firefox, and run the ignored tests, which use more seeds or
-    /// need additional tools.
+    /// Run all end-to-end tests instead of the main user journeys, test the release page in
+    /// Firefox, and include the ignored tests, which use more seeds or need additional tools.
     #[arg(long)]
     all: bool,
     /// Run only these groups.
@@ -427,7 +439,16 @@ impl TestEnvironment {
         if group == Group::E2eFirefox && options.rest.is_empty() {
             command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
-        run_test_command(&group.name(), &mut command, steps)
+        let runs_journeys = !options.all && options.rest.is_empty();
+        if runs_journeys {
+            command.arg("--exact").args(JOURNEYS);
+        }
+        let outcome = run_test_command(&group.name(), &mut command, steps)?;
+        ensure!(
+            !runs_journeys || outcome.error.is_some() || outcome.results.passed == JOURNEYS.len(),
+            "`JOURNEYS` names a test that does not exist or is ignored"
+        );
+        Ok(outcome)
     }
 }
 
