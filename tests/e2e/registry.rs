@@ -76,10 +76,13 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
     let args = [json!(selector.to_string())];
     let find_center = || page.eval::<Option<Value>>(FIND_CENTER, &args);
     let point = until(format!("{selector} can be tapped"), TIMEOUT, find_center).await?;
-    // Send one command, because a delay between separate touch events would be a long press.
-    let tap = json!({ "x": point["x"], "y": point["y"], "gestureSourceType": "touch" });
-    let browser = page.session.driver.cdp();
-    browser.send_raw("Input.synthesizeTapGesture", tap).await?;
+    let touch = async |kind, points| {
+        let touch = json!({ "type": kind, "touchPoints": points });
+        let browser = page.session.driver.cdp();
+        browser.send_raw("Input.dispatchTouchEvent", touch).await
+    };
+    touch("touchStart", json!([point])).await?;
+    touch("touchEnd", json!([])).await?;
     Ok(())
 }
 
