@@ -12,7 +12,7 @@ use types::{
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
-    disk::{Database, Disk, DiskError, Durability, Existing, MARKER_ROW_KEY, key_to_js},
+    disk::{Database, Disk, DiskError, MARKER_ROW_KEY, key_to_js},
     locks::{self, LockMode},
 };
 
@@ -45,7 +45,7 @@ async fn create_empty_disk(name: &str) -> Disk {
 }
 
 async fn reopen_and_load(name: &str) -> DiskImage {
-    let disk = Disk::open(name, Durability::Relaxed).await;
+    let disk = Disk::open(name).await;
     disk.expect("open database")
         .load()
         .await
@@ -56,7 +56,7 @@ async fn reopen_and_load(name: &str) -> DiskImage {
 async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue) {
     let database = Database::open(name).await.expect("open database");
     let transaction = database
-        .begin_write(&[table.name()], Durability::Relaxed)
+        .begin_write(&[table.name()])
         .expect("begin transaction");
     transaction
         .table(table.name())
@@ -100,17 +100,6 @@ async fn writes_survive_reopen() {
 }
 
 #[wasm_bindgen_test]
-async fn write_with_strict_durability_succeeds() {
-    drop(create_empty_disk("rp/test/strict").await);
-    let disk = Disk::open("rp/test/strict", Durability::Strict).await;
-    let disk = disk.expect("open database");
-    let first = build_disk_write(1, vec![put_op(b"k", b"v")]);
-    assert_eq!(disk.write(&first).await, Ok(()));
-    let image = disk.load().await.expect("load disk image");
-    assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(1)));
-}
-
-#[wasm_bindgen_test]
 async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
     let disk = create_empty_disk(name).await;
@@ -120,9 +109,7 @@ async fn aborted_transaction_changes_nothing() {
     let before = disk.load().await;
     let database = Database::open(name).await.expect("open database");
     let tables = [Table::Data.name(), Table::Meta.name()];
-    let transaction = database
-        .begin_write(&tables, Durability::Relaxed)
-        .expect("begin transaction");
+    let transaction = database.begin_write(&tables).expect("begin transaction");
     for (table, key) in [
         (Table::Data, data_key(b"a")),
         (Table::Meta, RowKey::LastCycle),
@@ -145,9 +132,7 @@ async fn aborted_transaction_changes_nothing() {
 async fn concurrent_reader_never_sees_partial_write() {
     let name = "rp/test/between";
     let disk = create_empty_disk(name).await;
-    let other = Disk::open(name, Durability::Relaxed)
-        .await
-        .expect("open database");
+    let other = Disk::open(name).await.expect("open database");
     let keys: Vec<Vec<u8>> = (0..500_u32).map(|n| n.to_be_bytes().to_vec()).collect();
     let put_all = |value: &[u8]| {
         keys.iter()
@@ -180,7 +165,7 @@ async fn write_succeeds_after_aborted_transaction() {
         .await
         .expect("write rows");
     let transaction = database
-        .begin_write(&[Table::Data.name()], Durability::Relaxed)
+        .begin_write(&[Table::Data.name()])
         .expect("begin transaction");
     let table = transaction.table(Table::Data.name()).expect("open table");
     let added = table.add(&JsValue::NULL, Some(&key_to_js(&data_key(b"a"))));
@@ -210,7 +195,7 @@ async fn newer_schema_version_is_rejected() {
         found: newer,
         known: DISK_VERSION,
     };
-    let opened = Disk::open(name, Durability::Relaxed).await;
+    let opened = Disk::open(name).await;
     assert_eq!(opened.err(), Some(expected.clone()));
     assert_eq!(
         Disk::open_or_create(name).await.err(),
@@ -227,10 +212,10 @@ async fn newer_schema_version_is_rejected() {
 async fn open_does_not_create_missing_database() {
     let name = "rp/test/absent";
     for _ in 0..2 {
-        let opened = Disk::open(name, Durability::Relaxed).await;
+        let opened = Disk::open(name).await;
         assert_eq!(opened.err(), Some(DiskError::NoDatabase));
     }
-    if let Existing::Names(names) = Database::list_names().await {
+    if let Some(names) = Database::list_names().await {
         assert!(!names.iter().any(|existing| existing == name), "{names:?}");
     }
 }
@@ -243,7 +228,7 @@ async fn database_with_missing_table_is_rejected() {
             .await
             .expect("create database"),
     );
-    let opened = Disk::open(name, Durability::Relaxed).await;
+    let opened = Disk::open(name).await;
     let table = Table::RaftLog;
     assert_eq!(opened.err(), Some(DiskError::NoTable { table }));
 }
@@ -458,7 +443,7 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
     let database = Database::open(name).await.expect("open database");
     let meta = [Table::Meta.name()];
-    let transaction = database.begin_write(&meta, Durability::Relaxed);
+    let transaction = database.begin_write(&meta);
     let transaction = transaction.expect("begin transaction");
     let table = transaction.table(meta[0]).expect("open table");
     table.clear().expect("queue clear request");
@@ -466,10 +451,7 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
         .wait_for_commit()
         .await
         .expect("commit transaction");
-    for disk in [
-        Disk::open(name, Durability::Relaxed).await,
-        Disk::open_or_create(name).await,
-    ] {
+    for disk in [Disk::open(name).await, Disk::open_or_create(name).await] {
         let loaded = disk.expect("open database").load().await;
         assert_eq!(loaded, Err(DiskError::Emptied));
     }

@@ -23,10 +23,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
 use wasm_bindgen::prelude::wasm_bindgen;
-use worker::{
-    disk::{Disk, Durability},
-    locks,
-};
+use worker::{disk::Disk, locks};
 
 /// The region that every cluster starts with.
 pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
@@ -175,7 +172,7 @@ impl LiveCluster {
     /// Reads a store's database directly, without asking a worker.
     pub(crate) async fn rows(&self, store: StoreId) -> Rows {
         let name = locks::store_storage_name(&self.name, store);
-        let disk = Disk::open(&name, Durability::Relaxed).await;
+        let disk = Disk::open(&name).await;
         let image = disk.expect("the database opens").load().await;
         let rows = image.expect("the database loads").rows.into_iter();
         let decode = |row| (rows::decode(&row).expect("the row is valid"), row);

@@ -1,9 +1,7 @@
 //! Event counters, used to verify that a run exercised the code under test.
 
-use serde::{Deserialize, Serialize};
-
 /// Counts of the events a checker has observed. Tests assert minimums to ensure enough coverage.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
     pub observations: u64,
     /// Number of times a peer restarted.

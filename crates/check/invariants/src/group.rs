@@ -2,8 +2,8 @@
 
 use types::id::{PeerId, StoreId};
 use types::raft::{
-    CommitEvidence, ConfState, EntryBrief, LogIndex, LogPosition, Message, MessageBody, RaftFact,
-    ReadEvidence, Role, Term, TransferEnd, VoteVerdict,
+    CommitEvidence, ConfState, LogIndex, LogPosition, Message, MessageBody, RaftFact, ReadEvidence,
+    Role, Term, TransferEnd, VoteVerdict,
 };
 use types::sorted::SortedMap;
 use types::view::FactBody;
@@ -312,7 +312,7 @@ impl Group {
         let replica = &self.replicas[&store];
         let newest = self.memberships.newest_membership();
         quorum_commit::check_restart(replica, commit, newest, &self.ledger, self.disks())?;
-        committed_immutable::check_start(start, &mut self.ledger)?;
+        committed_immutable::check_start(replica, &mut self.ledger)?;
         if commit > known
             && let Some(term) = start.term(commit)
         {
@@ -338,71 +338,73 @@ impl Group {
     }
 
     fn on_raft_fact(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
+        let Some(replica) = self.replicas.get_mut(&store) else {
+            return Ok(());
+        };
         match fact {
-            RaftFact::TermChanged { from, to } => self.on_term_change(store, *from, *to),
+            RaftFact::TermChanged { from, to } => {
+                monotonic::check_term_change(replica, *from, *to)?;
+                self.reads.end_lease(store);
+                replica.reset_term_state();
+                replica.term = *to;
+                replica.vote = None;
+            }
             RaftFact::RoleChanged {
                 role, leader, term, ..
-            } => self.on_role_change(store, *role, *leader, *term),
+            } => self.on_role_change(store, *role, *leader, *term)?,
             RaftFact::VoteDecided {
                 candidate,
                 verdict: VoteVerdict::Granted,
                 pre_vote: false,
                 ..
-            } => self.on_vote(store, *candidate),
+            } => {
+                one_vote::check_vote(replica, *candidate)?;
+                replica.vote = Some(*candidate);
+            }
             RaftFact::VoteCounted {
                 voter,
                 granted,
                 pre_vote: false,
                 ..
-            } => self.on_vote_counted(store, *voter, *granted),
+            } => {
+                if *granted && *voter == replica.peer {
+                    persist_first::check_own_vote(replica)?;
+                }
+                replica.votes.push((*voter, *granted));
+            }
             RaftFact::VoteDecided { .. }
             | RaftFact::VoteCounted { .. }
-            | RaftFact::AppendRefused { .. } => Ok(()),
+            | RaftFact::AppendRefused { .. } => {}
             RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. } => {
-                self.on_read_fact(store, fact)
+                self.on_read_fact(store, fact)?;
             }
             RaftFact::TransferStarted { .. } | RaftFact::TransferEnded { .. } => {
                 self.on_transfer_fact(store, fact);
-                Ok(())
             }
             RaftFact::Committed {
                 to,
                 prefix_hash,
                 evidence,
-            } => self.on_commit(store, *to, *prefix_hash, evidence),
+            } => self.on_commit(store, *to, *prefix_hash, evidence)?,
             RaftFact::Progressed {
                 peer,
                 matched,
                 next,
                 ..
-            } => match self.replicas.get_mut(&store) {
-                Some(replica) => progress::on_progress(replica, *peer, *matched, *next),
-                None => Ok(()),
-            },
-            RaftFact::ConfChanged { conf_state } => self.on_conf_change(store, conf_state),
+            } => progress::on_progress(replica, *peer, *matched, *next)?,
+            RaftFact::ConfChanged { conf_state } => self.on_conf_change(store, conf_state)?,
             RaftFact::Appended { .. }
             | RaftFact::ConflictsDeleted { .. }
             | RaftFact::Durable { .. }
             | RaftFact::SnapshotSent { .. }
             | RaftFact::SnapshotRestored { .. }
-            | RaftFact::Compacted { .. } => self.on_log_fact(store, fact),
+            | RaftFact::Compacted { .. } => self.on_log_fact(store, fact)?,
         }
+        Ok(())
     }
 }
 
 impl Group {
-    fn on_term_change(&mut self, store: StoreId, from: Term, to: Term) -> CheckResult {
-        let Some(replica) = self.replicas.get_mut(&store) else {
-            return Ok(());
-        };
-        monotonic::check_term_change(replica, from, to)?;
-        self.reads.end_lease(store);
-        replica.reset_term_state();
-        replica.term = to;
-        replica.vote = None;
-        Ok(())
-    }
-
     fn on_role_change(
         &mut self,
         store: StoreId,
@@ -470,26 +472,6 @@ impl Group {
         self.maybe_complete_transfer(peer);
     }
 
-    fn on_vote(&mut self, store: StoreId, candidate: PeerId) -> CheckResult {
-        let Some(replica) = self.replicas.get_mut(&store) else {
-            return Ok(());
-        };
-        one_vote::check_vote(replica, candidate)?;
-        replica.vote = Some(candidate);
-        Ok(())
-    }
-
-    fn on_vote_counted(&mut self, store: StoreId, voter: PeerId, granted: bool) -> CheckResult {
-        let Some(replica) = self.replicas.get_mut(&store) else {
-            return Ok(());
-        };
-        if granted && voter == replica.peer {
-            persist_first::check_own_vote(replica)?;
-        }
-        replica.votes.push((voter, granted));
-        Ok(())
-    }
-
     fn on_conf_change(&mut self, store: StoreId, conf_state: &ConfState) -> CheckResult {
         self.reads.end_lease(store);
         let Some(replica) = self.replicas.get_mut(&store) else {
@@ -516,70 +498,49 @@ impl Group {
             RaftFact::Appended {
                 entries,
                 prefix_hash,
-            } => self.on_append(store, entries, *prefix_hash),
+            } if !entries.is_empty() => {
+                append_only::check_append(replica, entries[0].index)?;
+                membership::check_append(replica, entries)?;
+                log_matching::check_append(replica, entries, &mut self.ledger)?;
+                for &entry in entries {
+                    replica.log.push(entry);
+                }
+                replica.applied_config.on_append(entries);
+                let last = replica.log.last();
+                log_matching::check_prefix_hash(last, *prefix_hash, &mut self.ledger)?;
+            }
             RaftFact::ConflictsDeleted { from } => {
                 append_only::check_truncate(replica, *from)?;
                 committed_immutable::check_truncate(replica, *from, &self.ledger)?;
                 replica.truncate(*from);
                 replica.applied_config.on_truncate(*from);
                 self.counts.truncations += 1;
-                Ok(())
             }
-            RaftFact::Durable { to } => persist_first::check_reported_durable_index(replica, *to),
+            RaftFact::Durable { to } => persist_first::check_reported_durable_index(replica, *to)?,
             RaftFact::SnapshotSent { last, .. } => {
-                committed_immutable::check_entry_is_committed(replica, *last, &self.ledger)
+                committed_immutable::check_entry_is_committed(replica, *last, &self.ledger)?;
             }
             RaftFact::SnapshotRestored { last, prefix_hash } => {
-                self.on_restore(store, *last, *prefix_hash)
+                append_only::check_restore(replica, last.index)?;
+                monotonic::check_restore(replica, last.index)?;
+                committed_immutable::check_entry_is_committed(replica, *last, &self.ledger)?;
+                log_matching::check_prefix_hash(*last, *prefix_hash, &mut self.ledger)?;
+                replica.log = LogMirror::new(*last);
+                replica.commit = last.index;
+                replica.restored = last.index;
+                replica
+                    .applied_config
+                    .on_restore(last.index, &self.memberships);
+                self.counts.snapshots += 1;
             }
             RaftFact::Compacted { to } => {
                 monotonic::check_compaction(replica, to.index)?;
                 order::check_compaction(replica, *to)?;
                 replica.log.compact_to(*to);
                 self.counts.compactions += 1;
-                Ok(())
             }
-            _ => Ok(()),
+            _ => {}
         }
-    }
-
-    fn on_append(
-        &mut self,
-        store: StoreId,
-        entries: &[EntryBrief],
-        prefix_hash: u64,
-    ) -> CheckResult {
-        let Some(replica) = self.replicas.get_mut(&store) else {
-            return Ok(());
-        };
-        let Some(first) = entries.first() else {
-            return Ok(());
-        };
-        append_only::check_append(replica, first.index)?;
-        membership::check_append(replica, entries)?;
-        log_matching::check_append(replica, entries, &mut self.ledger)?;
-        for &entry in entries {
-            replica.log.push(entry);
-        }
-        replica.applied_config.on_append(entries);
-        log_matching::check_prefix_hash(replica.log.last(), prefix_hash, &mut self.ledger)
-    }
-
-    fn on_restore(&mut self, store: StoreId, last: LogPosition, prefix_hash: u64) -> CheckResult {
-        let Some(replica) = self.replicas.get_mut(&store) else {
-            return Ok(());
-        };
-        append_only::check_restore(replica, last.index)?;
-        monotonic::check_restore(replica, last.index)?;
-        committed_immutable::check_entry_is_committed(replica, last, &self.ledger)?;
-        log_matching::check_prefix_hash(last, prefix_hash, &mut self.ledger)?;
-        replica.log = crate::mirror::LogMirror::new(last);
-        replica.commit = last.index;
-        replica.restored = last.index;
-        replica
-            .applied_config
-            .on_restore(last.index, &self.memberships);
-        self.counts.snapshots += 1;
         Ok(())
     }
 

@@ -41,13 +41,6 @@ pub(crate) struct Ledger {
     by_term: SortedMap<Term, LogPosition>,
 }
 
-/// The error for two different entries with the same index and term. `known` holds the preceding
-/// term and the kind of the entry that was recorded first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Mismatch {
-    pub(crate) known: (Term, EntryKind),
-}
-
 impl Ledger {
     /// The highest index that was committed by any peer.
     pub(crate) fn commit_index(&self) -> LogIndex {
@@ -78,19 +71,20 @@ impl Ledger {
     }
 
     /// Records an entry and returns whether it is new. `before` is the term of the preceding entry.
-    /// Fails if a different entry was already recorded with the same index and term.
+    /// If a different entry was already recorded with the same index and term, returns that entry's
+    /// preceding term and kind as the error.
     pub(crate) fn record_entry(
         &mut self,
         position: LogPosition,
         before: Term,
         kind: EntryKind,
-    ) -> Result<bool, Mismatch> {
+    ) -> Result<bool, (Term, EntryKind)> {
         let Some(known) = self.entry_mut(position) else {
             return Ok(false);
         };
         match known.summary {
             Some(summary) if summary == (before, kind) => Ok(false),
-            Some(summary) => Err(Mismatch { known: summary }),
+            Some(summary) => Err(summary),
             None => {
                 known.summary = Some((before, kind));
                 Ok(true)
@@ -205,7 +199,7 @@ mod tests {
         );
         let other = ledger.record_entry(log_position(3, 2), Term::new(2), EntryKind::Normal);
         let known = (one, EntryKind::Normal);
-        assert_eq!(other, Err(Mismatch { known }));
+        assert_eq!(other, Err(known));
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! The observations that a host reports to a checker.
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 use types::id::{PeerId, RegionId};
 use types::raft::{EntryBrief, HardState, LogIndex, LogPosition, ProgressKind, Term};
 use types::scheduler::RouteReply;
@@ -37,7 +36,7 @@ pub enum Observation<'a> {
 
 /// The changes that a transaction made to one group on disk, applied in field order. `None` means
 /// unchanged.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct DiskChange {
     pub region: RegionId,
     /// The hard state that is now on disk.
@@ -71,7 +70,7 @@ impl DiskChange {
 }
 
 /// The persisted state of a region's peer (TinyKV: `RegionLocalState`).
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PeerOnDisk {
     Present {
         peer: PeerId,
@@ -86,7 +85,7 @@ pub enum PeerOnDisk {
 }
 
 /// The changes that a transaction made to a store's keys, applied in field order.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct DataChange {
     /// Deleted key ranges. The end of each range is exclusive.
     pub removed: Vec<(DataKey, DataKey)>,
@@ -97,7 +96,7 @@ pub struct DataChange {
 pub type DataKey = (ColumnFamily, Bytes);
 
 /// The changes that a transaction made to a persisted log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogChange {
     /// The index from which existing entries were deleted.
     pub from: LogIndex,
@@ -118,7 +117,7 @@ pub struct ProgressReport<'a> {
 }
 
 /// Per-follower limits on in-flight appends.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ProgressLimits {
     /// Maximum number of non-empty appends in flight.
     pub in_flight_appends: u64,
@@ -129,7 +128,7 @@ pub struct ProgressLimits {
 }
 
 /// The replication progress that a leader tracks for one follower.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FollowerProgress {
     pub peer: PeerId,
     pub matched: LogIndex,

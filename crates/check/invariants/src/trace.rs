@@ -2,14 +2,13 @@
 
 use std::collections::VecDeque;
 
-use types::raft::{
-    AppendResult, LogIndex, LogPosition, Message, MessageBody, RaftFact, VoteVerdict,
-};
+use types::raft::{AppendResult, LogIndex, Message, MessageBody, RaftFact, VoteVerdict};
 use types::view::FactBody;
 
 pub use types::verdict::{TraceEvent, TraceStep};
 
 use crate::observation::{DiskChange, Observation};
+use crate::replica::entry_position;
 
 /// Maximum number of trace steps included in a violation report.
 const MAX_TRACE_STEPS: usize = 200;
@@ -72,10 +71,7 @@ fn summarize_fact(body: &FactBody) -> Option<TraceEvent> {
             entries,
             ..
         } => {
-            let last = entries.last().map_or(*truncated, |entry| LogPosition {
-                index: entry.index,
-                term: entry.term,
-            });
+            let last = entries.last().map_or(*truncated, entry_position);
             TraceEvent::Started(hard_state.term, last)
         }
         FactBody::Raft(fact) => return summarize_raft_fact(fact),
@@ -103,13 +99,7 @@ fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
             _ => TraceEvent::Refused(*candidate, *term),
         },
         RaftFact::VoteCounted { voter, granted, .. } => TraceEvent::Counted(*voter, *granted),
-        RaftFact::Appended { entries, .. } => {
-            let last = entries.last()?;
-            TraceEvent::Appended(LogPosition {
-                index: last.index,
-                term: last.term,
-            })
-        }
+        RaftFact::Appended { entries, .. } => TraceEvent::Appended(entry_position(entries.last()?)),
         RaftFact::ConflictsDeleted { from } => TraceEvent::ConflictsDeleted(*from),
         RaftFact::Durable { to } => TraceEvent::Durable(*to),
         RaftFact::Committed { to, .. } => TraceEvent::Committed(*to),

@@ -17,7 +17,6 @@ macro_rules! bugs {
         /// All injected Raft bugs, in the order of the Raft core's modules.
         pub static CATALOG: &[InjectedBug] = &[$(InjectedBug {
             name: stringify!($name),
-            replaces: stringify!($of),
             caught_by: &[$($caught),+],
             preset: Preset::$preset,
             rules: {

@@ -27,8 +27,6 @@ pub use stores::STORES;
 #[derive(Debug, Clone, Copy)]
 pub struct InjectedBug {
     pub name: &'static str,
-    /// The name of the replaced rule in [`raft::Rules`].
-    pub replaces: &'static str,
     /// The invariants ("R1" to "R17") known to detect this bug. Which one fails first depends on
     /// the run.
     pub caught_by: &'static [&'static str],
@@ -44,8 +42,6 @@ pub struct InjectedBug {
 #[derive(Debug, Clone, Copy)]
 pub struct StoreBug {
     pub name: &'static str,
-    /// The names of the replaced rules in [`raftstore::Rules`] or [`raft::Rules`].
-    pub replaces: &'static str,
     pub rules: &'static raftstore::Rules,
 }
 
@@ -53,8 +49,6 @@ pub struct StoreBug {
 #[derive(Debug, Clone, Copy)]
 pub struct SchedulerBug {
     pub name: &'static str,
-    /// The name of the replaced rule in [`scheduler::rules::Rules`].
-    pub replaces: &'static str,
     pub rules: &'static scheduler::rules::Rules,
 }
 

@@ -9,7 +9,6 @@ macro_rules! bugs {
         /// All injected scheduler bugs.
         pub static SCHEDULER_BUGS: &[SchedulerBug] = &[$(SchedulerBug {
             name: stringify!($name),
-            replaces: stringify!($of),
             rules: {
                 static RULES: Rules = Rules {
                     $of: $wrong,

@@ -56,9 +56,9 @@ struct Row {
 /// Shrinks a long failing run of this bug. Returns `None` if no such run is found.
 fn shrink_failure(bug: &'static InjectedBug) -> Option<Row> {
     let trial = find_long_failure(bug)?;
-    let (fixed, shrunk, failure) = shrink_trial(&trial, MAX_SHRINK_RUNS)
+    let (shrunk, failure) = shrink_trial(&trial, MAX_SHRINK_RUNS)
         .unwrap_or_else(|| panic!("{}: {trial:?} cannot be shrunk", bug.name));
-    let again = trial::run_again(&trial, &fixed).expect_err("the shrunk run should still fail");
+    let again = trial::run_again(&trial, &shrunk.run).expect_err("the shrunk run should fail");
     let (Reason::Violation(before), Reason::Violation(after)) = (&failure.reason, &again.reason)
     else {
         panic!("{}: {failure} became {again}", bug.name);
@@ -69,7 +69,7 @@ fn shrink_failure(bug: &'static InjectedBug) -> Option<Row> {
         rules: &CORRECT,
         ..trial
     };
-    if let Err(failure) = trial::run_again(&correct, &fixed) {
+    if let Err(failure) = trial::run_again(&correct, &shrunk.run) {
         panic!("{}: the correct rules fail too: {failure}", bug.name);
     }
     Some(Row {
@@ -111,8 +111,8 @@ fn recorded_steps_reproduce_failure() {
                 messages: 1_000,
                 ..trial_with_bug(bug, seed)
             };
-            if let Some((fixed, failure)) = trial::record_failing_trial(&trial) {
-                let again = trial::run_again(&trial, &fixed);
+            if let Some((run, failure)) = trial::record_failing_trial(&trial) {
+                let again = trial::run_again(&trial, &run);
                 assert_eq!(again, Err(failure), "{}: {trial:?}", bug.name);
                 failures += 1;
             }

@@ -21,6 +21,4 @@ pub mod soak;
 
 pub use fault::FaultKind;
 pub use plan::{FaultTiming, random_script};
-pub use runs::{
-    effective_faults, random_config, run_and_state_hashes, run_hash, run_hash_and_last_event,
-};
+pub use runs::{effective_faults, random_config, run_and_state_hashes, run_hash};

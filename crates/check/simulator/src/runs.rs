@@ -8,7 +8,6 @@ use cluster::{
     sim::{HostConfig, Simulation, SimulationConfig},
 };
 use types::{
-    event::EventId,
     settings::Settings,
     time::{US_PER_MS, VirtualTime},
 };
@@ -98,15 +97,7 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
 /// across builds and platforms.
 #[must_use]
 pub fn run_hash(seed: u64, virtual_seconds: u64) -> u64 {
-    run_hash_and_last_event(seed, virtual_seconds).0
-}
-
-/// Runs a seed like [`run_hash`], and returns the run hash and the ID of the last event.
-#[must_use]
-pub fn run_hash_and_last_event(seed: u64, virtual_seconds: u64) -> (u64, EventId) {
-    let simulation = simulate(seed, virtual_seconds);
-    let conductor = simulation.conductor();
-    (conductor.run_hash(), conductor.event())
+    simulate(seed, virtual_seconds).conductor().run_hash()
 }
 
 /// Like [`run_hash`], but also returns the hash of the final state.

@@ -22,7 +22,8 @@ pub struct Reproduction {
     pub stores: u64,
     pub steps: Vec<Step>,
     /// How long the run continues after the last step, in microseconds. `Some(0)` still handles the
-    /// events that are due at that instant, whereas `None` ends the run immediately.
+    /// events that are due at that instant, and ends the run there. With `None`, the faults end
+    /// immediately and the cluster must then converge.
     pub rest_us: Option<u64>,
 }
 
@@ -263,8 +264,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
 /// Returns a random slice of between 1/16 and 1/2 of the steps.
 fn random_slice(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
     let size = (steps.len() >> rng.between(1, 4)).max(1);
-    let starts = u64::try_from(steps.len() - size).unwrap_or_default() + 1;
-    let from = usize::try_from(rng.below(starts)).unwrap_or_default();
+    let from = rng.index(steps.len() - size + 1);
     steps[from..from + size].to_vec()
 }
 

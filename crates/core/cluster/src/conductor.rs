@@ -257,14 +257,9 @@ impl Conductor {
         }
     }
 
-    /// Takes the initial effects, which tell the host to load each store's disk. Virtual time does
-    /// not advance until the disks are loaded.
-    pub fn take_initial_effects(&mut self) -> Vec<HostEffect> {
-        self.take_effects()
-    }
-
     /// Takes the effects that the host must execute immediately. Call this after every call to
-    /// another method of the conductor.
+    /// another method of the conductor. The first effects tell the host to load each store's disk,
+    /// and virtual time does not advance until the disks are loaded.
     pub fn take_effects(&mut self) -> Vec<HostEffect> {
         std::mem::take(&mut self.effects)
     }

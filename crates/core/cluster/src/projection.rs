@@ -10,16 +10,16 @@ use types::{
     frame::{
         FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage, MAX_FRAME_ARRIVALS,
         MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members, MessageFrame,
-        ProcessStatus, RegionFrame, StoreFrame,
+        RegionFrame, StoreFrame,
     },
-    id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
     raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
     scheduler::RegionHeartbeat,
     sort,
     sorted::{SortedMap, SortedSet},
     store::Region,
-    time::{ClockRate, StoreClock, VirtualTime},
+    time::{StoreClock, VirtualTime},
     until::{Occurrence, Until, UntilEvent},
     view::{Fact, FactBody},
 };
@@ -510,46 +510,15 @@ const fn is_rare_fact(body: &FactBody) -> bool {
     )
 }
 
-const fn empty_store_frame(id: StoreId) -> StoreFrame {
-    const ZERO_POSITION: LogPosition = LogPosition {
-        index: LogIndex::ZERO,
-        term: Term::ZERO,
-    };
+fn empty_store_frame(id: StoreId) -> StoreFrame {
     StoreFrame {
         id,
-        life: ProcessStatus::Starting,
-        incarnation: Incarnation::ZERO,
-        rules: None,
-        rules_in_force: None,
-        peer: None,
-        regions: 0,
-        roles: Vec::new(),
-        members: None,
-        role: Role::Follower,
-        term: Term::ZERO,
-        vote: None,
-        leader: None,
-        truncated: ZERO_POSITION,
-        last: ZERO_POSITION,
-        durable: LogIndex::ZERO,
-        commit: LogIndex::ZERO,
-        applied: LogIndex::ZERO,
-        flushed: LogIndex::ZERO,
-        entries: Vec::new(),
-        timer: None,
-        votes: Vec::new(),
-        progress: Vec::new(),
-        received_at: Vec::new(),
-        writing: None,
-        writes_per_second: 0,
-        disk_full: false,
-        clock_rate: ClockRate::NORMAL,
-        crashes_at: None,
+        ..StoreFrame::default()
     }
 }
 
 impl PeerProjection {
-    const fn new(store: StoreId) -> Self {
+    fn new(store: StoreId) -> Self {
         Self {
             frame: empty_store_frame(store),
             members: None,

@@ -183,7 +183,7 @@ fn initial_conductor(segment: &Segment) -> Conductor {
     if segment.output_hash_count() == 0 {
         conductor.stop_recording();
     }
-    conductor.take_initial_effects();
+    conductor.take_effects();
     conductor
 }
 

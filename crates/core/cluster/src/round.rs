@@ -29,10 +29,6 @@ pub enum Next {
 /// A batch of events that are due at the same instant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Round {
-    pub at: VirtualTime,
-    pub first: EventId,
-    /// The last event in the round, which may equal `first`.
-    pub last: EventId,
     /// At most one delivery per store, in store ID order.
     pub deliveries: Vec<Delivery>,
 }

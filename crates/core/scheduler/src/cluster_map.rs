@@ -35,11 +35,6 @@ impl StoreRegions {
         self.followers.iter().copied()
     }
 
-    /// The regions in which the store's peer is a learner.
-    pub fn learners(&self) -> impl Iterator<Item = RegionId> {
-        self.learners.iter().copied()
-    }
-
     /// The regions in which the store's peer needs a snapshot. These regions also appear in
     /// `leaders`, `followers` or `learners`.
     pub fn pending_regions(&self) -> impl Iterator<Item = RegionId> {

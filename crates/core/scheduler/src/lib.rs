@@ -90,7 +90,6 @@ pub mod rules;
 mod scheduler;
 pub mod steps;
 pub mod stores;
-mod view;
 
 pub use crate::refused::Refused;
 pub use crate::rows::{fields, rows_view};

@@ -66,7 +66,7 @@ impl Operator {
         } else {
             options.region_operator_us
         };
-        let overall_deadline = saturating_add_us(now, timeout_us);
+        let overall_deadline = now.saturating_plus(timeout_us);
         let mut operator = Self {
             region: info.id(),
             epoch: info.epoch(),
@@ -113,7 +113,7 @@ impl Operator {
         self.deadline = match self.remaining_steps().first() {
             Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => self
                 .overall_deadline
-                .min(saturating_add_us(now, self.leader_step_us)),
+                .min(now.saturating_plus(self.leader_step_us)),
             _ => self.overall_deadline,
         };
     }
@@ -248,7 +248,7 @@ impl Operator {
         changed.count() as u64
     }
 
-    /// Returns a view of the operator for the UI. `end` is `None` while it is running.
+    /// Returns a summary of the operator. `end` is `None` while it is running.
     #[must_use]
     pub fn view(&self, end: Option<OperatorEnd>) -> OperatorView {
         OperatorView {
@@ -261,9 +261,4 @@ impl Operator {
             end,
         }
     }
-}
-
-fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
-    let instant = now.get().saturating_add(us);
-    StoreTime::try_from(instant).unwrap_or(StoreTime::new(types::id::MAX_SAFE))
 }

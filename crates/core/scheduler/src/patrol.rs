@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 use types::{
-    id::{MAX_SAFE, PeerId, RegionId},
+    id::{PeerId, RegionId},
     io::Output,
     scheduler::{OperatorEnd, OperatorReason, OperatorStep},
     store::PeerMeta,
@@ -46,7 +46,7 @@ impl BalancerTimer {
         } else {
             (self.interval_us * 13 / 10).min(MAX_BALANCE_INTERVAL_US)
         };
-        self.at = saturating_add_us(now, self.interval_us);
+        self.at = now.saturating_plus(self.interval_us);
     }
 }
 
@@ -83,23 +83,19 @@ fn should_remove_orphan(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
 
-fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
-    StoreTime::new(now.get().saturating_add(us).min(MAX_SAFE))
-}
-
 impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
         for (region, end) in self.operators.operators_to_cancel(&self.plan_context()) {
             self.cancel_operator(region, end, output);
         }
-        let waited = self.now >= saturating_add_us(self.started, INITIAL_HEARTBEAT_TIMEOUT_US);
+        let waited = self.now >= self.started.saturating_plus(INITIAL_HEARTBEAT_TIMEOUT_US);
         self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
         if !self.is_prepared {
             return;
         }
         if self.options.repair && self.now >= self.timers.repair_at {
-            self.timers.repair_at = saturating_add_us(self.now, self.options.patrol_us);
+            self.timers.repair_at = self.now.saturating_plus(self.options.patrol_us);
             self.repair_next_batch(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
@@ -205,10 +201,7 @@ impl Scheduler {
             let enabled = timers.iter().filter(|(is_on, _)| *is_on);
             enabled.map(|(_, at)| *at).min()
         } else {
-            Some(saturating_add_us(
-                self.started,
-                INITIAL_HEARTBEAT_TIMEOUT_US,
-            ))
+            Some(self.started.saturating_plus(INITIAL_HEARTBEAT_TIMEOUT_US))
         };
         next_patrol
             .into_iter()

@@ -133,6 +133,25 @@ impl Scheduler {
         &self.operators
     }
 
+    /// The ID allocator.
+    #[must_use]
+    pub const fn ids(&self) -> &Ids {
+        &self.ids
+    }
+
+    /// The name of the injected bug, or `None` if no bug is injected.
+    #[must_use]
+    pub fn injected_bug(&self) -> Option<&str> {
+        self.rules.as_deref()
+    }
+
+    /// Whether the scheduler may repair and balance replicas. It starts to do so once enough
+    /// regions have sent a heartbeat, or after a timeout.
+    #[must_use]
+    pub const fn is_prepared(&self) -> bool {
+        self.is_prepared
+    }
+
     fn handle_input(&mut self, delivered: &Delivered, output: &mut Output) -> Result<(), Refused> {
         match &delivered.input {
             Input::Wake => Ok(()),
@@ -482,7 +501,9 @@ impl Scheduler {
         output.from_scheduler.extend(step);
     }
 
-    pub(crate) const fn plan_context(&self) -> PlanContext<'_> {
+    /// The cluster state, the options and the local time that planning uses.
+    #[must_use]
+    pub const fn plan_context(&self) -> PlanContext<'_> {
         PlanContext {
             cluster: &self.cluster,
             options: &self.options,

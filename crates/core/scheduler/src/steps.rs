@@ -1,7 +1,7 @@
 //! Builds the step sequences for adding, removing and moving replicas.
 
 use types::{
-    id::{MAX_SAFE, PeerId, StoreId},
+    id::{PeerId, StoreId},
     scheduler::{OperatorStep, SchedulerOptions},
     store::PeerMeta,
     time::StoreTime,
@@ -30,12 +30,8 @@ impl PlanContext<'_> {
     /// store is unknown.
     #[must_use]
     pub fn unreachable_at(&self, store: StoreId) -> Option<StoreTime> {
-        let store = self.cluster.stores().get(store)?;
-        let at = store
-            .last_seen_at
-            .get()
-            .saturating_add(self.options.disconnected_us);
-        Some(StoreTime::new(at.min(MAX_SAFE)))
+        let last_seen_at = self.cluster.stores().get(store)?.last_seen_at;
+        Some(last_seen_at.saturating_plus(self.options.disconnected_us))
     }
 
     /// Whether `peer` can become the region's leader: it is a voter, does not need a snapshot, and

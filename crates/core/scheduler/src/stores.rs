@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use types::{
-    id::{MAX_SAFE, StoreId},
+    id::StoreId,
     scheduler::{SchedulerOptions, StoreHealth, StoreHeartbeat, StoreState, StoreStatus},
     sorted::SortedMap,
     time::StoreTime,
@@ -93,8 +93,7 @@ impl Stores {
     /// scheduler was unreachable does not count as store downtime.
     pub(crate) fn exclude_downtime(&mut self, us: u64) {
         for store in self.0.values_mut() {
-            let last_seen_at = store.last_seen_at.get().saturating_add(us).min(MAX_SAFE);
-            store.last_seen_at = StoreTime::new(last_seen_at);
+            store.last_seen_at = store.last_seen_at.saturating_plus(us);
         }
     }
 

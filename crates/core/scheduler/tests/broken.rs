@@ -180,14 +180,18 @@ fn rules_are_selected_by_name_from_registry() {
             input,
         }];
         scheduler.handle(&Envelope { now, inputs }, &mut output);
-        scheduler.view()
+        scheduler.clone()
     };
     let old = region(1, ("", ""), epoch(0, 0), &[peer(1, 1)]);
-    let refused = deliver(crate::support::heartbeat_input(&heartbeat(&old))).refused;
-    assert_eq!(refused, 1);
-    let name = Some("accepts_every_heartbeat".to_owned());
-    assert_eq!(deliver(Input::Rules(name.clone())).rules, name);
-    let view = deliver(crate::support::heartbeat_input(&heartbeat(&old)));
-    assert_eq!((view.refused, &view.regions[0].region), (1, &old));
-    assert_eq!(deliver(Input::Rules(None)).rules, None);
+    let refused = |scheduler: &Scheduler| scheduler.refusal_counts().values().sum::<u64>();
+    let report = crate::support::heartbeat_input(&heartbeat(&old));
+    assert_eq!(refused(&deliver(report.clone())), 1);
+    let name = "accepts_every_heartbeat";
+    let broken = deliver(Input::Rules(Some(name.to_owned())));
+    assert_eq!(broken.injected_bug(), Some(name));
+    let broken = deliver(report);
+    assert_eq!(refused(&broken), 1);
+    let known = broken.cluster().map().get(old.id);
+    assert_eq!(known.map(|info| &info.region), Some(&old));
+    assert_eq!(deliver(Input::Rules(None)).injected_bug(), None);
 }

@@ -119,11 +119,10 @@ fn ids_start_above_bootstrap_region_ids() {
     for (region, peer_id, on, next) in [(9, 2, 3, 10), (1, 8, 3, 9), (1, 2, 7, 8)] {
         config.first_region =
             crate::support::region(region, ("", ""), epoch(1, 1), &[peer(peer_id, on)]);
-        let view = Harness::with_rules(config.clone(), &CORRECT)
-            .scheduler
-            .view();
+        let rig = Harness::with_rules(config.clone(), &CORRECT);
+        let ids = rig.scheduler.ids();
         assert_eq!(
-            (view.next_id, view.reserved_to),
+            (ids.next_id(), ids.reserved_to()),
             (next, next + ID_BLOCK_SIZE)
         );
     }
@@ -160,9 +159,10 @@ fn restart_restores_stores_and_regions() {
     rig.send_heartbeat(&heartbeat(&first_region()));
     rig.request_operator(OperatorRequest::TakeOffline { store: store(5) });
     let persisted = |rig: &Harness| {
-        let view = rig.scheduler.view();
-        let stores = view.stores.iter().map(|it| (it.store, it.state));
-        let regions = view.regions.iter().map(|it| (it.region.clone(), it.leader));
+        let cluster = rig.scheduler.cluster();
+        let stores = cluster.stores().iter().map(|it| (it.id, it.state));
+        let regions = cluster.map().iter_in_key_order();
+        let regions = regions.map(|it| (it.region.clone(), it.leader));
         (stores.collect::<Vec<_>>(), regions.collect::<Vec<_>>())
     };
     let before = persisted(&rig);
@@ -185,7 +185,7 @@ fn repair_waits_for_heartbeats_after_restart() {
     assert_eq!(rig.send_heartbeat(&heartbeat(&small)).len(), 1);
     rig.restart().expect("restart should succeed");
     assert_eq!(rig.send_store_heartbeats(&[1, 2, 3]), []);
-    assert!(!rig.scheduler.view().is_prepared);
+    assert!(!rig.scheduler.is_prepared());
     let (_, step) = expect_single_step(&rig.send_heartbeat(&heartbeat(&small)));
     assert!(matches!(step, OperatorStep::AddPeer { .. }));
 }

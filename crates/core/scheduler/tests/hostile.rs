@@ -175,11 +175,8 @@ fn out_of_range_options_are_clamped() {
         ..options()
     });
     rig.send_heartbeat(&heartbeat(&first_region()));
-    let view = rig.scheduler.view();
-    assert_eq!(
-        (view.options.max_replicas, view.options.patrol_us),
-        (1, 1_000)
-    );
+    let clamped = rig.scheduler.plan_context().options;
+    assert_eq!((clamped.max_replicas, clamped.patrol_us), (1, 1_000));
     assert!(rig.wake_at.is_some_and(|at| at > rig.now));
 }
 
@@ -248,9 +245,9 @@ fn random_inputs_preserve_region_map_invariants() {
         let mut rng = Rng::new(seed);
         for round in 0..300 {
             let message = random_input(&mut rng);
-            let ids = rig.scheduler.view().next_id;
+            let ids = rig.scheduler.ids().next_id();
             rig.deliver(vec![message]);
-            assert!(rig.scheduler.view().next_id >= ids);
+            assert!(rig.scheduler.ids().next_id() >= ids);
             let map = rig.scheduler.cluster().map();
             let regions: Vec<&RegionInfo> = map.iter_in_key_order().collect();
             assert_eq!(regions.len(), map.len());

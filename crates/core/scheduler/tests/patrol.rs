@@ -220,7 +220,8 @@ fn offline_store_transfers_leader_before_removal() {
         [OperatorReason::ReplaceOffline]
     );
     assert_eq!(cluster.steps, 3);
-    let emptied = &cluster.rig.scheduler.view().stores[0];
+    let stores = cluster.rig.scheduler.cluster().stores();
+    let emptied = stores.iter().next().expect("no stores are known");
     assert_eq!(
         (emptied.state, emptied.status.regions),
         (StoreState::Offline, 0)
@@ -639,21 +640,21 @@ fn scheduling_waits_for_heartbeats_or_timeout() {
         rig.restart().expect("restart should succeed");
         rig.send_store_heartbeats(&[1, 2, 3, 4]);
         rig.deliver(heartbeats[..reported].iter().map(heartbeat_input).collect());
-        let view = rig.scheduler.view();
+        let running = rig.scheduler.operators().running().count();
         let (is_prepared, operator_count) = if reported == 8 { (true, 8) } else { (false, 0) };
         assert_eq!(
-            (view.is_prepared, view.operators.len()),
+            (rig.scheduler.is_prepared(), running),
             (is_prepared, operator_count)
         );
-        assert_eq!(view.regions.len(), 10);
+        assert_eq!(rig.scheduler.cluster().map().len(), 10);
     }
     rig.restart().expect("restart should succeed");
     let until = rig.wake_at.expect("prepare timeout should be scheduled");
     assert_eq!(until, rig.now.plus(300 * SECOND_US));
     rig.advance_us(300 * SECOND_US - 1);
-    assert!(!rig.scheduler.view().is_prepared);
+    assert!(!rig.scheduler.is_prepared());
     rig.advance_us(1);
-    assert!(rig.scheduler.view().is_prepared);
+    assert!(rig.scheduler.is_prepared());
 }
 
 #[test]
@@ -665,7 +666,7 @@ fn repair_skips_region_without_heartbeat() {
     rig.restart().expect("restart should succeed");
     rig.send_store_heartbeats(&[1, 2, 3]);
     rig.deliver(lone[..9].iter().map(heartbeat_input).collect());
-    assert!(rig.scheduler.view().is_prepared);
+    assert!(rig.scheduler.is_prepared());
     assert_eq!(rig.advance_us(SECOND_US), []);
     let sent = rig.send_heartbeat(&lone[9]);
     let sent = if sent.is_empty() {

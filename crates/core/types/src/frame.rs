@@ -112,9 +112,10 @@ pub enum PendingIo {
 }
 
 /// The state of a store's process.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum ProcessStatus {
     /// Waiting for the previous process to exit, or loading the disk.
+    #[default]
     Starting,
     Up,
     /// Unresponsive for at least 100 ms of real time.
@@ -145,7 +146,7 @@ pub struct RegionFrame {
 }
 
 /// The state of a store, including the Raft state of its peer in the region that the UI displays.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct StoreFrame {
     pub id: StoreId,
     /// The state of the store's process. While the store is down, the fields below hold their last

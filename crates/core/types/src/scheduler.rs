@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     event::EventId,
-    id::{Cycle, PeerId, RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId},
     raft::Term,
     store::{PeerMeta, Region, RegionEpoch, RequestId},
     time::StoreTime,
@@ -389,63 +389,4 @@ pub struct OperatorView {
     pub ends_at: StoreTime,
     /// How the operator ended, or `None` while it is running.
     pub end: Option<OperatorEnd>,
-}
-
-/// The scheduler's view of a store.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KnownStore {
-    pub store: StoreId,
-    pub state: StoreState,
-    pub health: StoreHealth,
-    /// When the store's last message arrived. Initially, when the scheduler started or first
-    /// discovered the store.
-    pub heard_at: StoreTime,
-    pub status: StoreStatus,
-    /// The store's last heartbeat.
-    pub reported: Option<StoreHeartbeat>,
-}
-
-/// The scheduler's view of a region.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KnownRegion {
-    pub region: Region,
-    pub leader: Option<PeerMeta>,
-    /// The peers that need a snapshot.
-    pub pending: Vec<PeerId>,
-    pub learners: Vec<PeerId>,
-    /// The size of the region's keys and values in bytes, or zero if unknown.
-    pub approximate_size: u64,
-    /// Whether the region has sent a heartbeat since the scheduler started.
-    pub is_heard: bool,
-}
-
-/// The state of the scheduler, as shown in the UI's inspector panel.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SchedulerView {
-    /// The scheduler's local time.
-    pub now: StoreTime,
-    /// The sequence number of the last disk write that was started.
-    pub written: Cycle,
-    /// The sequence number of the last disk write that is durable.
-    pub durable: Cycle,
-    pub options: SchedulerOptions,
-    /// The name of the injected bug, or `None` if no bug is injected.
-    pub rules: Option<String>,
-    /// Whether the scheduler may repair and balance replicas. It starts to do so once enough
-    /// regions have sent a heartbeat, or after a timeout.
-    pub is_prepared: bool,
-    /// The next ID to allocate.
-    pub next_id: u64,
-    /// The exclusive upper bound of the IDs that the scheduler has reserved on disk.
-    pub reserved_to: u64,
-    /// The known stores, sorted by ID.
-    pub stores: Vec<KnownStore>,
-    /// The known regions, in key order.
-    pub regions: Vec<KnownRegion>,
-    /// The running operators, sorted by region.
-    pub operators: Vec<OperatorView>,
-    /// The most recently ended operators, oldest first.
-    pub ended: Vec<OperatorView>,
-    /// The number of messages rejected as invalid.
-    pub refused: u64,
 }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::number;
+use crate::id::{MAX_SAFE, number};
 
 number! {
     /// An instant of virtual time, in microseconds since the cluster was created.
@@ -17,6 +17,14 @@ number! {
     StoreTime, ""
 }
 
+impl StoreTime {
+    /// Adds `us` microseconds, saturating at [`MAX_SAFE`].
+    #[must_use]
+    pub fn saturating_plus(self, us: u64) -> Self {
+        Self(self.0.saturating_add(us).min(MAX_SAFE))
+    }
+}
+
 /// Microseconds in a millisecond.
 pub const US_PER_MS: u64 = 1_000;
 
@@ -26,6 +34,12 @@ pub const US_PER_MS: u64 = 1_000;
 pub struct ClockRate {
     pub numer: u32,
     pub denom: u32,
+}
+
+impl Default for ClockRate {
+    fn default() -> Self {
+        Self::NORMAL
+    }
 }
 
 impl ClockRate {
@@ -56,21 +70,11 @@ impl ClockRate {
 
 /// A store's clock, represented by its reading at the last rate change and its rate since then. The
 /// clock never jumps.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct StoreClock {
     since: VirtualTime,
     reading: StoreTime,
     rate: ClockRate,
-}
-
-impl Default for StoreClock {
-    fn default() -> Self {
-        Self {
-            since: VirtualTime::ZERO,
-            reading: StoreTime::ZERO,
-            rate: ClockRate::NORMAL,
-        }
-    }
 }
 
 impl StoreClock {

@@ -177,7 +177,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
             result: result.clone(),
             files: match options.with_code {
                 true => program.files.clone(),
-                false => Vec::new(),
+                false => Default::default(),
             },
         };
         std::fs::write(file, run.write(options.with_code))

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::steps::Progress;
 
@@ -132,15 +132,29 @@ pub(crate) fn remove_dir(dir: &Path) -> Result<()> {
     std::fs::remove_dir_all(dir).with_context(|| format!("cannot remove {}", dir.display()))
 }
 
+/// Runs a command and returns its stdout. If the command fails, the error includes its stderr.
+pub(crate) fn run(command: &mut Command) -> Result<Vec<u8>> {
+    let command_line = format_command(command);
+    let output = command.output();
+    let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
+    let (status, stderr) = (output.status, String::from_utf8_lossy(&output.stderr));
+    ensure!(
+        status.success(),
+        "`{command_line}` failed ({status}): {stderr}"
+    );
+    Ok(output.stdout)
+}
+
+/// Returns a command that runs Node.
+pub(crate) fn node() -> Result<Command> {
+    let node = find_program("node").context("Node is not on PATH: install Node 20")?;
+    Ok(command(node))
+}
+
 /// Returns the trimmed stdout of a command, or `None` if the program is missing or fails.
 pub(crate) fn capture_stdout(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<String> {
-    let output = command(program)
-        .args(arguments)
-        .stderr(Stdio::null())
-        .output()
-        .ok()?;
-    let text = String::from_utf8_lossy(&output.stdout).trim().to_owned();
-    output.status.success().then_some(text)
+    let stdout = run(command(program).args(arguments)).ok()?;
+    Some(String::from_utf8_lossy(&stdout).trim().to_owned())
 }
 
 /// Looks up a program on `PATH`.

@@ -23,65 +23,51 @@ const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
-/// The target value of a measurement, and an optional hard limit.
-struct Goal {
-    name: &'static str,
-    goal: f64,
-    limit: Option<f64>,
-}
-
-const fn goal_without_limit(name: &'static str, goal: f64) -> Goal {
-    let limit = None;
-    Goal { name, goal, limit }
-}
-
-const fn goal_with_limit(name: &'static str, goal: f64, limit: f64) -> Goal {
-    let limit = Some(limit);
-    Goal { name, goal, limit }
-}
-
 /// The target values of all measurements, in display order.
-const GOALS: [Goal; 39] = [
-    goal_with_limit(INITIAL_DOWNLOAD_LABEL, 480.0, 480.0),
-    goal_with_limit(DEFERRED_DOWNLOAD_LABEL, 378.0, 378.0),
-    goal_without_limit(REQUEST_COUNT_LABEL, 40.0),
-    goal_without_limit("stage drawn", 350.0),
-    goal_without_limit("cluster open", 700.0),
-    goal_without_limit("leader seen", 1_400.0),
-    goal_without_limit("restart of a crashed store", 100.0),
-    goal_without_limit("CPU, idle", 40.0),
-    goal_without_limit("CPU, paused", 1.0),
-    goal_without_limit("CPU, hidden", 2.0),
-    goal_without_limit("frames", 30.0),
-    goal_without_limit("frames, during student tests", 30.0),
-    goal_without_limit("main thread per frame, 5 stores", 4.0),
-    goal_without_limit("main thread per frame, 9 stores", 6.0),
-    goal_without_limit("layouts, idle", 10.0),
-    goal_without_limit("layouts, paused", 0.0),
-    goal_without_limit("style recalculations, paused", 0.0),
-    goal_without_limit("long tasks after the first second", 0.0),
-    goal_without_limit("longest task", 50.0),
-    goal_without_limit("memory, at the start", 120.0),
-    goal_without_limit("memory, after writes", 120.0),
-    goal_without_limit("memory, after seeks", 120.0),
-    goal_without_limit("workload, writes in ten minutes", 29_000.0),
-    goal_without_limit("workload, memory after two minutes", 120.0),
-    goal_without_limit("workload, memory after ten minutes", 120.0),
-    goal_without_limit("workload, retained after two minutes", 120.0),
-    goal_without_limit("workload, retained after ten minutes", 120.0),
-    goal_without_limit("workload, frames", 30.0),
-    goal_without_limit("first seek", 400.0),
-    goal_without_limit("seek within the last ten seconds", 100.0),
-    goal_without_limit("random seek", 400.0),
-    goal_without_limit("one step back", 50.0),
-    goal_without_limit("own run of 60 s, open", 1_000.0),
-    goal_without_limit("own run of 60 s, memory", 150.0),
-    goal_without_limit("own run of 60 s, frames", 30.0),
-    goal_without_limit("own run of 60 s, random seek", 100.0),
-    goal_without_limit("own run of 120 s, random seek", 100.0),
-    goal_without_limit("a log of 10 MB", 1_000.0),
-    goal_without_limit("a log of 100 MB", 10_000.0),
+const GOALS: [(&str, f64); 39] = [
+    (INITIAL_DOWNLOAD_LABEL, 480.0),
+    (DEFERRED_DOWNLOAD_LABEL, 378.0),
+    (REQUEST_COUNT_LABEL, 40.0),
+    ("stage drawn", 350.0),
+    ("cluster open", 700.0),
+    ("leader seen", 1_400.0),
+    ("restart of a crashed store", 100.0),
+    ("CPU, idle", 40.0),
+    ("CPU, paused", 1.0),
+    ("CPU, hidden", 2.0),
+    ("frames", 30.0),
+    ("frames, during student tests", 30.0),
+    ("main thread per frame, 5 stores", 4.0),
+    ("main thread per frame, 9 stores", 6.0),
+    ("layouts, idle", 10.0),
+    ("layouts, paused", 0.0),
+    ("style recalculations, paused", 0.0),
+    ("long tasks after the first second", 0.0),
+    ("longest task", 50.0),
+    ("memory, at the start", 120.0),
+    ("memory, after writes", 120.0),
+    ("memory, after seeks", 120.0),
+    ("workload, writes in ten minutes", 29_000.0),
+    ("workload, memory after two minutes", 120.0),
+    ("workload, memory after ten minutes", 120.0),
+    ("workload, retained after two minutes", 120.0),
+    ("workload, retained after ten minutes", 120.0),
+    ("workload, frames", 30.0),
+    ("first seek", 400.0),
+    ("seek within the last ten seconds", 100.0),
+    ("random seek", 400.0),
+    ("one step back", 50.0),
+    ("own run of 60 s, open", 1_000.0),
+    ("own run of 60 s, memory", 150.0),
+    ("own run of 60 s, frames", 30.0),
+    ("own run of 60 s, random seek", 100.0),
+    ("own run of 120 s, random seek", 100.0),
+    ("a log of 10 MB", 1_000.0),
+    ("a log of 100 MB", 10_000.0),
 ];
+
+/// The measurements whose goals are also hard limits.
+const LIMITED: [&str; 2] = [INITIAL_DOWNLOAD_LABEL, DEFERRED_DOWNLOAD_LABEL];
 
 const DEFERRED_DOWNLOAD_LABEL: &str = "fetched afterward, with Brotli";
 const INITIAL_DOWNLOAD_LABEL: &str = "fetched until the stage is drawn, with Brotli";
@@ -133,7 +119,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
         }
     }
     for figure in &mut figures {
-        figure.reference = find_goal(&figure.name).map(|goal| goal.goal);
+        figure.reference = find_goal(&figure.name);
     }
     let path = save_figures("figures", &figures)?;
     println!(
@@ -159,7 +145,6 @@ fn run_benchmarks(options: &Figures, steps: &mut Steps) -> Result<()> {
     page::Trunk::prepare(page::Profile::Quick, steps)?.build_test_hooks(steps)?;
     let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     let go = go_tests::prepare(steps)?;
-    let log = exec::report_dir("logs")?.join("figures.log");
     let mut command = test::e2e_command(["--test", "e2e"]);
     chromium.configure(&mut command);
     go_tests::add_to_path(go.as_deref(), &mut command)?;
@@ -167,9 +152,7 @@ fn run_benchmarks(options: &Figures, steps: &mut Steps) -> Result<()> {
     command.args(["--bench", "page", "--", "--include-ignored"]);
     command.args(["::measure_", "budgets::first_visit"]);
     command.env("E2E_TOOLS", engine_tools::build(steps)?);
-    steps.run("measure", |progress| {
-        exec::run_logged(&mut command, &log, progress)
-    })
+    steps.run_command("measure", &mut command)
 }
 
 /// Saves measurements to `target/bench/NAME.json` and returns the path.
@@ -226,38 +209,35 @@ fn url_path_to_file(dist: &Path, path: &str) -> PathBuf {
 
 /// Returns the Brotli-compressed size of each file. Uses Node, which is already required.
 fn compressed_sizes(files: &[PathBuf]) -> Result<Vec<usize>> {
-    let node = exec::find_program("node").context("Node is not on PATH: install Node 20")?;
-    let mut command = exec::command(node);
-    command.args(["-e", COMPRESS_SCRIPT]).args(files);
-    let output = command.output().context("cannot start node")?;
-    if !output.status.success() {
-        bail!("{}", String::from_utf8_lossy(&output.stderr));
-    }
-    serde_json::from_slice(&output.stdout).context("cannot parse the sizes printed by Node")
+    let stdout = exec::run(exec::node()?.args(["-e", COMPRESS_SCRIPT]).args(files))?;
+    serde_json::from_slice(&stdout).context("cannot parse the sizes printed by Node")
 }
 
 impl Figure {
     fn new(name: &str, value: f64, unit: &str) -> Self {
-        let (name, unit) = (name.to_owned(), unit.to_owned());
-        let (reference, ratio) = (None, None);
         Self {
-            name,
+            name: name.to_owned(),
             value,
-            unit,
-            reference,
-            ratio,
+            unit: unit.to_owned(),
+            reference: None,
+            ratio: None,
         }
     }
 }
 
-fn find_goal(name: &str) -> Option<&'static Goal> {
-    GOALS.iter().find(|goal| goal.name == name)
+fn find_goal(name: &str) -> Option<f64> {
+    let found = GOALS.iter().find(|(known, _)| *known == name);
+    found.map(|(_, goal)| *goal)
+}
+
+fn find_limit(name: &str) -> Option<f64> {
+    find_goal(name).filter(|_| LIMITED.contains(&name))
 }
 
 /// Describes the measurements that exceed their limits.
 fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
     let describe = |figure: &Figure| {
-        let limit = find_goal(&figure.name)?.limit?;
+        let limit = find_limit(&figure.name)?;
         let Figure {
             name, value, unit, ..
         } = figure;
@@ -268,11 +248,11 @@ fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
 
 fn format_table(figures: &[Figure]) -> String {
     let mut lines = vec![format!("{:46}{:>9}{:>9}{:>9}", "", "now", "goal", "limit")];
-    for Goal { name, goal, limit } in &GOALS {
-        let Some(figure) = figures.iter().find(|figure| figure.name == *name) else {
+    for (name, goal) in GOALS {
+        let Some(figure) = figures.iter().find(|figure| figure.name == name) else {
             continue;
         };
-        let limit = limit.map_or_else(String::new, |limit| limit.to_string());
+        let limit = find_limit(name).map_or_else(String::new, |limit| limit.to_string());
         let (value, unit) = (figure.value, &figure.unit);
         lines.push(format!("{name:46}{value:>9.1}{goal:>9}{limit:>9}  {unit}"));
     }

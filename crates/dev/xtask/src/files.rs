@@ -1,10 +1,28 @@
-//! A directory tree in memory.
+//! A directory tree in memory, and a search for source files.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use sha2::{Digest, Sha256};
+
+/// Directories that contain only generated or third-party files.
+const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
+
+/// Returns the sorted paths of the source files below `dir` that have the given extension.
+pub(crate) fn find_sources(dir: &Path, extension: &str) -> Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))? {
+        let path = entry?.path();
+        if path.is_dir() && !SKIPPED_DIRS.iter().any(|name| path.ends_with(name)) {
+            files.extend(find_sources(&path, extension)?);
+        } else if path.extension().is_some_and(|found| found == extension) {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
 
 /// File contents keyed by relative path, with `/` as the separator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

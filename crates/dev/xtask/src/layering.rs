@@ -174,11 +174,8 @@ fn read_workspace_graph() -> Result<Graph> {
     }
     let mut command = exec::cargo();
     command.args(["metadata", "--no-deps", "--format-version", "1"]);
-    let output = command.output().context("cannot start cargo")?;
-    let metadata: Metadata = serde_json::from_slice(&output.stdout).with_context(|| {
-        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
-        format!("cannot read the output of `cargo metadata`: {stderr}")
-    })?;
+    let metadata: Metadata = serde_json::from_slice(&exec::run(&mut command)?)
+        .context("cannot read the output of `cargo metadata`")?;
     let packages = metadata.packages.into_iter().map(|package| {
         let names = package.dependencies.into_iter().map(|dep| dep.name);
         (package.name, names.collect())

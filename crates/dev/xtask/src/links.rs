@@ -1,12 +1,11 @@
 //! Checks the relative links and anchors in all Markdown files, and that the book lists every page.
 
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::Result;
 
-/// Directories that the link check skips, because they contain only generated or third-party files.
-const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
+use crate::files::find_sources;
 
 /// An inline link or image.
 pub(crate) struct Link<'a> {
@@ -46,25 +45,11 @@ fn heading_anchors(markdown: &str) -> impl Iterator<Item = String> {
     })
 }
 
-fn markdown_files(directory: &Path) -> Result<Vec<PathBuf>> {
-    let mut files = Vec::new();
-    for entry in std::fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path.is_dir() && !SKIPPED_DIRS.iter().any(|name| path.ends_with(name)) {
-            files.extend(markdown_files(&path)?);
-        } else if path.extension().is_some_and(|extension| extension == "md") {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
-}
-
 /// Returns the broken links below `root`, and the pages that `docs/SUMMARY.md` omits.
 pub(crate) fn find_problems(root: &Path) -> Result<Vec<String>> {
     let summary = std::fs::read_to_string(root.join("docs/SUMMARY.md"))?;
     let mut problems = Vec::new();
-    for file in markdown_files(root)? {
+    for file in find_sources(root, "md")? {
         let name = file.strip_prefix(root)?;
         let markdown = std::fs::read_to_string(&file)?;
         for link in relative_links(&markdown) {

@@ -20,12 +20,11 @@ pub(crate) struct Lint {
 pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     tools::prepare(&[], steps)?;
     let mut failed = Vec::new();
-    if options.fix && run_cargo("format", &["fmt", "--all"], steps).is_err() {
+    if options.fix && run_cargo("format", "fmt --all", steps).is_err() {
         failed.push("format");
     }
     for (name, arguments) in CARGO_CHECKS {
-        let arguments: Vec<&str> = arguments.split_whitespace().collect();
-        if run_cargo(name, &arguments, steps).is_err() {
+        if run_cargo(name, arguments, steps).is_err() {
             failed.push(name);
         }
     }
@@ -66,11 +65,8 @@ const CARGO_CHECKS: [(&str, &str); 5] = [
     ),
 ];
 
-fn run_cargo(name: &str, arguments: &[&str], steps: &mut Steps) -> Result<()> {
-    let log = exec::report_dir("logs")?.join(format!("lint-{name}.log"));
+fn run_cargo(name: &str, arguments: &str, steps: &mut Steps) -> Result<()> {
     let mut command = exec::cargo();
-    command.args(arguments).env("RUSTDOCFLAGS", "-D warnings");
-    steps.run(name, |progress| {
-        exec::run_logged(&mut command, &log, progress)
-    })
+    command.args(arguments.split_whitespace());
+    steps.run_command(name, command.env("RUSTDOCFLAGS", "-D warnings"))
 }

@@ -27,13 +27,10 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     }
     page::Trunk::prepare(page::Profile::Quick, steps)?.build_test_hooks(steps)?;
     let dir = exec::report_dir("shots")?;
-    let log = exec::report_dir("logs")?.join("shots.log");
     let mut command = test::e2e_command(["--test", "shots"]);
     chromium.configure(&mut command);
     command.env("E2E_SHOTS", &dir);
-    steps.run("shots", |progress| {
-        exec::run_logged(&mut command, &log, progress)
-    })?;
+    steps.run_command("shots", &mut command)?;
     if options.readme {
         let image = exec::root().join("docs/guide/images/screenshot.png");
         std::fs::copy(dir.join("partition-1440-light.png"), image)?;

@@ -5,11 +5,12 @@
 //! working tree, so `cargo test` finds every violation.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 
 use crate::exec;
+use crate::files::find_sources;
 use crate::layering;
 use crate::steps::Progress;
 
@@ -71,18 +72,11 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
 /// Returns all violations in a working tree.
 fn find_problems(root: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
-    for file in rust_sources(root)? {
-        let name = file
-            .strip_prefix(root)
-            .unwrap_or(&file)
-            .display()
-            .to_string();
-        let text = read_file(&file)?;
-        problems.extend(
-            check_lengths(&text)
-                .into_iter()
-                .map(|problem| format!("{name}:{problem}")),
-        );
+    for file in find_sources(root, "rs")? {
+        let name = file.strip_prefix(root)?.display();
+        for problem in check_lengths(&read_file(&file)?) {
+            problems.push(format!("{name}:{problem}"));
+        }
     }
     problems.extend(layering::find_problems()?);
     for name in CORE_CRATES {
@@ -105,28 +99,6 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     problems.extend(check_css_classes(root)?);
     problems.extend(crate::links::find_problems(root)?);
     Ok(problems)
-}
-
-/// Returns all Rust source files in the repository.
-fn rust_sources(root: &Path) -> Result<Vec<PathBuf>> {
-    let mut dirs = vec![root.join("crates"), root.join("tests")];
-    let mut files = Vec::new();
-    while let Some(dir) = dirs.pop() {
-        let entries =
-            std::fs::read_dir(&dir).with_context(|| format!("cannot read {}", dir.display()))?;
-        for entry in entries {
-            let path = entry.context("cannot read a directory entry")?.path();
-            if path.is_dir() {
-                if path.file_name().is_none_or(|name| name != "target") {
-                    dirs.push(path);
-                }
-            } else if path.extension().is_some_and(|extension| extension == "rs") {
-                files.push(path);
-            }
-        }
-    }
-    files.sort();
-    Ok(files)
 }
 
 fn read_file(path: &Path) -> Result<String> {
@@ -180,27 +152,19 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
 fn check_css_classes(root: &Path) -> Result<Vec<String>> {
     let mut usages =
         read_file(&root.join("index.html"))? + &read_file(&root.join("www/icons.svg"))?;
-    for file in rust_sources(root)? {
-        let dirs = [
-            "crates/web/app",
-            "crates/web/app-logic",
-            "crates/lab/lab-worker",
-        ];
-        if dirs.iter().any(|dir| file.starts_with(root.join(dir))) {
+    for (dir, extension) in [
+        ("crates/web/app", "rs"),
+        ("crates/web/app-logic", "rs"),
+        ("crates/lab/lab-worker", "rs"),
+        ("www", "js"),
+    ] {
+        for file in find_sources(&root.join(dir), extension)? {
             usages.push_str(&read_file(&file)?);
         }
     }
     let mut sheets = String::new();
-    for (dir, text) in [("www", &mut usages), ("www/styles", &mut sheets)] {
-        for entry in std::fs::read_dir(root.join(dir)).context("cannot read the styles")? {
-            let path = entry.context("cannot read a directory entry")?.path();
-            if path
-                .extension()
-                .is_some_and(|extension| extension == "js" || extension == "css")
-            {
-                text.push_str(&read_file(&path)?);
-            }
-        }
+    for file in find_sources(&root.join("www/styles"), "css")? {
+        sheets.push_str(&read_file(&file)?);
     }
     let unused = unused_classes(&sheets, &usages).into_iter();
     Ok(unused

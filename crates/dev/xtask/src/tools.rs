@@ -273,17 +273,9 @@ impl Tool {
             &url,
             "--output",
         ]);
-        let status = curl.arg(&archive).output()?.status;
-        ensure!(status.success(), "cannot download {url}");
+        exec::run(curl.arg(&archive))?;
         let mut tar = exec::command("tar");
-        let status = tar
-            .arg("-xzf")
-            .arg(&archive)
-            .arg("-C")
-            .arg(dir)
-            .output()?
-            .status;
-        ensure!(status.success(), "cannot unpack {url}");
+        exec::run(tar.arg("-xzf").arg(&archive).arg("-C").arg(dir))?;
         // An archive contains either the bare program or a directory named after the archive.
         let inner = url
             .rsplit('/')

@@ -1,7 +1,9 @@
 //! The crashes, restarts and link cuts of a run, which are marked on the timeline.
 
+use std::collections::BTreeSet;
+
 use trace::Line;
-use types::{action::Action, frame::TimelineItem, sorted::SortedSet};
+use types::{action::Action, frame::TimelineItem};
 
 use crate::{
     message::{event_id, store_id},
@@ -16,8 +18,8 @@ impl TraceRun {
     /// initial start of a server is omitted.
     pub(crate) fn timeline_actions(&self) -> Vec<TimelineItem> {
         let mut actions = Vec::new();
-        let mut blocked = SortedSet::new();
-        let mut started = SortedSet::new();
+        let mut blocked = BTreeSet::new();
+        let mut started = BTreeSet::new();
         for place in 0..self.end_position() {
             let action = match self.line_at(place) {
                 // In TinyKV, these trace lines refer to individual peers. Crashes and restarts of

@@ -1,5 +1,7 @@
 //! Builds frames, the snapshots of a run that the page draws.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use trace::from_hex;
 use types::{
@@ -8,11 +10,10 @@ use types::{
         Pace, ProcessStatus, RegionFrame, StoreFrame,
     },
     id::{Incarnation, PeerId, RegionId},
-    raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Preset, Role, Term},
+    raft::{EntryBrief, EntryKind, LogPosition, Preset, Role, Term},
     settings::Settings,
-    sorted::SortedSet,
     store::{PeerMeta, Region, RegionEpoch},
-    time::{ClockRate, VirtualTime},
+    time::VirtualTime,
     verdict::Checks,
     workload::LoadFrame,
 };
@@ -184,7 +185,7 @@ impl TraceRun {
         // The trace is in chronological order, so stop at the first message that is too old.
         let lost = lost.take_while(|record| record.end.is_some_and(|(_, us)| us >= first));
         // Keep only the latest loss per link, because several would overlap on screen.
-        let mut links = SortedSet::new();
+        let mut links = BTreeSet::new();
         let lost =
             lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));
         let mut lost: Vec<_> = lost
@@ -282,12 +283,8 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
         id: store_id(id),
         life,
         incarnation: Incarnation::new(server.starts),
-        rules: None,
-        rules_in_force: None,
         peer: Some(peer_meta(id).id),
         regions: 1,
-        roles: Vec::new(),
-        members: None,
         role,
         term: Term::new(clamp_for_js(server.state.term)),
         vote: server.voted_for.map(store_id),
@@ -303,21 +300,12 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
         durable: log_index(server.saved.unwrap_or(server.state.log.last)),
         commit: log_index(server.state.commit.unwrap_or(0)),
         applied: log_index(server.state.applied.unwrap_or(0)),
-        flushed: LogIndex::ZERO,
-        entries: Vec::new(),
-        timer: None,
         votes: server
             .votes
             .iter()
             .map(|(from, granted)| (store_id(*from), *granted))
             .collect(),
-        progress: Vec::new(),
-        received_at: Vec::new(),
-        writing: None,
-        writes_per_second: 0,
-        disk_full: false,
-        clock_rate: ClockRate::NORMAL,
-        crashes_at: None,
+        ..StoreFrame::default()
     }
 }
 

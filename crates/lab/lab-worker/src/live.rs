@@ -1,10 +1,8 @@
 //! Interactive control of the user's servers. Translates UI actions into [`Order`]s.
 
-use lab::{
-    Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, OrderError, Program, Stopped,
-};
+use lab::{Begin, Live, Machine, MessageOrder, Order, Program, Stopped};
 use types::{
-    action::{Action, ActionOutcome, MAX_DELAY_MS, MessageAction, Misuse, OperationId},
+    action::{Action, ActionOutcome, MessageAction, Misuse, OperationId},
     event::{EventId, OutputId},
     id::StoreId,
     raft::{LogIndex, Term},
@@ -43,7 +41,7 @@ pub struct UserProgram {
 /// An interactive session with the user's servers.
 #[derive(Debug)]
 pub(crate) struct Session {
-    live: Live<Box<dyn Machine>>,
+    live: Live<dyn Machine>,
     commands: u64,
 }
 
@@ -134,9 +132,7 @@ impl Session {
         }
         let order = action_to_order(run, action)?;
         let is_command = matches!(action, Action::Submit { .. });
-        self.live
-            .submit_order(order)
-            .map_err(order_error_to_misuse)?;
+        self.live.submit_order(order)?;
         self.live.ignore_violation();
         self.run_until(run, self.now().plus(SETTLE_US));
         self.wait_for_stores(run, |run| run.is_store_change_pending(action));
@@ -151,7 +147,7 @@ impl Session {
 /// Returns the invariant violation that stopped the servers, in the form that the page displays.
 /// Returns `None` if they are running or stopped for another reason.
 pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Violation> {
-    let Some(Stopped::Broken { rule, .. }) = stopped else {
+    let Some(Stopped::Broken(rule)) = stopped else {
         return None;
     };
     let last = rule.moments.iter().rev().find(|moment| moment.is_proof);
@@ -174,10 +170,12 @@ pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Vi
 
 /// Translates a UI action into an [`Order`], the command format of the user's servers.
 pub(crate) fn action_to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
-    if let Some(order) = run.tinykv_order(action) {
-        return order;
-    }
     Ok(match action {
+        Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. }
+            if run.is_tinykv() =>
+        {
+            Order::operation(action)?
+        }
         Action::Crash { store } => Order::Crash(server_number(*store)?),
         Action::Start { store } => Order::Start(server_number(*store)?),
         Action::Heal => Order::Cut(Vec::new()),
@@ -252,43 +250,12 @@ fn command_text(command: &Command) -> Result<String, Misuse> {
     })
 }
 
-pub(crate) fn order_error_to_misuse(refused: OrderError) -> Misuse {
-    match refused {
-        OrderError::NoSuchServer(server) => Misuse::NoSuchStore {
-            store: store_id(server),
-        },
-        OrderError::AlreadyRunning(server) => Misuse::AlreadyRunning {
-            store: store_id(server),
-        },
-        OrderError::NotRunning(server) => Misuse::NotRunning {
-            store: store_id(server),
-        },
-        OrderError::BadCommand { bytes: 0 } => Misuse::EmptyKey,
-        OrderError::BadCommand { bytes } => Misuse::TooLong {
-            bytes,
-            limit: MAX_COMMAND_LEN as u64,
-        },
-        OrderError::BadDelay { ms } => Misuse::BadDelay {
-            ms,
-            limit: MAX_DELAY_MS,
-        },
-        OrderError::Unsupported => Misuse::OwnServers,
-        OrderError::TestInControl | OrderError::Ended => Misuse::RunEnded,
-    }
-}
-
 impl TraceRun {
     /// Returns the RPC ID of the message `id`, or `None` if it is not in flight.
     fn rpc_id_of(&self, id: OutputId) -> Option<u64> {
         let place = usize::try_from(id.event.seq).ok()?;
-        let record = self
-            .records
-            .binary_search_by_key(&place, |record| record.sent.0)
-            .ok()?;
-        let record = self
-            .records
-            .get(record)
-            .filter(|record| record.end.is_none())?;
-        self.request_of(record).map(|request| request.rpc)
+        let record = &self.records[self.record_sent_at(place)?];
+        let request = self.request_of(record).filter(|_| record.end.is_none());
+        request.map(|request| request.rpc)
     }
 }

@@ -269,7 +269,7 @@ impl TraceRun {
         let first = self.position_after_time(VirtualTime::new(at.get().saturating_sub(1)));
         let state = (first..end).rev().find(is_match);
         let place = state.map_or(end, |state| {
-            let sends_response = self.is_send_event(state + 1);
+            let sends_response = self.record_sent_at(state + 1).is_some();
             state + 1 + usize::from(sends_response)
         });
         PlaybackPoint { place, now: at }
@@ -280,13 +280,6 @@ impl TraceRun {
         let states = (0..place).rev();
         let mut states = states.filter(|line| matches!(self.line_at(*line), Some(Line::State(_))));
         states.next().map_or(0, |line| self.group_of_line(line))
-    }
-
-    /// Whether the trace line at `place` records the sending of a message.
-    fn is_send_event(&self, place: Place) -> bool {
-        self.records
-            .binary_search_by_key(&place, |record| record.sent.0)
-            .is_ok()
     }
 
     /// Finds the first zero-latency message that is sent at or after trace position `from`. Returns
@@ -304,7 +297,7 @@ impl TraceRun {
             Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
                 true
             }
-            Some(Line::Progress { .. }) => self.is_send_event(line),
+            Some(Line::Progress { .. }) => self.record_sent_at(line).is_some(),
             // A test cuts many network links at once, so only the last of these lines counts as a
             // visible change.
             Some(Line::Link { .. }) => !matches!(self.line_at(line + 1), Some(Line::Link { .. })),

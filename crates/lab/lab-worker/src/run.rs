@@ -1,14 +1,12 @@
 //! An indexed trace that supports seeking to any point in time.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use lab::StoreHistory;
 use trace::{
     Kind, Line, MAX_STORES, Request, Step, Timed, VoteEncoding, lines_inclusive, store_of,
 };
-use types::{
-    frame::LossReason,
-    sorted::{SortedMap, SortedSet},
-    time::VirtualTime,
-};
+use types::{frame::LossReason, time::VirtualTime};
 
 use crate::{message::clamp_for_js, world::World};
 
@@ -123,7 +121,7 @@ impl TraceRun {
     }
 
     /// The IDs of all servers, or of all stores in a TinyKV run.
-    pub(crate) fn stores(&self) -> &SortedSet<u32> {
+    pub(crate) fn stores(&self) -> &BTreeSet<u32> {
         &self.indexer.stores
     }
 
@@ -184,6 +182,7 @@ impl TraceRun {
 
     /// Applies one line to `world`.
     pub(crate) fn apply_line(&self, place: Place, world: &mut World) {
+        let (ended, sent) = (self.record_ended_at(place), self.record_sent_at(place));
         let affects_state = self.lines.get(place).is_some_and(|line| line.affects_state);
         match affects_state.then(|| self.timed_line(place)).flatten() {
             Some(Timed {
@@ -191,7 +190,7 @@ impl TraceRun {
                 line: Line::Progress { step, .. },
                 ..
             }) => {
-                for record in self.record_indexes_at(place) {
+                for record in ended.into_iter().chain(sent) {
                     world.apply_rpc_step(group, &self.records[record], &step);
                 }
             }
@@ -207,27 +206,24 @@ impl TraceRun {
             }
             None => {}
         }
-        if let Ok(arrived) = self.ends.binary_search_by_key(&place, |(place, _)| *place) {
-            world.in_flight.remove(&self.ends[arrived].1);
+        if let Some(ended) = ended {
+            world.in_flight.remove(&ended);
         }
-        let sent = self
-            .records
-            .binary_search_by_key(&place, |record| record.sent.0);
-        world.in_flight.extend(
-            sent.ok()
-                .filter(|record| !self.records[*record].is_lost_on_send()),
-        );
+        let sent = sent.filter(|record| !self.records[*record].is_lost_on_send());
+        world.in_flight.extend(sent);
     }
 
-    /// Returns the indexes into `records` of the messages that are sent, delivered or lost at the
-    /// trace line `place`.
-    fn record_indexes_at(&self, place: Place) -> impl Iterator<Item = usize> {
-        let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
-        let sent = self
-            .records
-            .binary_search_by_key(&place, |record| record.sent.0);
-        let ended = ended.ok().map(|at| self.ends[at].1);
-        ended.into_iter().chain(sent.ok())
+    /// Returns the index into `records` of the message that is sent at the trace line `place`.
+    pub(crate) fn record_sent_at(&self, place: Place) -> Option<usize> {
+        let records = &self.records;
+        records.binary_search_by_key(&place, |it| it.sent.0).ok()
+    }
+
+    /// Returns the index into `records` of the message that is delivered or lost at the trace line
+    /// `place`.
+    fn record_ended_at(&self, place: Place) -> Option<usize> {
+        let found = self.ends.binary_search_by_key(&place, |(place, _)| *place);
+        found.ok().map(|at| self.ends[at].1)
     }
 }
 
@@ -275,14 +271,14 @@ struct Indexer {
     ends: Vec<(Place, usize)>,
     /// Maps each RPC ID to its latest message, as
     /// `(index into records, link was cut at send time)`.
-    open: SortedMap<u64, (usize, bool)>,
+    open: BTreeMap<u64, (usize, bool)>,
     vote_encoding: VoteEncoding,
-    stores: SortedSet<u32>,
+    stores: BTreeSet<u32>,
     us: u64,
-    blocked: SortedSet<(u32, u32)>,
-    down: SortedSet<u32>,
+    blocked: BTreeSet<(u32, u32)>,
+    down: BTreeSet<u32>,
     /// The newest term and vote of each server.
-    votes: SortedMap<u32, (u64, i64)>,
+    votes: BTreeMap<u32, (u64, i64)>,
 }
 
 impl Indexer {

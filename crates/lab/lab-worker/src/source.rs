@@ -15,13 +15,13 @@ const MAX_CONDITION_DISTANCE: usize = 7;
 /// `around` is not 0, the excerpt extends up to a nearby enclosing `if`. Returns no lines if the
 /// program has no such location.
 pub(crate) fn source_excerpt(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
-    let Some(file) = program.files.iter().find(|file| file.name == code.file) else {
+    let Some(source) = program.files.get(&code.file) else {
         return Vec::new();
     };
     let first = code.line.saturating_sub(around);
-    let condition = enclosing_if_line(&file.text, code.line).filter(|_| around > 0);
+    let condition = enclosing_if_line(source, code.line).filter(|_| around > 0);
     let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
-    let numbered = (1..).zip(file.text.lines());
+    let numbered = (1..).zip(source.lines());
     let near = numbered.skip_while(|(number, _)| !range.contains(number));
     let near = near.take_while(|(number, _)| range.contains(number));
     let line = |(number, text): (u32, &str)| SourceLine {
@@ -70,8 +70,8 @@ fn indentation(line: &str) -> usize {
 pub(crate) fn method_lines(program: &Program, name: &str) -> Vec<SourceLine> {
     let head = format!(") {name}(");
     let mut lines = Vec::new();
-    let all = program.files.iter();
-    let all = all.flat_map(|file| (1..).zip(file.text.lines()));
+    let all = program.files.values();
+    let all = all.flat_map(|source| (1..).zip(source.lines()));
     let is_head = |text: &str| text.starts_with("func (") && text.contains(&head);
     for (number, text) in all.skip_while(|(_, text)| !is_head(text)) {
         lines.push(SourceLine {
@@ -117,7 +117,8 @@ mod tests {
         let first = |head: &str, between: usize| {
             let mut program = sample_program();
             let steps = "\t\tstep()\n".repeat(between);
-            program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
+            let source = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
+            program.files.insert("raft.go".to_owned(), source);
             let line = u32::try_from(between).expect("line number should fit in u32") + 2;
             source_excerpt(&program, &code_at(line), 1)[0].text.clone()
         };

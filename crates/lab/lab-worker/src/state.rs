@@ -3,7 +3,7 @@
 mod earlier;
 mod parts;
 
-use std::rc::Rc;
+use std::{collections::BTreeSet, rc::Rc};
 
 use lab::{
     Bug, Cause, DiskHistory, Length, Program, Progress, ReadRunError, Refusal, RunResult, Schedule,
@@ -14,7 +14,6 @@ use log_check::{
     LoggedRun,
     trace::{Evidence, FieldHistory, TestActions, why::Explanation},
 };
-use types::sorted::SortedSet;
 
 use crate::lesson::Lesson;
 
@@ -70,7 +69,7 @@ pub(crate) struct Build {
 }
 
 /// The run that is shown.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct ShownRun {
     /// The schedule of the run.
     pub schedule: Schedule,
@@ -131,26 +130,8 @@ impl ShownRun {
     pub(crate) fn new(schedule: Schedule) -> Self {
         Self {
             schedule,
-            cause: None,
-            result: None,
-            output: Vec::new(),
-            stage_us: None,
-            server: None,
             region: 1,
-            why: None,
-            questions: 0,
-            actions: TestActions::default(),
-            evidence: Vec::new(),
-            fields: FieldHistory::default(),
-            stores: StoreHistory::default(),
-            disks: DiskHistory::default(),
-            bytes_read: None,
-            saved: None,
-            log: None,
-            lesson: None,
-            is_taken_over: false,
-            is_staged: false,
-            first_row: 0,
+            ..Self::default()
         }
     }
 }
@@ -166,7 +147,7 @@ pub(crate) struct State {
     /// The open run, or `None` while the test list is shown.
     pub shown: Option<ShownRun>,
     /// The collapsible lists that the user has expanded.
-    pub unfolded: SortedSet<Fold>,
+    pub unfolded: BTreeSet<Fold>,
     /// The interactive session that runs without a test, if one is open.
     pub servers: Option<ShownRun>,
     /// Whether the user has switched from this page to the simulated cluster.

@@ -1,8 +1,7 @@
 //! TinyKV-specific parts of a run: the scheduler, stores without peers, and operations.
 
-use lab::Order;
 use types::{
-    action::{Action, Misuse},
+    action::Action,
     frame::{Frame, ProcessStatus, TimelineItem},
     raft::Preset,
     time::VirtualTime,
@@ -10,7 +9,6 @@ use types::{
 };
 
 use crate::{
-    live::order_error_to_misuse,
     message::{INSTANT_LATENCY_US, clamp_for_js, event_id, store_id},
     run::{MessageRecord, TraceRun},
     world::{Group, World},
@@ -83,18 +81,6 @@ impl TraceRun {
             let event = event_id(self.position_after_time(at));
             TimelineItem::Act { at, event, action }
         })
-    }
-
-    /// Converts a client command or region operation to an [`Order`] for TinyKV. Returns `None` for
-    /// other actions, or if this is not a TinyKV run.
-    pub(crate) fn tinykv_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
-        match action {
-            _ if !self.is_tinykv() => None,
-            Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. } => {
-                Some(Order::operation(action).map_err(order_error_to_misuse))
-            }
-            _ => None,
-        }
     }
 
     /// Whether the store start or stop requested by `action` is still pending.

@@ -4,13 +4,13 @@ use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 
 use i18n::{Lang, Locale};
 use lab::{
-    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, SavedRun, Schedule,
-    SourceFile, TestCount,
+    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, SavedRun, Schedule, TestCount,
 };
 use lab_protocol::{
     Command, Fold, FromLab, StageRequest, ToLab, Topic,
     view::{self, Page, Panel, RunKind},
 };
+use log_check::trace::SourceFiles;
 use protocol::{Goal, ReplayJob, ToConductor};
 use trace::Code;
 use types::{id::RegionId, time::VirtualTime};
@@ -34,10 +34,7 @@ pub(crate) fn sample_program() -> Program {
         tests: ["TestInitialElection3A", "TestBackup3B"]
             .map(str::to_owned)
             .into(),
-        files: vec![SourceFile {
-            name: "raft.go".to_owned(),
-            text: RAFT_SOURCE.to_owned(),
-        }],
+        files: [("raft.go".to_owned(), RAFT_SOURCE.to_owned())].into(),
         ..Program::default()
     }
 }
@@ -331,7 +328,7 @@ fn saved_run(schedule: Schedule) -> Box<SavedRun> {
     Box::new(SavedRun {
         test: "TestSaved".to_owned(),
         result: RunResult::hung(schedule, 5),
-        files: Vec::new(),
+        files: SourceFiles::new(),
     })
 }
 

@@ -10,7 +10,7 @@ use lab_protocol::{Command, FromLab, Topic, Watch};
 use log_check::{
     LoggedRun,
     trace::{
-        FieldHistory, TestActions, extract_evidence,
+        FieldHistory, SourceFiles, TestActions, extract_evidence,
         why::{self, Question},
     },
 };
@@ -303,7 +303,7 @@ impl State {
         let run = SavedRun {
             test,
             result,
-            files: Vec::new(),
+            files: SourceFiles::new(),
         };
         Some(FromLab::Save {
             name,

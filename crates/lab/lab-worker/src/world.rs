@@ -1,9 +1,10 @@
 //! The state of all servers at a position in the trace.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use trace::{
     Applied, Kind, Line, Saved, ServerState, StateLine, Step, StoreLine, VoteEncoding, store_of,
 };
-use types::sorted::{SortedMap, SortedSet};
 
 use crate::{message::clamp_for_js, run::MessageRecord};
 
@@ -113,14 +114,14 @@ pub(crate) struct Group {
 /// The state of the whole cluster: servers, blocked links and in-flight messages.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct World {
-    pub(crate) groups: SortedMap<u32, Group>,
+    pub(crate) groups: BTreeMap<u32, Group>,
     /// The key range and epoch of the region created by the most recent split. They are saved here
     /// because the new region does not always report them itself.
     split: Option<(Keys, Epoch)>,
     /// Blocked links as `(from, to)`.
-    pub(crate) blocked: SortedSet<(u32, u32)>,
+    pub(crate) blocked: BTreeSet<(u32, u32)>,
     /// In-flight messages, as indexes into the run's message list.
-    pub(crate) in_flight: SortedSet<usize>,
+    pub(crate) in_flight: BTreeSet<usize>,
 }
 
 impl World {

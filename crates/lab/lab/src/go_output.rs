@@ -423,12 +423,11 @@ fn truncate_message(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::SourceFile;
 
     fn parse_output(text: &str) -> GoOutput {
-        let file = |name: &str| SourceFile {
-            name: name.to_owned(),
-            text: "func (l *Log) last() int {".repeat(usize::from(name == "log.go")),
+        let file = |name: &str| {
+            let text = "func (l *Log) last() int {".repeat(usize::from(name == "log.go"));
+            (name.to_owned(), text)
         };
         let names = ["raft.go", "log.go", "config.go", "test_test.go"];
         let program = Program {

@@ -28,14 +28,12 @@ mod verdict;
 pub use self::cause::Cause;
 pub use self::go_output::{Crash, Waiting};
 pub use self::length::Length;
-pub use self::live::{
-    Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, OrderError, Stopped,
-};
+pub use self::live::{Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, Stopped};
 pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::open::open;
-pub use self::program::{Program, SECTION_NAME, SourceFile};
+pub use self::program::{Program, SECTION_NAME};
 pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;

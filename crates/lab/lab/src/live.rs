@@ -5,17 +5,18 @@
 //! ([`Order`]), so rewinding is implemented by replaying from the start.
 
 use log_check::trace::{TraceChecker, TraceViolation};
-use serde::{Deserialize, Serialize};
 use trace::{Line, OperationStep};
+use types::action::Misuse;
 use wasi_host::{End, Settings};
 
-use crate::run::{SLICE_US, source_files};
+use crate::run::SLICE_US;
 use crate::schedule::settings_without_test;
-use crate::{Cause, Observer, Program, Schedule};
+use crate::{Program, Schedule};
 
 mod order;
 
-pub use self::order::{MAX_COMMAND_LEN, MessageOrder, Order, OrderError};
+pub(crate) use self::order::too_long;
+pub use self::order::{MAX_COMMAND_LEN, MessageOrder, Order};
 
 /// User commands execute at multiples of this interval, in microseconds, so that a run does not
 /// depend on how often it is polled.
@@ -24,8 +25,6 @@ const ORDER_INTERVAL_US: u64 = 1_000;
 const MAX_SERVERS: u32 = 16;
 /// Maximum trace size in bytes, about half an hour of virtual time.
 const MAX_TRACE_BYTES: usize = 64 << 20;
-/// Maximum bytes of recent program output kept to diagnose an exit.
-const MAX_OUTPUT_BYTES: usize = 1 << 20;
 
 /// Executes the program. Implemented by `wasi_host::Program` and by test doubles.
 pub trait Machine: std::fmt::Debug {
@@ -45,28 +44,6 @@ pub trait Machine: std::fmt::Debug {
 
     /// Returns the output lines that the program has written since the last call.
     fn take_output(&mut self) -> Vec<u8>;
-}
-
-impl<M: Machine + ?Sized> Machine for Box<M> {
-    fn start(&mut self, settings: &Settings) {
-        (**self).start(settings);
-    }
-
-    fn step(&mut self, us: u32) -> Option<End> {
-        (**self).step(us)
-    }
-
-    fn send_orders(&mut self, lines: &str) -> Option<End> {
-        (**self).send_orders(lines)
-    }
-
-    fn now_us(&self) -> u64 {
-        (**self).now_us()
-    }
-
-    fn take_output(&mut self) -> Vec<u8> {
-        (**self).take_output()
-    }
 }
 
 #[cfg(target_arch = "wasm32")]
@@ -93,7 +70,7 @@ impl Machine for wasi_host::Program {
 }
 
 /// The starting point of an interactive session.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Begin {
     /// Fresh servers without a test.
     Servers {
@@ -114,25 +91,19 @@ pub enum Begin {
 }
 
 /// Why a run has stopped.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Stopped {
     /// A Raft invariant was violated. The run can continue, but is no longer checked.
-    Broken {
-        /// The 1-based number of the trace line that proves the violation.
-        line: usize,
-        /// The violation.
-        rule: Box<TraceViolation>,
-    },
-    /// The program exited, for example because a server panicked.
-    Ended(Box<Cause>),
-    /// The trace reached its size limit.
-    TooLong,
+    Broken(Box<TraceViolation>),
+    /// The program exited, for example because a server panicked, or the trace reached its size
+    /// limit.
+    Ended,
 }
 
 /// An interactive session with the student's servers.
 #[derive(Debug)]
-pub struct Live<M> {
-    machine: M,
+pub struct Live<M: ?Sized> {
+    machine: Box<M>,
     program: Program,
     begin: Begin,
     /// The user's control commands with their times in microseconds, in chronological order.
@@ -148,13 +119,10 @@ struct Run {
     checker: TraceChecker,
     /// Output not yet returned by `take_lines`.
     lines: Vec<u8>,
-    /// Total output so far, in bytes and in lines.
+    /// Total output so far, in bytes.
     size: usize,
-    count: usize,
-    /// The program's most recent output.
-    output: Vec<u8>,
-    /// The 1-based number of the line that proves the first violation.
-    violation_line: Option<usize>,
+    /// Whether the checker has reported a violation.
+    has_violation: bool,
     /// Whether each server is running.
     is_up: Vec<bool>,
     /// Whether the user has taken over the servers from the test.
@@ -164,10 +132,10 @@ struct Run {
     stopped: Option<Stopped>,
 }
 
-impl<M: Machine> Live<M> {
+impl<M: Machine + ?Sized> Live<M> {
     /// Starts the program, paused at the beginning of its run.
     #[must_use]
-    pub fn new(machine: M, program: Program, begin: Begin) -> Self {
+    pub fn new(machine: Box<M>, program: Program, begin: Begin) -> Self {
         let mut live = Self {
             machine,
             program,
@@ -182,7 +150,7 @@ impl<M: Machine> Live<M> {
 
     /// Returns the machine and the program for reuse in another run.
     #[must_use]
-    pub fn into_parts(self) -> (M, Program) {
+    pub fn into_parts(self) -> (Box<M>, Program) {
         (self.machine, self.program)
     }
 
@@ -239,7 +207,7 @@ impl<M: Machine> Live<M> {
 
     /// Resumes after an invariant violation. The rest of the run is not checked.
     pub fn ignore_violation(&mut self) {
-        if matches!(self.run.stopped, Some(Stopped::Broken { .. })) {
+        if matches!(self.run.stopped, Some(Stopped::Broken(_))) {
             self.run.stopped = None;
         }
     }
@@ -249,12 +217,9 @@ impl<M: Machine> Live<M> {
     /// # Errors
     ///
     /// Fails if the test still controls the servers, the run has ended, or the command is invalid.
-    pub fn submit_order(&mut self, order: Order) -> Result<(), OrderError> {
-        if !self.run.is_taken_over {
-            return Err(OrderError::TestInControl);
-        }
-        if matches!(self.run.stopped, Some(Stopped::Ended(_) | Stopped::TooLong)) {
-            return Err(OrderError::Ended);
+    pub fn submit_order(&mut self, order: Order) -> Result<(), Misuse> {
+        if !self.run.is_taken_over || self.run.stopped == Some(Stopped::Ended) {
+            return Err(Misuse::RunEnded);
         }
         order.validate(&self.run.is_up)?;
         self.orders.push((self.now_us(), order));
@@ -277,9 +242,8 @@ impl<M: Machine> Live<M> {
         let slice = u32::try_from(left).map_or(SLICE_US, |left| left.min(SLICE_US));
         let end = self.machine.step(slice);
         self.read_output();
-        self.record_end(end.as_ref());
-        if self.run.size > MAX_TRACE_BYTES {
-            self.run.stopped.get_or_insert(Stopped::TooLong);
+        if end.is_some() || self.run.size > MAX_TRACE_BYTES {
+            self.run.stopped.get_or_insert(Stopped::Ended);
         }
         self.take_over();
         self.run.stopped.is_none()
@@ -316,42 +280,26 @@ impl<M: Machine> Live<M> {
     }
 
     fn send_lines(&mut self, lines: &str) {
-        let end = self.machine.send_orders(lines);
-        self.record_end(end.as_ref());
-    }
-
-    /// If the program has ended, stops the run and records why it ended.
-    fn record_end(&mut self, end: Option<&End>) {
-        if let Some(end) = end {
+        if self.machine.send_orders(lines).is_some() {
             self.read_output();
-            let schedule = Schedule { test: 0, number: 1 };
-            let mut observer = Observer::new(&self.program, schedule, false);
-            observer.read(&self.run.output);
-            let cause = observer.finish(end, 0).cause.unwrap_or(Cause::Failed);
-            let ended = Stopped::Ended(Box::new(cause));
-            self.run.stopped.get_or_insert(ended);
+            self.run.stopped.get_or_insert(Stopped::Ended);
         }
     }
 
     /// Checks the program's new output, and stops the run at the first invariant violation.
     fn read_output(&mut self) {
         let lines = self.machine.take_output();
-        for line in lines.split_inclusive(|byte| *byte == b'\n') {
-            self.run
-                .process_line(line.strip_suffix(b"\n").unwrap_or(line));
+        for line in trace::lines(&lines) {
+            self.run.process_line(line);
         }
         self.run.size += lines.len();
         self.run.lines.extend(lines);
-        if self.run.is_taken_over
-            && self.run.stops_on_violation
-            && let Some(line) = self.run.violation_line
-        {
+        if self.run.is_taken_over && self.run.stops_on_violation && self.run.has_violation {
             self.run.stops_on_violation = false;
-            let rule = self.run.checker.outcome().broken.map(|mut rule| {
-                rule.resolve_locations(&source_files(&self.program));
-                Box::new(rule)
+            self.run.stopped = self.run.checker.outcome().broken.map(|mut rule| {
+                rule.resolve_locations(&self.program.files);
+                Stopped::Broken(Box::new(rule))
             });
-            self.run.stopped = rule.map(|rule| Stopped::Broken { line, rule });
         }
     }
 }
@@ -359,26 +307,16 @@ impl<M: Machine> Live<M> {
 impl Run {
     /// Processes one line, without its newline.
     fn process_line(&mut self, line: &[u8]) {
-        self.count += 1;
         let event = self
             .checker
             .check_line(line)
             .map(|timed| (timed.group, timed.line));
-        if event.is_none() {
-            if self.output.len() > MAX_OUTPUT_BYTES {
-                self.output.drain(..MAX_OUTPUT_BYTES / 2);
-            }
-            self.output.extend_from_slice(line);
-            self.output.push(b'\n');
-        }
         if let Some((_, Line::Operation { step, .. })) = &event
             && matches!(step, OperationStep::End { .. })
         {
             self.checker.check_history();
         }
-        if self.violation_line.is_none() && self.checker.has_violation() {
-            self.violation_line = Some(self.count);
-        }
+        self.has_violation = self.has_violation || self.checker.has_violation();
         // In TinyKV, peer events do not indicate whether the store is running.
         let (server, is_up, size) = match event {
             Some((0, Line::Start { server, size, .. })) => (server, true, size.min(MAX_SERVERS)),
@@ -390,8 +328,7 @@ impl Run {
         };
         self.is_up
             .resize(self.is_up.len().max(size as usize), false);
-        let server = usize::try_from(server).ok();
-        if let Some(known) = server.and_then(|server| self.is_up.get_mut(server)) {
+        if let Some(known) = self.is_up.get_mut(server as usize) {
             *known = is_up;
         }
     }

@@ -1,6 +1,6 @@
 //! Metadata that raftkit embeds in a compiled program.
 
-use log_check::trace::Code;
+use log_check::trace::{Code, SourceFiles};
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
@@ -31,17 +31,7 @@ pub struct Program {
     #[serde(default, rename = "hand")]
     pub is_interactive: bool,
     /// The source files, used to quote lines.
-    #[serde(with = "files")]
-    pub files: Vec<SourceFile>,
-}
-
-/// A source file in the student's directory.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SourceFile {
-    /// The base name of the file.
-    pub name: String,
-    /// The content of the file.
-    pub text: String,
+    pub files: SourceFiles,
 }
 
 impl Program {
@@ -72,7 +62,7 @@ impl Program {
     /// Whether the student wrote this file, as opposed to the course's tests and helpers.
     #[must_use]
     pub fn is_student_file(&self, file: &str) -> bool {
-        let exists = self.files.iter().any(|own| own.name == file);
+        let exists = self.files.contains_key(file);
         exists && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
     }
 
@@ -80,8 +70,7 @@ impl Program {
     /// is ambiguous: for example, Go's standard library also has a `log.go`. A file without
     /// function declarations matches any name, because it can still contain anonymous functions.
     pub(crate) fn may_define_function(&self, file: &str, function: &str) -> bool {
-        let own = self.files.iter().filter(|own| own.name == file);
-        let lines = own.flat_map(|own| own.text.lines());
+        let lines = self.files.get(file).map_or("", String::as_str).lines();
         let mut headers = lines
             .filter(|line| line.trim_start().starts_with("func"))
             .peekable();
@@ -103,16 +92,14 @@ impl Program {
     /// Finds the declaration of a function in the student's code.
     fn find_declaration(&self, function: &str) -> Option<Code> {
         let pattern = format!(" {function}(");
-        let own = self
-            .files
-            .iter()
-            .filter(|file| self.is_student_file(&file.name));
-        own.into_iter().find_map(|file| {
-            let mut lines = (1..).zip(file.text.lines());
+        let files = self.files.iter();
+        let mut own = files.filter(|(name, _)| self.is_student_file(name));
+        own.find_map(|(name, text)| {
+            let mut lines = (1..).zip(text.lines());
             let is_declaration = |line: &str| line.starts_with("func ") && line.contains(&pattern);
             let (line, _) = lines.find(|(_, line)| is_declaration(line))?;
             Some(Code {
-                file: file.name.clone(),
+                file: name.clone(),
                 line,
                 function: function.to_owned(),
                 callers: Vec::new(),
@@ -123,34 +110,8 @@ impl Program {
     /// Returns a source line (1-based) with surrounding whitespace trimmed.
     #[must_use]
     pub fn line(&self, file: &str, line: u32) -> Option<&str> {
-        let file = self.files.iter().find(|own| own.name == file)?;
         let nth = usize::try_from(line).ok()?.checked_sub(1)?;
-        file.text.lines().nth(nth).map(str::trim)
-    }
-}
-
-/// Serializes the files as a JSON object that maps names to contents.
-mod files {
-    use std::collections::BTreeMap;
-
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    use super::SourceFile;
-
-    pub(super) fn serialize<S: Serializer>(
-        files: &[SourceFile],
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        let pairs = files.iter().map(|file| (&file.name, &file.text));
-        pairs.collect::<BTreeMap<_, _>>().serialize(serializer)
-    }
-
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Vec<SourceFile>, D::Error> {
-        let pairs = BTreeMap::<String, String>::deserialize(deserializer)?;
-        let file = |(name, text)| SourceFile { name, text };
-        Ok(pairs.into_iter().map(file).collect())
+        self.files.get(file)?.lines().nth(nth).map(str::trim)
     }
 }
 
@@ -178,15 +139,12 @@ mod tests {
 
     #[test]
     fn finds_student_function_in_browser_stack_traces() {
-        let file = |name: &str, text: &str| SourceFile {
-            name: name.to_owned(),
-            text: text.to_owned(),
-        };
+        let file = |name: &str, text: &str| (name.to_owned(), text.to_owned());
         let program = Program {
-            files: vec![
+            files: SourceFiles::from([
                 file("config.go", "func (c *config) start() {}"),
                 file("raft.go", "package raft\n\nfunc (rf *Raft) persist() {}"),
-            ],
+            ]),
             ..Program::default()
         };
         for stack in [

@@ -112,15 +112,11 @@ impl<'a> Observer<'a> {
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let mut verdict = self.checker.finish();
         verdict.standstill = verdict.standstill.filter(|_| has_failed);
-        let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
-        if broken.is_some() || standstill.is_some() {
-            let files = source_files(self.program);
-            broken
-                .iter_mut()
-                .for_each(|rule| rule.resolve_locations(&files));
-            standstill
-                .iter_mut()
-                .for_each(|still| still.resolve_locations(&files));
+        if let Some(rule) = &mut verdict.broken {
+            rule.resolve_locations(&self.program.files);
+        }
+        if let Some(stall) = &mut verdict.standstill {
+            stall.resolve_locations(&self.program.files);
         }
         let by_end = match end {
             End::MemoryLimit => Some(Cause::MemoryLimit),
@@ -182,14 +178,6 @@ impl<'a> Observer<'a> {
     }
 }
 
-/// The name and content of each source file.
-pub(crate) fn source_files(program: &Program) -> Vec<(String, String)> {
-    let files = program.files.iter();
-    files
-        .map(|file| (file.name.clone(), file.text.clone()))
-        .collect()
-}
-
 /// Whether the test timed out without a deadlock.
 fn is_timeout_without_deadlock(cause: &Cause) -> bool {
     matches!(cause, Cause::Crash(Crash::Timeout(all)) if !all.iter().any(Waiting::waits_for_lock))
@@ -244,10 +232,7 @@ mod tests {
 
     fn result_from_output_at(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
         let program = Program {
-            files: vec![crate::SourceFile {
-                name: "raft.go".to_owned(),
-                text: String::new(),
-            }],
+            files: [("raft.go".to_owned(), String::new())].into(),
             ..Program::default()
         };
         let schedule = Schedule { test: 0, number };

@@ -1,11 +1,12 @@
 //! The file format for sharing a run. A file contains states, messages and source line numbers, but
 //! no source code or paths. Program output is included only if the user opts in.
 
+use log_check::trace::SourceFiles;
 use serde::{Deserialize, Serialize};
 use trace::Timed;
 use types::codec;
 
-use crate::{RunResult, SourceFile};
+use crate::RunResult;
 
 /// The magic number at the start of the file.
 pub const RUN_MAGIC: &[u8] = b"RPrn";
@@ -20,7 +21,7 @@ pub struct SavedRun {
     /// The run, with its trace.
     pub result: RunResult,
     /// The source code. Empty except in public examples.
-    pub files: Vec<SourceFile>,
+    pub files: SourceFiles,
 }
 
 /// Why a saved run cannot be opened.
@@ -79,7 +80,7 @@ mod tests {
         let run = SavedRun {
             test: "TestA".to_owned(),
             result,
-            files: Vec::new(),
+            files: SourceFiles::new(),
         };
         let file = run.write(false);
         let text = String::from_utf8_lossy(&file);

@@ -77,7 +77,7 @@ impl DelayProfile {
 }
 
 /// Identifies one run of one test. The same program and schedule always produce the same run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Schedule {
     /// Index into [`Program::tests`].
     pub test: u16,

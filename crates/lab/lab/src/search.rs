@@ -1,9 +1,8 @@
 //! Chooses the next schedule to run and aggregates the results.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
-use types::sorted::SortedSet;
 
 use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 
@@ -113,12 +112,12 @@ pub struct Search {
     /// Runs to execute first, initially those that failed in an earlier build.
     queue: VecDeque<Schedule>,
     /// Runs that failed in an earlier build. `next_schedule` skips them so they do not run twice.
-    reruns: SortedSet<Schedule>,
+    reruns: BTreeSet<Schedule>,
     /// The subset of `reruns` that has not finished.
-    unfinished_reruns: SortedSet<Schedule>,
+    unfinished_reruns: BTreeSet<Schedule>,
     /// The bugs for which the search has already planned runs to find a shorter reproduction. Each
     /// bug is identified by its first run.
-    shortened: SortedSet<Schedule>,
+    shortened: BTreeSet<Schedule>,
     progress: Progress,
 }
 
@@ -182,7 +181,7 @@ impl Search {
             tests,
             reruns: queue.iter().copied().collect(),
             unfinished_reruns: queue.iter().copied().collect(),
-            shortened: SortedSet::new(),
+            shortened: BTreeSet::new(),
             queue,
             progress,
         }

@@ -3,6 +3,8 @@
 mod disks;
 pub(crate) mod operation;
 
+use std::collections::BTreeSet;
+
 use trace::{Line, OperationStep, Outcome, Timed, from_hex};
 use types::action::Action;
 
@@ -112,14 +114,8 @@ impl StoreHistory {
     /// IDs of the stores that have started in this run, in ascending order.
     #[must_use]
     pub fn stores(&self) -> Vec<u32> {
-        let mut stores: Vec<u32> = self
-            .status_changes
-            .iter()
-            .map(|change| change.store)
-            .collect();
-        stores.sort_unstable();
-        stores.dedup();
-        stores
+        let stores: BTreeSet<u32> = self.status_changes.iter().map(|it| it.store).collect();
+        stores.into_iter().collect()
     }
 }
 

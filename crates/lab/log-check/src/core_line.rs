@@ -116,16 +116,14 @@ impl<'a> Line<'a> {
 }
 
 fn first_word(text: &str) -> &str {
-    let end = text.find(|ch: char| !ch.is_alphanumeric() && ch != '-' && ch != '_');
-    &text[..end.unwrap_or(text.len())]
+    let mut words = text.split(|ch: char| !ch.is_alphanumeric() && ch != '-' && ch != '_');
+    words.next().unwrap_or_default()
 }
 
 fn last_word(text: &str) -> &str {
     let text = text.trim_end();
-    let start = text.rfind(|ch: char| !ch.is_ascii_alphanumeric());
-    &text[start.map_or(0, |at| {
-        at + text[at..].chars().next().map_or(1, char::len_utf8)
-    })..]
+    let mut words = text.rsplit(|ch: char| !ch.is_ascii_alphanumeric());
+    words.next().unwrap_or_default()
 }
 
 fn first_number(text: &str) -> Option<u64> {

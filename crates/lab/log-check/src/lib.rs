@@ -27,7 +27,7 @@ mod state_line;
 mod tester;
 pub mod trace;
 
-use types::sorted::SortedMap;
+use std::collections::BTreeMap;
 
 use self::place::LineSplitter;
 use self::run::Runs;
@@ -75,7 +75,7 @@ pub struct LogCheck {
     runs: Runs,
     counts: LineCounts,
     /// Occurrence counts of unknown state line fields, which may be typos.
-    unknown: SortedMap<Box<[u8]>, u64>,
+    unknown: BTreeMap<Box<[u8]>, u64>,
     /// The trace checker, or `None` if the log contains no raftkit trace.
     trace: Option<Box<trace::TraceChecker>>,
 }
@@ -91,14 +91,11 @@ impl LogCheck {
     /// must skip the file.
     pub fn start_file(&mut self, name: &str) -> bool {
         self.finish_file();
-        let Some(number) = u16::try_from(self.files.len()).ok() else {
-            return false;
-        };
         if self.files.len() >= MAX_FILES {
             self.skipped += 1;
             return false;
         }
-        self.lines = LineSplitter::new(number);
+        self.lines = LineSplitter::new(self.files.len() as u16);
         self.files.push(File {
             name: name.to_owned(),
             is_truncated: false,

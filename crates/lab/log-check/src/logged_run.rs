@@ -1,5 +1,6 @@
 //! Converts a logged run to a trace so that the web app can replay it.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use i18n::Message;
@@ -54,35 +55,28 @@ pub struct LoggedMoment {
 }
 
 /// Maps server indexes in the group to the server numbers shown in the replay.
-struct Numbering(Vec<(usize, u32)>);
+type Numbering = BTreeMap<usize, u32>;
 
-impl Numbering {
-    /// Assigns a display number to each server. If all IDs are single digits, they are used as is.
-    /// Otherwise the servers are numbered from 1, and their names are returned in that order.
-    fn new(group: &Group) -> Option<(Self, Vec<String>)> {
-        let name = |id: usize| String::from_utf8_lossy(group.server_name(id)).into_owned();
-        let mut ids: Vec<usize> = group.known_servers().collect();
-        ids.sort_by_key(|id| name(*id));
-        if ids.len() > MAX_SERVERS {
-            return None;
+/// Assigns a display number to each server. If all IDs are single digits, they are used as is.
+/// Otherwise the servers are numbered from 1, and their names are returned in that order.
+fn number_servers(group: &Group) -> Option<(Numbering, Vec<String>)> {
+    let name = |id: usize| String::from_utf8_lossy(group.server_name(id)).into_owned();
+    let mut ids: Vec<usize> = group.known_servers().collect();
+    ids.sort_by_key(|id| name(*id));
+    if ids.len() > MAX_SERVERS {
+        return None;
+    }
+    let digit = |id: &usize| match group.server_name(*id) {
+        [digit @ b'0'..=b'9'] => Some((*id, u32::from(digit - b'0'))),
+        _ => None,
+    };
+    Some(match ids.iter().map(digit).collect::<Option<Numbering>>() {
+        Some(numbers) => (numbers, Vec::new()),
+        None => {
+            let names = ids.iter().map(|id| name(*id)).collect();
+            (ids.into_iter().zip(1..).collect(), names)
         }
-        let digit = |id: &usize| match group.server_name(*id) {
-            [digit @ b'0'..=b'9'] => Some((*id, u32::from(digit - b'0'))),
-            _ => None,
-        };
-        Some(match ids.iter().map(digit).collect() {
-            Some(numbers) => (Self(numbers), Vec::new()),
-            None => {
-                let names = ids.iter().map(|id| name(*id)).collect();
-                (Self(ids.into_iter().zip(1..).collect()), names)
-            }
-        })
-    }
-
-    fn get(&self, id: usize) -> Option<u32> {
-        let found = self.0.iter().find(|(known, _)| *known == id);
-        found.map(|(_, number)| *number)
-    }
+    })
 }
 
 impl LoggedRun {
@@ -95,7 +89,7 @@ impl LoggedRun {
     ) -> Option<Self> {
         let timeline = &group.timeline;
         let axis = timeline.time_axis()?;
-        let (numbers, names) = Numbering::new(group)?;
+        let (numbers, names) = number_servers(group)?;
         let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
         changes.sort_by_key(|change| axis.time_us(change.at));
         let first = axis.time_us(changes.first()?.at);
@@ -108,7 +102,7 @@ impl LoggedRun {
         let mut lines = format!("{{\"us\":{},{KIT_HEADER}}}\n", first - zero);
         let mut incarnations = [None; MAX_SERVERS + 1];
         for change in &changes {
-            let server = numbers.get(change.server)?;
+            let server = *numbers.get(&change.server)?;
             let incarnation = change.incarnation + 1;
             let (us, known) = (us(change), &mut incarnations[server as usize]);
             if known.replace(incarnation) != Some(incarnation) {
@@ -135,7 +129,7 @@ impl LoggedRun {
             for ((id, place), quote) in quoted.into_iter().zip(&proof.quotes) {
                 moments.push(LoggedMoment {
                     quote: quote.clone(),
-                    server: numbers.get(id)?,
+                    server: *numbers.get(&id)?,
                     us: timeline.change_at(id, place).map(us),
                 });
             }
@@ -159,8 +153,8 @@ fn serialize_state(change: &StateChange, numbers: &Numbering) -> String {
     let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.is_leader());
     // Writing to a `String` cannot fail.
     if let Some(vote) = state.vote {
-        let vote = usize::try_from(vote).ok().and_then(|id| numbers.get(id));
-        let _ = write!(text, r#","vote":{}"#, vote.map_or(-1, i64::from));
+        let vote = usize::try_from(vote).ok().and_then(|id| numbers.get(&id));
+        let _ = write!(text, r#","vote":{}"#, vote.copied().map_or(-1, i64::from));
     }
     for (name, index) in [("commit", state.commit), ("applied", state.applied)] {
         if let Some(index) = index {

@@ -1,6 +1,6 @@
 //! Builds the report that the web app and the CLI display.
 
-use i18n::{Arg, Lang, Message};
+use i18n::{Arg, Lang, Message, format::truncate};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 use types::{codec, verdict::Invariant};
@@ -260,11 +260,8 @@ fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
 fn truncate_line(text: &[u8], max_chars: usize) -> String {
     let text = String::from_utf8_lossy(text);
     let printable = |ch: char| if ch.is_control() { ' ' } else { ch };
-    let mut short: String = text.trim().chars().take(max_chars).map(printable).collect();
-    if text.trim().chars().nth(max_chars).is_some() {
-        short.push('…');
-    }
-    short
+    let short = truncate(text.trim(), max_chars);
+    short.chars().map(printable).collect()
 }
 
 /// Formats a server name: "S2" for a short numeric ID, otherwise unchanged.

@@ -1,8 +1,9 @@
 //! Splits a log into runs, one per test. Tests reuse server names and terms, so lines from
 //! different runs must never be compared.
 
+use std::collections::BTreeMap;
+
 use trace::hash;
-use types::sorted::SortedMap;
 
 use crate::checker::{Ambiguity, Group, OldIncarnation};
 use crate::claim::Claim;
@@ -23,7 +24,7 @@ pub(crate) struct Run {
     has_passed: Option<bool>,
     /// The position of the log line that states why the test failed.
     pub(crate) reason: Option<Place>,
-    groups: SortedMap<u64, Group>,
+    groups: BTreeMap<u64, Group>,
     /// Whether another test ran at the same time.
     is_mixed: bool,
 }
@@ -83,7 +84,7 @@ pub(crate) struct Runs {
     /// Whether `go test` reported that the package failed, even if it named no failing test.
     has_package_failed: bool,
     /// Servers from finished runs, which may still be logging.
-    retired: SortedMap<u64, OldIncarnation>,
+    retired: BTreeMap<u64, OldIncarnation>,
     /// Number of ignored lines that were logged by servers from finished runs.
     pub(crate) late: u64,
     /// Number of runs dropped because of `MAX_RUNS`, plus lines dropped because of `MAX_GROUPS`.

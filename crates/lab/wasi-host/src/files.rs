@@ -51,7 +51,7 @@ const OFLAGS_TRUNC: u32 = 8;
 const FDFLAGS_APPEND: u32 = 1;
 
 /// The file system and its open file descriptors.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Files {
     /// All files and directories, keyed by full path. The root's path is empty.
     names: BTreeMap<Vec<u8>, Node>,
@@ -100,13 +100,7 @@ struct Open {
 
 impl Files {
     pub(crate) fn new() -> Self {
-        let mut files = Self {
-            names: BTreeMap::new(),
-            files: BTreeMap::new(),
-            open: BTreeMap::new(),
-            last_inode: 0,
-            size: 0,
-        };
+        let mut files = Self::default();
         for path in INITIAL_DIRS {
             // Cannot fail: the file system is empty.
             let _ = files.create_node(path.to_vec(), true);

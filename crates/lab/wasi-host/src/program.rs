@@ -69,14 +69,7 @@ impl Program {
         };
         let all: Vec<Import> = imports.iter().map(import).collect();
         check_imports(&all)?;
-        let empty = Settings {
-            seed: 0,
-            arguments: Vec::new(),
-            environment: Vec::new(),
-            time_limit_ns: 0,
-            memory_limit: 0,
-        };
-        let host = Rc::new(RefCell::new(Host::new(&empty)));
+        let host = Rc::new(RefCell::new(Host::new(&Settings::default())));
         let imports = build_imports(&host, &all);
         Ok(Self {
             module,
@@ -182,22 +175,16 @@ fn build_imports(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
         // `Reflect::set` fails only for frozen objects, so the result can be ignored.
         let _ = Reflect::set(object, &JsValue::from_str(name), value);
     };
-    let groups = [(WASI, Object::new()), (KIT, Object::new())];
-    let unsupported = Closure::<dyn Fn() -> u32>::new(|| ERRNO_NOSYS).into_js_value();
-    for import in imports {
-        let group = groups.iter().find(|(module, _)| *module == import.module);
-        if let Some((_, group)) = group {
-            set(group, &import.name, &unsupported);
-        }
-    }
     let implemented = host_functions(host);
-    for (module, group) in &groups {
-        for (name, function) in &implemented {
-            if Object::keys(group).includes(&JsValue::from_str(name), 0) {
-                set(group, name, function);
-            }
+    let unsupported = Closure::<dyn Fn() -> u32>::new(|| ERRNO_NOSYS).into_js_value();
+    for module in [WASI, KIT] {
+        let group = Object::new();
+        for import in imports.iter().filter(|import| import.module == module) {
+            let found = implemented.iter().find(|(name, _)| *name == import.name);
+            let function = found.map_or(&unsupported, |(_, function)| function);
+            set(&group, &import.name, function);
         }
-        set(&all, module, group);
+        set(&all, module, &group);
     }
     all
 }
@@ -406,13 +393,13 @@ fn fd_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] 
             system.fd_write(memory, file, [parts, count], out_ptr)
         })),
         ("fd_pwrite", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
-            system.fd_pwrite(memory, file, [parts, count], from, out_ptr)
+            system.write_file(memory, file, [parts, count], Some(from), out_ptr)
         })),
         ("fd_read", function!(host, [file, parts, count, out_ptr], |system, memory| {
             system.fd_read(memory, file, [parts, count], out_ptr)
         })),
         ("fd_pread", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
-            system.fd_pread(memory, file, [parts, count], from, out_ptr)
+            system.read_file(memory, file, [parts, count], Some(from), out_ptr)
         })),
         ("fd_seek", function!(host, [file, offset: i64, from, out_ptr], |system, memory| {
             system.fd_seek(memory, file, offset, from, out_ptr)

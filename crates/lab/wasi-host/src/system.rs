@@ -26,7 +26,7 @@ const MAX_ARRAY_LEN: u32 = 1_024;
 const MAX_OUTPUT_BYTES: usize = 64 << 20;
 
 /// The inputs that, together with the program, determine a run.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Settings {
     /// Seeds the random numbers and the timer jitter.
     pub seed: u64,

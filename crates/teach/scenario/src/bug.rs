@@ -13,10 +13,9 @@ use symptoms::{DEFAULT_SEED, Demo, Step, Target};
 use types::{
     action::Action,
     codec,
-    frame::{FactFrame, Frame, ProcessStatus},
+    frame::{FactFrame, Frame},
     id::{MAX_SAFE, StoreId},
     link::LinkPlan,
-    raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
     store::{AdminCommand, AdminRequest, Command},
@@ -25,7 +24,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::{Condition, RunError, condition::Progress};
+use crate::{Condition, Progress, RunError, condition::is_leading};
 
 /// Default pause between steps, in virtual milliseconds.
 const STEP_PAUSE_MS: u64 = 2_000;
@@ -170,12 +169,18 @@ fn follower_removal_steps(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
     followers.map(|peer| OperatorStep::RemovePeer { peer: *peer })
 }
 
+/// Returns the action that partitions `store` from all other stores.
+fn isolate(store: StoreId, frame: &Frame) -> Action {
+    let stores = frame.stores.iter().map(|store| store.id);
+    let others = stores.filter(|other| *other != store).collect();
+    let groups = vec![vec![store], others];
+    Action::Partition { groups }
+}
+
 /// Returns the running leader with the highest term.
 #[must_use]
 pub fn current_leader(frame: &Frame) -> Option<StoreId> {
-    let leaders = frame.stores.iter().filter(|store| {
-        store.role == Role::Leader && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
-    });
+    let leaders = frame.stores.iter().filter(|store| is_leading(store));
     leaders.max_by_key(|store| store.term).map(|store| store.id)
 }
 
@@ -315,13 +320,7 @@ impl BugRun {
                 .map(|store| Action::Crash { store })
                 .into_iter()
                 .collect(),
-            Step::CutOff => {
-                let others = frame.stores.iter().map(|store| store.id);
-                let others = others.filter(|other| *other != store).collect();
-                vec![Action::Partition {
-                    groups: vec![vec![store], others],
-                }]
-            }
+            Step::CutOff => vec![isolate(store, &frame)],
             Step::Heal => vec![Action::Heal],
             Step::Write => (1..=3).map(|index| put(index, None)).collect(),
             Step::WriteHere => (1..=6).map(|index| put(index, Some(store))).collect(),
@@ -437,11 +436,7 @@ impl BugRun {
                 .iter()
                 .all(|node| node.id != store || node.peer.is_none())
             {
-                let others = frame.stores.iter().map(|node| node.id);
-                let others = others.filter(|other| *other != store).collect();
-                self.apply_action(Action::Partition {
-                    groups: vec![vec![store], others],
-                });
+                self.apply_action(isolate(store, &frame));
                 break;
             }
         }

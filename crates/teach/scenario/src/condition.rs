@@ -119,14 +119,6 @@ enum OperationOutcome {
     Refused,
 }
 
-const OUTCOME_KEYWORDS: [(&str, OperationOutcome); 5] = [
-    ("open", OperationOutcome::Open),
-    ("done", OperationOutcome::Done),
-    ("unknown", OperationOutcome::Unknown),
-    ("stale", OperationOutcome::Stale),
-    ("refused", OperationOutcome::Refused),
-];
-
 impl TryFrom<String> for Condition {
     type Error = SyntaxError;
 
@@ -343,9 +335,14 @@ fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
 }
 
 fn parse_outcome(text: &str) -> Option<OperationOutcome> {
-    let mut all = OUTCOME_KEYWORDS.iter();
-    all.find(|(name, _)| *name == text)
-        .map(|(_, outcome)| *outcome)
+    match text {
+        "open" => Some(OperationOutcome::Open),
+        "done" => Some(OperationOutcome::Done),
+        "unknown" => Some(OperationOutcome::Unknown),
+        "stale" => Some(OperationOutcome::Stale),
+        "refused" => Some(OperationOutcome::Refused),
+        _ => None,
+    }
 }
 
 /// Parses a list of invariants such as `R7|R12`.
@@ -429,7 +426,7 @@ impl Predicate {
     fn holds(&self, frame: &Frame) -> bool {
         let running = || frame.stores.iter().filter(|store| is_running(store));
         let find_store = |id: &StoreId| frame.stores.iter().find(|store| store.id == *id);
-        let leading = || running().filter(|store| store.role == Role::Leader);
+        let leading = || frame.stores.iter().filter(|store| is_leading(store));
         let count = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
         match self {
             Self::Any(groups) => {
@@ -542,6 +539,11 @@ impl Field {
 
 const fn is_running(store: &StoreFrame) -> bool {
     matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+}
+
+/// Returns whether the store is running and in the leader role.
+pub(crate) fn is_leading(store: &StoreFrame) -> bool {
+    is_running(store) && store.role == Role::Leader
 }
 
 const fn is_down(life: &ProcessStatus) -> bool {

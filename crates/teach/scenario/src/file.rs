@@ -65,7 +65,7 @@ fn line_number_at(text: &str, at: usize) -> u32 {
 
 /// Setting overrides, keyed by setting name. As in URL parameters, a value is either a number or
 /// the name of a choice.
-pub type Changes = BTreeMap<String, SettingText>;
+pub type Changes = BTreeMap<String, String>;
 
 /// A lesson step: an explanation, a task or a question.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -98,10 +98,6 @@ pub struct LessonStep {
     #[serde(default)]
     pub answers: Vec<Answer>,
 }
-
-/// The value of a setting: a number, or the name of a choice.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SettingText(pub String);
 
 /// Deserializes setting overrides so that an error points to the invalid setting.
 pub(crate) fn deserialize_changes<'de, D: Deserializer<'de>>(
@@ -139,19 +135,8 @@ struct Name(&'static SettingSpec);
 
 impl<'de> Deserialize<'de> for Name {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct NameVisitor;
-        impl Visitor<'_> for NameVisitor {
-            type Value = Name;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("the name of a setting")
-            }
-
-            fn visit_str<E: Error>(self, text: &str) -> Result<Name, E> {
-                SettingSpec::by_name(text).map(Name).map_err(E::custom)
-            }
-        }
-        deserializer.deserialize_str(NameVisitor)
+        let name = String::deserialize(deserializer)?;
+        SettingSpec::by_name(&name).map(Name).map_err(Error::custom)
     }
 }
 
@@ -159,34 +144,34 @@ impl<'de> Deserialize<'de> for Name {
 struct Value(&'static SettingSpec);
 
 impl Value {
-    fn parse_and_validate<E: Error>(self, text: &str) -> Result<SettingText, E> {
+    fn parse_and_validate<E: Error>(self, text: &str) -> Result<String, E> {
         let value = self.0.parse(text).map_err(E::custom)?;
         let set = self.0.set(&mut Settings::default(), value);
         set.map_err(E::custom)?;
-        Ok(SettingText(text.to_owned()))
+        Ok(text.to_owned())
     }
 }
 
 impl<'de> DeserializeSeed<'de> for Value {
-    type Value = SettingText;
+    type Value = String;
 
-    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<SettingText, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<String, D::Error> {
         deserializer.deserialize_any(self)
     }
 }
 
 impl Visitor<'_> for Value {
-    type Value = SettingText;
+    type Value = String;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a whole number or the name of a choice")
     }
 
-    fn visit_i64<E: Error>(self, value: i64) -> Result<SettingText, E> {
+    fn visit_i64<E: Error>(self, value: i64) -> Result<String, E> {
         self.parse_and_validate(&value.to_string())
     }
 
-    fn visit_str<E: Error>(self, value: &str) -> Result<SettingText, E> {
+    fn visit_str<E: Error>(self, value: &str) -> Result<String, E> {
         self.parse_and_validate(value)
     }
 }
@@ -372,7 +357,7 @@ impl Scenario {
         let mut settings = Settings::default();
         for (name, value) in self.settings.iter().chain(changes) {
             let spec = SettingSpec::by_name(name)?;
-            spec.set(&mut settings, spec.parse(&value.0)?)?;
+            spec.set(&mut settings, spec.parse(value)?)?;
         }
         // Validate only at the end, because lowering a maximum may also require lowering the
         // minimum.

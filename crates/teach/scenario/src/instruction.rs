@@ -4,10 +4,9 @@
 use serde::{Deserialize, Deserializer};
 use types::{
     action::{Action, CrashMoment, MessageAction},
-    frame::{Frame, ProcessStatus, StoreFrame},
+    frame::Frame,
     id::{RegionId, StoreId},
     link::LinkPlan,
-    raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, Command},
     time::{ClockRate, US_PER_MS},
@@ -15,7 +14,7 @@ use types::{
 };
 
 use crate::{
-    condition::Condition,
+    condition::{Condition, is_leading},
     parse::{
         SyntaxError, deserialize_line, parse_any_of, parse_duration_us, parse_groups, parse_link,
         parse_links, parse_number, parse_region, parse_store, parse_stores,
@@ -485,14 +484,9 @@ fn pick_target_store(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> 
         [] => Some(None),
         [only] => Some(Some(*only)),
         several => {
-            let is_leader = |store: &&StoreFrame| {
-                let is_running = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
-                is_running && store.role == Role::Leader && several.contains(&store.id)
-            };
-            let leading = frame.stores.iter().filter(is_leader);
-            leading
-                .max_by_key(|store| store.term)
-                .map(|store| Some(store.id))
+            let stores = frame.stores.iter();
+            let leading = stores.filter(|store| is_leading(store) && several.contains(&store.id));
+            Some(Some(leading.max_by_key(|store| store.term)?.id))
         }
     }
 }

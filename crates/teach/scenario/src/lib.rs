@@ -27,7 +27,7 @@ mod script;
 pub use check::{CheckError, Section, check};
 pub use condition::{Condition, DEFAULT_TIMEOUT_MS, Progress};
 pub use export::{action_to_line, export_recording};
-pub use file::{Changes, LessonStep, ReadError, Scenario, SettingText};
+pub use file::{Changes, LessonStep, ReadError, Scenario};
 pub use goal::Goal;
 pub use instruction::{Instruction, Line};
 pub use lecture::parse_scenario_or_playlist;

@@ -116,15 +116,13 @@ impl Requests {
             return Vec::new();
         };
         let mut answers = Vec::new();
-        let mut waiting = std::mem::take(&mut self.waiting);
-        waiting.retain_mut(|pending| match pending.evaluate(frame) {
-            Some(result) => {
-                answers.push(pending.build_response(result));
-                false
-            }
-            None => true,
+        self.waiting.retain_mut(|pending| {
+            let Some(result) = pending.evaluate(frame) else {
+                return true;
+            };
+            answers.push(pending.build_response(result));
+            false
         });
-        self.waiting = waiting;
         let is_new = !std::mem::replace(&mut self.is_goal_checked, true);
         let goal = self.goal.as_ref().filter(|_| is_new);
         if let Some(store) = goal.and_then(|goal| find_unknown_store(&goal.stores(), frame)) {

@@ -1,6 +1,7 @@
 //! Demos: an injected bug and the steps that make its effect visible. See `data/demos.txt`.
 
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 use i18n::Lang;
 
@@ -50,7 +51,10 @@ pub enum Target {
 }
 
 /// A step of a demo.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Step {
     /// Crash the store.
     Crash,
@@ -97,42 +101,15 @@ pub enum Step {
 }
 
 impl Step {
-    /// Every step with its name. The data files and the page use these names.
-    pub const ALL: [(&'static str, Self); 20] = [
-        ("crash", Self::Crash),
-        ("restart", Self::Restart),
-        ("crash-leader", Self::CrashLeader),
-        ("cut-off", Self::CutOff),
-        ("heal", Self::Heal),
-        ("write", Self::Write),
-        ("write-here", Self::WriteHere),
-        ("read-here", Self::ReadHere),
-        ("fill-disk", Self::FillDisk),
-        ("free-disk", Self::FreeDisk),
-        ("compact", Self::Compact),
-        ("lead", Self::Lead),
-        ("campaign", Self::Campaign),
-        ("hold-vote", Self::HoldVote),
-        ("remove", Self::Remove),
-        ("remove-leader", Self::RemoveLeader),
-        ("remove-two", Self::RemoveTwo),
-        ("remove-unheard", Self::RemoveUnheard),
-        ("add", Self::Add),
-        ("split", Self::Split),
-    ];
-
-    /// Looks up a step by name.
-    #[must_use]
-    pub fn from_name(name: &str) -> Option<Self> {
-        let found = Self::ALL.into_iter().find(|(known, _)| *known == name);
-        found.map(|(_, step)| step)
+    fn from_name(name: &str) -> Option<Self> {
+        let mut steps = Self::VARIANTS.iter().copied();
+        steps.find(|step| step.name() == name)
     }
 
-    /// Returns the step's name in the data files.
+    /// Returns the step's name, which the data files and the page use.
     #[must_use]
     pub fn name(self) -> &'static str {
-        let found = Self::ALL.into_iter().find(|(_, step)| *step == self);
-        found.map_or("", |(name, _)| name)
+        self.into()
     }
 }
 

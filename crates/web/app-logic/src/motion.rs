@@ -5,7 +5,7 @@
 //! the frame's time. A frame contains every message delivered since the previous frame, so even
 //! messages with a short latency are visible.
 
-use std::rc::Rc;
+use std::{collections::HashMap, rc::Rc};
 use types::sorted::SortedMap;
 
 use types::{
@@ -93,7 +93,7 @@ pub struct Motion {
     newest: Option<Rc<Frame>>,
     flights: SortedMap<MessageKey, Flight>,
     /// The election timers of the previous frame.
-    timers: SortedMap<StoreId, Timer>,
+    timers: HashMap<StoreId, Timer>,
     play: Play,
     started_ms: f64,
 }

@@ -4,7 +4,6 @@
 //! the CLI formats it with the [`Locale`] of the user's [`Lang`], from the Fluent files in
 //! `www/locales`.
 
-mod catalog;
 pub mod format;
 mod lang;
 mod locale;

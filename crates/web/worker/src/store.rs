@@ -23,7 +23,7 @@ use types::{
 use wasm_bindgen_futures::spawn_local;
 
 use crate::{
-    disk::{Disk, DiskError, Durability},
+    disk::{Disk, DiskError},
     locks::{self, Lock},
     stored_clusters::lock_disk,
     wire::{FromStore, Open, StoreDisk, ToStore},
@@ -255,7 +255,7 @@ impl OpenDisk {
     /// Reopens the disk and returns whether the write numbered `cycle` is already durable. Fails
     /// unless the last write on the disk has the number `cycle` or the preceding one.
     async fn reopen(&self, cycle: Cycle) -> Result<bool, DiskError> {
-        let disk = Disk::open(&self.name, Durability::Relaxed).await?;
+        let disk = Disk::open(&self.name).await?;
         let found = last_cycle(&disk.load().await?)?;
         self.disk.replace(Rc::new(disk));
         if found == cycle || found.next() == cycle {

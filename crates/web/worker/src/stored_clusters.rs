@@ -17,7 +17,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::{
     conductor::{Chunk, ClusterDb},
-    disk::{Database, Disk, DiskError, Existing},
+    disk::{Database, Disk, DiskError},
     locks::{self, Lock, LockMode},
 };
 
@@ -40,10 +40,10 @@ pub(crate) async fn find_leftovers(
     db: &ClusterDb,
 ) -> Result<Leftovers, DiskError> {
     Ok(match Database::list_names().await {
-        Existing::Unknown => Leftovers::Deleted,
-        Existing::Names(names) if !has_disks(cluster, &names) => Leftovers::None,
-        Existing::Names(_) if db.has_tombstone().await? => Leftovers::Deleted,
-        Existing::Names(_) => Leftovers::Orphans,
+        None => Leftovers::Deleted,
+        Some(names) if !has_disks(cluster, &names) => Leftovers::None,
+        Some(_) if db.has_tombstone().await? => Leftovers::Deleted,
+        Some(_) => Leftovers::Orphans,
     })
 }
 
@@ -62,7 +62,7 @@ fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
 pub(crate) async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
     let name = locks::cluster_storage_name(cluster);
-    if let Existing::Names(names) = Database::list_names().await
+    if let Some(names) = Database::list_names().await
         && !names.contains(&name)
     {
         return Ok(has_disks(cluster, &names));
@@ -167,7 +167,7 @@ pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskErro
 /// cannot list databases.
 pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
     match Database::list_names().await {
-        Existing::Names(names) => {
+        Some(names) => {
             let mut stores: Vec<StoreId> = names
                 .iter()
                 .filter_map(|name| database_owner(cluster, name))
@@ -175,7 +175,7 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
             sort::ascending(&mut stores);
             stores
         }
-        Existing::Unknown => {
+        None => {
             let stores = settings::TABLE.iter().find(|spec| spec.name == "stores");
             let max = stores.map_or(0, settings::SettingSpec::max);
             // The scheduler has ID 0.
@@ -186,13 +186,8 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
 
 /// Deletes a cluster, unless it is open.
 pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskError> {
-    match locks::acquire(
-        &locks::cluster_storage_name(cluster),
-        LockMode::IfFree,
-        || {},
-    )
-    .await?
-    {
+    let name = locks::cluster_storage_name(cluster);
+    match locks::acquire(&name, LockMode::IfFree, || {}).await? {
         Some(_lock) => delete_databases(cluster).await,
         None => Ok(()),
     }
@@ -216,10 +211,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
 
 /// Returns the browser's storage usage estimate and the clusters that are not open in any tab.
 pub(crate) async fn query_storage_usage() -> StorageUse {
-    let names = match Database::list_names().await {
-        Existing::Names(names) => names,
-        Existing::Unknown => Vec::new(),
-    };
+    let names = Database::list_names().await.unwrap_or_default();
     let parse_name = |name: &String| {
         let name = name
             .strip_prefix(&locks::name_prefix())?
@@ -232,12 +224,8 @@ pub(crate) async fn query_storage_usage() -> StorageUse {
     clusters.dedup();
     let mut others = Vec::new();
     for other in clusters {
-        let lock = locks::acquire(
-            &locks::cluster_storage_name(&other),
-            LockMode::IfFree,
-            || {},
-        )
-        .await;
+        let name = locks::cluster_storage_name(&other);
+        let lock = locks::acquire(&name, LockMode::IfFree, || {}).await;
         if matches!(lock, Ok(Some(_))) {
             others.push(other);
         }

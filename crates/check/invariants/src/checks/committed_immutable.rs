@@ -5,7 +5,7 @@ use types::raft::{LogIndex, LogPosition};
 
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
-use crate::replica::{Replica, Start};
+use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Checks a peer's newly committed entries against the ledger and records them.
@@ -15,16 +15,9 @@ pub(crate) fn check_commit(replica: &Replica, to: LogIndex, ledger: &mut Ledger)
 }
 
 /// Checks the committed entries loaded from disk against the ledger and records them.
-pub(crate) fn check_start(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
-    let commit = start.hard_state.commit;
-    let mut index = start.truncated.index.max(LogIndex::new(1));
-    while index <= commit {
-        if let Some(term) = start.term(index) {
-            record_commit(LogPosition { index, term }, ledger)?;
-        }
-        index = index.next();
-    }
-    Ok(())
+pub(crate) fn check_start(replica: &Replica, ledger: &mut Ledger) -> CheckResult {
+    let first = replica.log.truncated().index.max(LogIndex::new(1));
+    record_commits(&replica.log, first, replica.commit, ledger)
 }
 
 /// Checks that a truncation removes only uncommitted entries. As an exception, a peer whose term is
@@ -108,17 +101,13 @@ fn record_commits(
     let mut index = from;
     while index <= to {
         if let Some(term) = log.term(index) {
-            record_commit(LogPosition { index, term }, ledger)?;
+            let at = LogPosition { index, term };
+            let marked = ledger.mark_committed(at);
+            marked.map_err(|committed| commit_conflict_failure(at, committed))?;
         }
         index = index.next();
     }
     Ok(())
-}
-
-fn record_commit(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
-    ledger
-        .mark_committed(at)
-        .map_err(|term| commit_conflict_failure(at, term))
 }
 
 fn commit_conflict_failure(at: LogPosition, committed: types::raft::Term) -> FailedCheck {

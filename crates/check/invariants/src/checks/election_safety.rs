@@ -51,34 +51,26 @@ impl Leaders {
 /// Checks that a quorum of voters elected the new leader. Learners do not count.
 pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
     let yes = |peer| replica.votes.contains(&(peer, true));
-    match replica.applied_config.membership() {
-        Some(membership) if is_quorum(membership, yes) => Ok(()),
+    let message = match replica.applied_config.membership() {
+        Some(membership) if is_quorum(membership, yes) => return Ok(()),
         Some(membership) => {
             let voters = replica.votes.iter().filter(|(_, granted)| *granted);
             let names: Vec<String> = voters.map(|(peer, _)| peer.to_string()).collect();
-            let message = format!(
+            format!(
                 "{} won {term} with votes from [{}], but its membership is {}",
                 replica.peer,
                 names.join(" "),
                 format_members(membership)
-            );
-            Err(failure(
-                Invariant::ElectionSafety,
-                term,
-                LogIndex::ZERO,
-                message,
-            ))
+            )
         }
-        None => {
-            let message = "its membership was never reported";
-            Err(failure(
-                Invariant::ElectionSafety,
-                term,
-                LogIndex::ZERO,
-                message,
-            ))
-        }
-    }
+        None => "its membership was never reported".to_owned(),
+    };
+    Err(failure(
+        Invariant::ElectionSafety,
+        term,
+        LogIndex::ZERO,
+        message,
+    ))
 }
 
 #[cfg(test)]

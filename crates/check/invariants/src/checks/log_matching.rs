@@ -107,8 +107,7 @@ fn record_entry(
     let at = entry_position(entry);
     ledger
         .record_entry(at, before, entry.kind)
-        .map_err(|mismatch| {
-            let (term, kind) = mismatch.known;
+        .map_err(|(term, kind)| {
             let message = format!(
                 "entry {at} is a {:?} after {before}, but elsewhere a {kind:?} after {term}",
                 entry.kind

@@ -1,10 +1,10 @@
 //! R8, monotonicity: a running peer's term, commit index, applied index and first index never
 //! decrease. The persisted term, vote and log also survive a restart (paper, figure 2).
 
-use types::raft::{HardState, LogIndex, LogPosition, Term};
+use types::raft::{HardState, LogIndex, Term};
 
 use crate::observation::DiskChange;
-use crate::replica::{Disk, Replica, Start};
+use crate::replica::{Disk, Replica, Start, entry_position};
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 pub(crate) fn check_term_change(replica: &Replica, from: Term, to: Term) -> CheckResult {
@@ -112,10 +112,7 @@ pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult 
         let is_retained =
             entry.index < start.truncated.index || start.term(entry.index) == Some(entry.term);
         if !is_retained {
-            let at = LogPosition {
-                index: entry.index,
-                term: entry.term,
-            };
+            let at = entry_position(&entry);
             let message = format!("a log up to {}, but had persisted entry {at}", start.last());
             return Err(state_lost_failure(before, at.index, &message));
         }

@@ -21,7 +21,7 @@ use types::raft::{LogIndex, Term};
 use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
 
-use crate::observation::{DataChange, DiskChange, Observation};
+use crate::observation::{DiskChange, Observation};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// The state of all multi-region checks.
@@ -64,7 +64,7 @@ impl Regions {
         match observation {
             Observation::Fact(fact) => self.on_fact(event, store, fact),
             Observation::Disk(change) => self.on_disk_write(store, change),
-            Observation::Data(change) => self.on_data_change(store, change),
+            Observation::Data(change) => self.data.check_write(store, change),
             Observation::Request(request) => {
                 self.served.on_request(store, request);
                 Ok(())
@@ -114,10 +114,6 @@ impl Regions {
         self.late_splits.on_disk_write(store, change);
         self.data.on_disk_write(store, change);
         self.installs.check_disk_write(store, change)
-    }
-
-    fn on_data_change(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
-        self.data.check_write(store, change)
     }
 
     /// Drops the volatile state of a stopped store, which reports its regions again on restart.

@@ -58,10 +58,7 @@ impl State {
     /// that entries arrive in order, so that tests can verify that the invariant checker detects
     /// such bugs on its own.
     pub(super) fn mark_applied(&mut self, entry: &Entry) {
-        self.applied = LogPosition {
-            index: entry.index,
-            term: entry.term,
-        };
+        self.applied = entry.position();
         self.log_hash = extend_prefix_hash(self.log_hash, entry);
     }
 

@@ -5,14 +5,6 @@ use types::time::VirtualTime;
 use super::Step;
 use cluster::sim::ScriptStep;
 
-/// Where a step comes from.
-enum Origin {
-    /// The step comes from the fault script, which is generated before the run.
-    Planned(ScriptStep),
-    /// The step was chosen during the run, while the simulation was paused.
-    Chosen(ScriptStep),
-}
-
 /// Merges the `planned` and `chosen` steps up to `end` into one list, and returns the list and the
 /// time of its last step. In `chosen`, an entry without a step marks a pause in the simulation, and
 /// is followed by the steps that were performed during that pause.
@@ -24,41 +16,26 @@ pub(crate) fn list_steps(
     let planned = planned.iter().filter(|(at, _)| *at <= end);
     // Insert a pause before each planned step. Chosen steps need none, because their pauses are
     // already recorded in `chosen`.
-    let planned =
-        planned.map(|(at, script_step)| (*at, Some(Origin::Planned(script_step.clone()))));
-    let mut all: Vec<(VirtualTime, Option<Origin>)> = planned.collect();
+    let planned = planned.map(|(at, step)| (*at, true, Some(step.clone())));
     let chosen = chosen.iter().cloned();
-    all.extend(chosen.map(|(at, script_step)| (at, script_step.map(Origin::Chosen))));
+    let chosen = chosen.map(|(at, step)| (at, step.is_none(), step));
+    let mut all: Vec<_> = planned.chain(chosen).collect();
     // The sort is stable, so planned steps precede chosen steps with the same timestamp, as they
     // did in the original run.
-    all.sort_by_key(|(at, _)| *at);
+    all.sort_by_key(|(at, ..)| *at);
     let mut last = VirtualTime::ZERO;
     let mut steps: Vec<Step> = Vec::new();
-    for (at, step) in all {
-        let pause_us = Some(at.since(last));
+    for (at, has_pause, script_step) in all {
+        let pause_us = has_pause.then_some(at.since(last));
         last = at;
-        match (step, steps.last_mut()) {
-            (None, _) => steps.push(Step {
+        match steps.last_mut() {
+            Some(pause) if !has_pause && pause.script_step.is_none() => {
+                pause.script_step = script_step;
+            }
+            _ => steps.push(Step {
                 pause_us,
-                script_step: None,
+                script_step,
             }),
-            (Some(Origin::Planned(script_step)), _) => {
-                let script_step = Some(script_step);
-                steps.push(Step {
-                    pause_us,
-                    script_step,
-                });
-            }
-            (Some(Origin::Chosen(script_step)), Some(stop)) if stop.script_step.is_none() => {
-                stop.script_step = Some(script_step);
-            }
-            (Some(Origin::Chosen(script_step)), _) => {
-                let (pause_us, script_step) = (None, Some(script_step));
-                steps.push(Step {
-                    pause_us,
-                    script_step,
-                });
-            }
         }
     }
     (steps, last)

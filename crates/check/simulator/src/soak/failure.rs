@@ -141,7 +141,7 @@ fn format_or_dash<T: Display>(prefix: &str, known: Option<T>) -> String {
 }
 
 /// Returns the first line of the stop reason, since a panic message may span several.
-pub(super) fn first_line(stop: &Stop) -> String {
+pub(crate) fn first_line(stop: &Stop) -> String {
     let text = stop.to_string();
     text.lines().next().unwrap_or_default().to_owned()
 }

@@ -1,15 +1,14 @@
-//! Collects the client history for the linearizability check (R16).
+//! Counts the outcomes in the client history, and reserves client IDs for verification.
 
 use std::collections::BTreeSet;
 
-use linearizability::Operation;
 use types::{
     action::OperationId,
     frame::OperationState,
     id::{ClientId, RegionId},
 };
 
-use cluster::{History, HistoryEvent, InvalidHistory};
+use cluster::{History, HistoryEvent};
 
 /// The first client ID reserved for the soak's own verification clients.
 const FIRST_VERIFICATION_CLIENT: u64 = 1 << 40;
@@ -19,12 +18,6 @@ const FIRST_VERIFICATION_CLIENT: u64 = 1 << 40;
 /// others.
 pub(super) const fn verification_client(region: RegionId) -> ClientId {
     ClientId::new(FIRST_VERIFICATION_CLIENT + region.get())
-}
-
-/// The operations of all clients of a run.
-#[derive(Debug, Default)]
-pub(super) struct ClientHistory {
-    history: History,
 }
 
 /// Counts of operation outcomes.
@@ -38,45 +31,29 @@ pub(super) struct OutcomeCounts {
     pub(super) late: u64,
 }
 
-impl ClientHistory {
-    /// Appends `history`, which holds the client events recorded since the previous call.
-    pub(super) fn add(&mut self, history: History) {
-        self.history.extend(history);
-    }
-
-    /// Converts the history to the linearizability checker's format.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the history is incomplete or inconsistent, which would invalidate any verdict.
-    pub(super) fn operations(&self) -> Result<Vec<Operation>, InvalidHistory> {
-        Ok(self.history.convert()?.operations)
-    }
-
-    /// Counts the outcomes of workload operations, excluding the verification clients.
-    pub(super) fn outcomes(&self) -> OutcomeCounts {
-        let mut outcomes = OutcomeCounts::default();
-        let mut timed_out: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
-        for event in &self.history.events {
-            if let HistoryEvent::Returned {
-                client,
-                operation,
-                state,
-                ..
-            } = event
-                && client.get() < FIRST_VERIFICATION_CLIENT
-            {
-                let id = (*client, *operation);
-                outcomes.late += u64::from(timed_out.remove(&id));
-                outcomes.acknowledged += u64::from(matches!(state, OperationState::Done { .. }));
-                if matches!(state, OperationState::Unknown { .. }) {
-                    outcomes.unknown += 1;
-                    timed_out.insert(id);
-                }
+/// Counts the outcomes of workload operations, excluding the verification clients.
+pub(super) fn count_outcomes(history: &History) -> OutcomeCounts {
+    let mut outcomes = OutcomeCounts::default();
+    let mut timed_out: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
+    for event in &history.events {
+        if let HistoryEvent::Returned {
+            client,
+            operation,
+            state,
+            ..
+        } = event
+            && client.get() < FIRST_VERIFICATION_CLIENT
+        {
+            let id = (*client, *operation);
+            outcomes.late += u64::from(timed_out.remove(&id));
+            outcomes.acknowledged += u64::from(matches!(state, OperationState::Done { .. }));
+            if matches!(state, OperationState::Unknown { .. }) {
+                outcomes.unknown += 1;
+                timed_out.insert(id);
             }
         }
-        outcomes
     }
+    outcomes
 }
 
 #[cfg(test)]
@@ -127,7 +104,7 @@ pub(super) mod tests {
 
     /// Builds a history in which client 2 writes "a" and times out at 20 ms. If `late` is set, the
     /// response arrives at that time, in milliseconds.
-    fn client_history(late: Option<u64>) -> ClientHistory {
+    fn client_history(late: Option<u64>) -> History {
         let (client, operation) = (ClientId::new(2), OperationId::new(1));
         let key = Bytes::from_static(b"k");
         let value = Bytes::from_static(b"a");
@@ -161,17 +138,15 @@ pub(super) mod tests {
                 },
             )
         }));
-        let mut client_history = ClientHistory::default();
-        client_history.add(History {
+        History {
             events,
             ..History::default()
-        });
-        client_history
+        }
     }
 
     #[test]
     fn response_after_timeout_counts_as_late_and_unknown() {
-        let outcomes = client_history(Some(30)).outcomes();
+        let outcomes = count_outcomes(&client_history(Some(30)));
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
         let wanted = OutcomeCounts {
@@ -180,7 +155,7 @@ pub(super) mod tests {
             late,
         };
         assert_eq!(outcomes, wanted);
-        assert_eq!(client_history(None).outcomes().late, 0);
+        assert_eq!(count_outcomes(&client_history(None)).late, 0);
     }
 
     #[test]
@@ -193,15 +168,15 @@ pub(super) mod tests {
             (Some(30), None, false),
         ] {
             let mut client_history = client_history(late);
-            let before = client_history.outcomes();
-            client_history.add(verification_read(
+            let before = count_outcomes(&client_history);
+            client_history.extend(verification_read(
                 Bytes::from_static(b"k"),
                 value,
                 time_from_ms(50),
             ));
-            assert_eq!(client_history.outcomes(), before);
-            let history =
-                linearizability::History::new(client_history.operations().expect("complete"));
+            assert_eq!(count_outcomes(&client_history), before);
+            let converted = client_history.convert().expect("complete");
+            let history = linearizability::History::new(converted.operations);
             let report = check(
                 &history.expect("history should be valid"),
                 Budget::default(),

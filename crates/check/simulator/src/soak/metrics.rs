@@ -14,7 +14,7 @@ use types::{
 use cluster::{HostEvent, Observed};
 
 /// Metrics computed from the observed events of all stores.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct SoakMetrics {
     /// The cluster's first region. Leader uptime is measured only for this region.
     first: RegionId,
@@ -60,21 +60,10 @@ struct Election {
 
 impl SoakMetrics {
     /// Creates metrics for a cluster whose first region is `first`.
-    pub(crate) const fn new(first: RegionId) -> Self {
+    pub(crate) fn new(first: RegionId) -> Self {
         Self {
             first,
-            leaders: BTreeSet::new(),
-            since: VirtualTime::ZERO,
-            leader_us: 0,
-            elections: BTreeMap::new(),
-            splits: BTreeMap::new(),
-            children: BTreeSet::new(),
-            counts: RegionCounts {
-                splits: 0,
-                split_leader_changes: 0,
-                snapshots: 0,
-                removals: 0,
-            },
+            ..Self::default()
         }
     }
 

@@ -35,6 +35,7 @@ pub use report::{Activity, SeedReport};
 pub use shrunk::{ShrunkFailure, shrink};
 pub use totals::{ActivityTotals, Totals};
 
+pub(crate) use failure::first_line;
 pub(crate) use metrics::SoakMetrics;
 pub(crate) use store::run_and_state_hashes;
 
@@ -105,7 +106,7 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
 fn run_group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
     match trial::run(&shrunk::group_trial(seed, bug)) {
         Ok(outcome) => report.add_trial_outcome(&outcome),
-        Err(failure) => report.add_failure(Failure::from_group_failure(&failure)),
+        Err(failure) => report.failures.push(Failure::from_group_failure(&failure)),
     }
 }
 

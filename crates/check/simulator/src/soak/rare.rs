@@ -1,103 +1,96 @@
 //! Rare events that a long soak must cover.
 
 use serde::Serialize;
+use strum::{Display, VariantArray};
 
 use super::Profile;
 
-macro_rules! events {
-    ($($(#[$doc:meta])* $event:ident: $where:ident;)*) => {
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-        #[serde(rename_all = "kebab-case")]
-        #[derive(strum::Display, strum::VariantArray)]
-        #[strum(serialize_all = "kebab-case")]
-        pub enum RareEvent {
-            $($(#[$doc])* $event,)*
-        }
-
-        impl RareEvent {
-            const fn scope(self) -> Scope {
-                match self { $(Self::$event => Scope::$where,)* }
-            }
-        }
-    };
-}
-
-/// The kinds of runs in which an event can happen.
-enum Scope {
-    Everywhere,
-    /// Runs with clients.
-    Clients,
-    /// Single-region clusters.
-    Stores,
-    /// Multi-region clusters.
-    Regions,
-    Groups,
-    /// Runs with membership changes: raw groups and multi-region clusters.
-    Members,
-}
-
-events! {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Display, VariantArray)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum RareEvent {
     /// Leadership moved to a different store.
-    LeaderChange: Everywhere;
+    LeaderChange,
     /// A follower deleted entries that conflicted with the leader's log.
-    Truncation: Everywhere;
+    Truncation,
     /// A term had two or more candidates and no leader.
-    SplitVote: Everywhere;
+    SplitVote,
     /// A crash lost unpersisted entries.
-    EntriesLost: Everywhere;
+    EntriesLost,
     /// A store restarted from its disk.
-    Restart: Everywhere;
+    Restart,
     /// A client timed out waiting for a response.
-    UnknownOutcome: Clients;
+    UnknownOutcome,
     /// A response arrived after its client had timed out.
-    LateOutcome: Clients;
+    LateOutcome,
     /// A store could not persist log entries, a vote or a snapshot because its disk was full.
-    DiskFull: Clients;
+    DiskFull,
     /// A store found a corrupt row when it started, and stayed down.
-    CorruptRow: Clients;
+    CorruptRow,
     /// A machine with a wiped disk rejoined as a new store.
-    WipedReturn: Clients;
+    WipedReturn,
     /// Faults ended on only some of the stores, which had to converge without the others.
-    LeanCore: Clients;
-    BareQuorum: Stores;
-    SnapshotInstall: Groups;
+    LeanCore,
+    BareQuorum,
+    SnapshotInstall,
     /// A group entered a joint configuration.
-    JointPhase: Members;
+    JointPhase,
     /// A leader was elected during a joint configuration.
-    JointLeaderChange: Members;
+    JointLeaderChange,
     /// A leadership transfer's target became leader in a later term.
-    TransferCompleted: Members;
+    TransferCompleted,
     /// A transfer was aborted after an election timeout.
-    TransferAborted: Members;
+    TransferAborted,
     /// The leader confirmed a read index with a round of heartbeats.
-    ReadByRound: Members;
+    ReadByRound,
     /// The leader served a read under its lease, without a round of heartbeats.
-    ReadByLease: Members;
+    ReadByLease,
     /// A store received a duplicate of an operation that a client retried within its session.
-    SessionRetry: Regions;
-    Split: Regions;
+    SessionRetry,
+    Split,
     /// The leader changed after some stores, but not all, had applied a split.
-    SplitLeaderChange: Regions;
+    SplitLeaderChange,
     /// A store installed a snapshot of a region.
-    StoreSnapshot: Regions;
-    PeerRemoved: Regions;
-    Membership: Regions;
-    Compaction: Regions;
+    StoreSnapshot,
+    PeerRemoved,
+    Membership,
+    Compaction,
     /// The scheduler finished an operator: a sequence of steps that changes a region.
-    OperatorFinished: Regions;
+    OperatorFinished,
 }
 
 impl RareEvent {
     /// Whether this event can occur in runs of `profile`.
     #[must_use]
     pub const fn applies_to(self, profile: Profile) -> bool {
-        match self.scope() {
-            Scope::Everywhere => profile.has_clients() || profile.has_raw_groups(),
-            Scope::Clients => profile.has_clients(),
-            Scope::Stores => profile.has_single_region(),
-            Scope::Regions => profile.has_multi_region(),
-            Scope::Groups => profile.has_raw_groups(),
-            Scope::Members => profile.has_raw_groups() || profile.has_multi_region(),
+        match self {
+            Self::LeaderChange
+            | Self::Truncation
+            | Self::SplitVote
+            | Self::EntriesLost
+            | Self::Restart => profile.has_clients() || profile.has_raw_groups(),
+            Self::UnknownOutcome
+            | Self::LateOutcome
+            | Self::DiskFull
+            | Self::CorruptRow
+            | Self::WipedReturn
+            | Self::LeanCore => profile.has_clients(),
+            Self::BareQuorum => profile.has_single_region(),
+            Self::SnapshotInstall => profile.has_raw_groups(),
+            Self::JointPhase
+            | Self::JointLeaderChange
+            | Self::TransferCompleted
+            | Self::TransferAborted
+            | Self::ReadByRound
+            | Self::ReadByLease => profile.has_raw_groups() || profile.has_multi_region(),
+            Self::SessionRetry
+            | Self::Split
+            | Self::SplitLeaderChange
+            | Self::StoreSnapshot
+            | Self::PeerRemoved
+            | Self::Membership
+            | Self::Compaction
+            | Self::OperatorFinished => profile.has_multi_region(),
         }
     }
 }

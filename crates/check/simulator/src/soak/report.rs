@@ -54,17 +54,13 @@ impl SeedReport {
     #[must_use]
     pub fn panicked(seed: u64, profile: Profile, message: &str) -> Self {
         let mut report = Self::new(seed);
-        report.add_failure(Failure {
+        report.failures.push(Failure {
             seed,
             profile,
             what: format!("the simulator panicked: {message}"),
             trace: Vec::new(),
         });
         report
-    }
-
-    pub(super) fn add_failure(&mut self, failure: Failure) {
-        self.failures.push(failure);
     }
 
     pub(super) fn add_event_count(&mut self, event: RareEvent, times: u64) {

@@ -6,7 +6,7 @@ use super::{
     BUG_SEARCH_MESSAGES, Failure, InjectedBug, InjectedRaftBug, Profile, preset_for_seed, store,
 };
 use crate::{
-    group::trial::{self, FixedTrial, Trial},
+    group::trial::{self, Trial},
     shrink::{Reproduction, Step},
 };
 
@@ -29,7 +29,7 @@ pub(super) enum Rerun {
     /// A cluster and its faults.
     Stores(Box<store::Plan>, Reproduction),
     /// A raw group and its faults.
-    Group(Trial, FixedTrial),
+    Group(Trial, Reproduction),
 }
 
 /// Shrinks the failing run of a seed in at most `budget` tries. Returns `None` if the run passes.
@@ -55,9 +55,9 @@ pub fn shrink(
 
 fn shrink_group(seed: u64, bug: Option<InjectedBug>, budget: u32) -> Option<ShrunkFailure> {
     let trial = group_trial(seed, bug.and_then(|bug| bug.raft));
-    let (fixed, shrunk, before) = trial::shrink_trial(&trial, budget)?;
+    let (shrunk, before) = trial::shrink_trial(&trial, budget)?;
     let events = (before.event.seq, shrunk.events);
-    let rerun = Rerun::Group(trial, fixed);
+    let rerun = Rerun::Group(trial, shrunk.run);
     ShrunkFailure::new(
         Failure::from_group_failure(&before),
         events,
@@ -99,7 +99,7 @@ impl ShrunkFailure {
     /// Returns the steps that remain after shrinking. All faults end after the last step.
     #[must_use]
     pub fn steps(&self) -> &[Step] {
-        let (Rerun::Stores(_, run) | Rerun::Group(_, FixedTrial { run, .. })) = &self.rerun;
+        let (Rerun::Stores(_, run) | Rerun::Group(_, run)) = &self.rerun;
         &run.steps
     }
 
@@ -108,8 +108,8 @@ impl ShrunkFailure {
     pub fn describe_cluster(&self) -> String {
         match &self.rerun {
             Rerun::Stores(plan, run) => plan.describe(run),
-            Rerun::Group(trial, fixed) => {
-                let (stores, preset) = (fixed.run.stores, trial.preset.name());
+            Rerun::Group(trial, run) => {
+                let (stores, preset) = (run.stores, trial.preset.name());
                 format!("one Raft group on {stores} stores (preset {preset})")
             }
         }
@@ -120,11 +120,11 @@ impl Rerun {
     fn run(&self, seed: u64, bug: Option<InjectedBug>) -> Result<(), Failure> {
         match self {
             Self::Stores(plan, run) => store::run_again(seed, plan, run, bug),
-            Self::Group(trial, fixed) => {
+            Self::Group(trial, run) => {
                 let raft = bug.and_then(|bug| bug.raft);
                 let rules = raft.map_or(&CORRECT, |raft| raft.rules);
                 let trial = Trial { rules, ..*trial };
-                let result = trial::run_again(&trial, fixed);
+                let result = trial::run_again(&trial, run);
                 result
                     .map(drop)
                     .map_err(|failure| Failure::from_group_failure(&failure))

@@ -138,7 +138,7 @@ fn read_all_keys(sim: &mut Sim) -> usize {
     let scheduler = sim
         .node(StoreId::SCHEDULER)
         .and_then(|node| node.scheduler());
-    scheduler.expect("no scheduler").view().regions.len()
+    scheduler.expect("no scheduler").cluster().map().len()
 }
 
 #[test]

@@ -27,14 +27,15 @@ fn step_processes_exactly_one_event() {
 #[test]
 fn step_delivers_at_most_one_input() {
     let mut conductor = new_conductor();
-    conductor.take_initial_effects();
+    conductor.take_effects();
     for id in 1..=3 {
         conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
     for _ in 0..3 {
+        let before = conductor.event();
         match conductor.step_one() {
             Next::Round(round) => {
-                assert_eq!(round.first, round.last);
+                assert_eq!(conductor.event(), before.next());
                 assert_eq!(round.deliveries.len(), 1);
                 conductor.submit_output(round.deliveries[0].store, empty_output());
             }
@@ -65,7 +66,7 @@ fn hashes_do_not_change_unless_events_are_processed() {
 #[test]
 fn stores_boot_in_one_round_after_disks_load() {
     let mut conductor = new_conductor();
-    let effects = conductor.take_initial_effects();
+    let effects = conductor.take_effects();
     let load = |id| HostEffect::Load {
         store: StoreId::new(id),
         incarnation: types::id::Incarnation::new(1),
@@ -179,7 +180,7 @@ fn new_conductor() -> Conductor {
 /// Returns a conductor that is waiting for the first outputs of its three stores.
 fn booting_conductor() -> Conductor {
     let mut conductor = new_conductor();
-    conductor.take_initial_effects();
+    conductor.take_effects();
     for id in 1..=3 {
         conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }

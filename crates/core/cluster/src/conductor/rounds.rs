@@ -109,7 +109,6 @@ impl Conductor {
         if !blockers.is_empty() {
             return Next::Held(blockers);
         }
-        let first = self.event.next();
         let mut pending_requests = PendingRequests::default();
         // An event can cancel a later one in this round; for example, stopping a store cancels its
         // timer. Newly scheduled events sort after `last`.
@@ -120,12 +119,7 @@ impl Conductor {
             self.handle_event(event, &mut pending_requests);
         }
         let deliveries = self.open_round(pending_requests);
-        Next::Round(Round {
-            at: self.now,
-            first,
-            last: self.event,
-            deliveries,
-        })
+        Next::Round(Round { deliveries })
     }
 
     /// The disk loads and writes that the host must finish before the events up to `last` can run.

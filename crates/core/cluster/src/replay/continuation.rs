@@ -53,7 +53,7 @@ impl<N: Node> Continuation<N> {
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
-        conductor.take_initial_effects();
+        conductor.take_effects();
         Ok(Self {
             earlier: recording,
             cursor: Cursor::beginning(0),

@@ -1,9 +1,8 @@
 //! Builds and runs `tests/core-bench`, natively or under Node. It prints its samples as JSON.
 
 use std::path::PathBuf;
-use std::process::Stdio;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use serde::de::DeserializeOwned;
 
 use crate::exec;
@@ -106,21 +105,13 @@ impl Program {
         let mut command = match self.platform {
             Platform::Native => exec::command(&self.path),
             Platform::Wasm => {
-                let node =
-                    exec::find_program("node").context("Node is not on PATH: install Node 20")?;
-                let mut command = exec::command(node);
+                let mut command = exec::node()?;
                 command.args(["-e", NODE_SCRIPT]).arg(&self.path);
                 command
             }
         };
-        let command_line = exec::format_command(command.args(arguments));
-        let output = command.stderr(Stdio::inherit()).output();
-        let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
-        if !output.status.success() {
-            bail!("`{command_line}` failed ({})", output.status);
-        }
-        serde_json::from_slice(&output.stdout)
-            .with_context(|| format!("`{command_line}` printed no samples"))
+        let stdout = exec::run(command.args(arguments))?;
+        serde_json::from_slice(&stdout).context("the benchmark printed no samples")
     }
 }
 

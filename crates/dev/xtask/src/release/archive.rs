@@ -2,10 +2,9 @@
 //! every user's first build.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 
 use super::{PACKAGE_NAME, VERSION, checksums};
 use crate::files::Files;
@@ -17,7 +16,7 @@ pub(super) fn pack(dir: &Path) -> Result<PathBuf> {
     let mut tar = exec::command("tar");
     // Prevents macOS from adding an AppleDouble metadata file for each file.
     tar.current_dir(dir).env("COPYFILE_DISABLE", "1");
-    run_command(tar.args(["-czf", &archive, PACKAGE_NAME]))?;
+    exec::run(tar.args(["-czf", &archive, PACKAGE_NAME]))?;
     Ok(dir.join(archive))
 }
 
@@ -25,7 +24,7 @@ pub(super) fn pack(dir: &Path) -> Result<PathBuf> {
 pub(super) fn pack_for_npm(dir: &Path) -> Result<PathBuf> {
     let mut npm = tools::npm_command("the npm package")?;
     npm.current_dir(dir.join(PACKAGE_NAME));
-    run_command(npm.args(["pack", "--pack-destination"]).arg(dir))?;
+    exec::run(npm.args(["pack", "--pack-destination"]).arg(dir))?;
     Ok(dir.join(format!("{PACKAGE_NAME}-{VERSION}.tgz")))
 }
 
@@ -37,16 +36,7 @@ pub(super) fn read(archive: &Path) -> Result<Files> {
     let mut tar = exec::command("tar");
     tar.arg("-xzf").arg(std::path::absolute(archive)?);
     tar.args(["--strip-components", "1", "-C"]).arg(&dir);
-    let files = run_command(&mut tar).and_then(|()| checksums::read_verified(&dir));
+    let files = exec::run(&mut tar).and_then(|_| checksums::read_verified(&dir));
     exec::remove_dir(&dir)?;
     files.with_context(|| format!("{} is not a complete release", archive.display()))
-}
-
-fn run_command(command: &mut Command) -> Result<()> {
-    let command_line = exec::format_command(command);
-    let output = command.output();
-    let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "`{command_line}` failed: {stderr}");
-    Ok(())
 }

@@ -134,18 +134,15 @@ impl Pool {
     /// Cancels the search's active runs and starts no new ones.
     pub(super) fn stop(&self) {
         {
-            let mut state = self.0.state.borrow_mut();
+            let state = &mut *self.0.state.borrow_mut();
             state.is_stopped = true;
             // Keep the run that the page requested, because the page is still waiting for it.
-            let is_wanted =
-                |worker: &Worker| worker.run.is_some_and(|run| run.request.include_lines);
-            let workers = std::mem::take(&mut state.workers);
-            let (wanted, ended): (Vec<Worker>, Vec<Worker>) =
-                workers.into_iter().partition(is_wanted);
-            state.workers = wanted;
-            let canceled = ended.iter().filter_map(|worker| worker.run);
-            if let Some(search) = &mut state.search {
-                canceled.for_each(|run| search.requeue(run.request.schedule));
+            let is_unwanted =
+                |worker: &mut Worker| worker.run.is_none_or(|run| !run.request.include_lines);
+            for worker in state.workers.extract_if(.., is_unwanted) {
+                if let (Some(run), Some(search)) = (worker.run, &mut state.search) {
+                    search.requeue(run.request.schedule);
+                }
             }
         }
         (self.0.emit)(Event::Progress);
@@ -362,20 +359,13 @@ impl Inner {
         let now = Date::now();
         let silent: Vec<Running> = {
             let state = &mut *self.state.borrow_mut();
-            for worker in &mut state.workers {
-                worker.run.iter_mut().for_each(|run| run.missed_checks += 1);
-            }
-            let is_silent = |worker: &Worker| {
-                worker
-                    .run
-                    .is_some_and(|run| run.missed_checks > MAX_MISSED_CHECKS)
-            };
-            let (silent, responsive) = std::mem::take(&mut state.workers)
-                .into_iter()
-                .partition(is_silent);
-            state.workers = responsive;
-            let silent: Vec<Worker> = silent;
-            silent.iter().filter_map(|worker| worker.run).collect()
+            let silent = state.workers.extract_if(.., |worker| {
+                worker.run.as_mut().is_some_and(|run| {
+                    run.missed_checks += 1;
+                    run.missed_checks > MAX_MISSED_CHECKS
+                })
+            });
+            silent.filter_map(|worker| worker.run).collect()
         };
         if silent.is_empty() {
             return;

@@ -2,18 +2,18 @@
 
 use std::fmt::Write as _;
 
-use serde::{Deserialize, Serialize};
-use types::action::Action;
+use types::{
+    action::{Action, MAX_DELAY_MS, Misuse},
+    id::StoreId,
+};
 
 use crate::stores::operation;
 
 /// Maximum command length in bytes.
 pub const MAX_COMMAND_LEN: usize = 100;
-/// Maximum message delay in microseconds.
-const MAX_DELAY_US: u32 = 600_000_000;
 
 /// A control command for the servers. Server IDs are the same as in the lab's tests.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Order {
     /// Blocks the listed directed `(from, to)` links and restores all others.
     Cut(Vec<(u32, u32)>),
@@ -45,7 +45,7 @@ pub enum Order {
 }
 
 /// An action on a single message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageOrder {
     /// Holds the message until it is released.
     Hold,
@@ -57,82 +57,51 @@ pub enum MessageOrder {
     Delay(u32),
 }
 
-/// Why a control command ([`Order`]) was rejected.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum OrderError {
-    /// The test still controls the servers, because the run has not reached the takeover time.
-    #[error("the test still controls the servers; wait for the takeover")]
-    TestInControl,
-    /// The run has ended.
-    #[error("this run has ended; rewind or restart it")]
-    Ended,
-    /// There is no such server.
-    #[error("there is no S{0}")]
-    NoSuchServer(u32),
-    /// The server is already running.
-    #[error("S{0} is already running")]
-    AlreadyRunning(u32),
-    /// The server is down.
-    #[error("S{0} is not running; start it first")]
-    NotRunning(u32),
-    /// The command is empty, too long, or has several lines.
-    #[error("a command must be one line of 1 to {MAX_COMMAND_LEN} bytes, got {bytes}")]
-    BadCommand {
-        /// The length of the command.
-        bytes: u64,
-    },
-    /// TinyKV does not support this operation.
-    #[error("not supported by TinyKV")]
-    Unsupported,
-    /// The delay is too long.
-    #[error("a message can be delayed by at most {} s, not {ms} ms", MAX_DELAY_US / 1_000_000)]
-    BadDelay {
-        /// The requested delay.
-        ms: u64,
-    },
-}
-
 impl Order {
     /// Builds the control command for a TinyKV client command or region operation.
     ///
     /// # Errors
     ///
     /// Fails if TinyKV cannot execute the action.
-    pub fn operation(action: &Action) -> Result<Self, OrderError> {
+    pub fn operation(action: &Action) -> Result<Self, Misuse> {
         operation::encode(action).map(Self::Operation)
     }
 
     /// Validates this control command. `is_up` indicates which servers are running.
-    pub(super) fn validate(&self, is_up: &[bool]) -> Result<(), OrderError> {
+    pub(super) fn validate(&self, is_up: &[bool]) -> Result<(), Misuse> {
+        let store = |server: u32| StoreId::new(server.into());
         let is_running = |server: u32| {
-            let known = usize::try_from(server).ok().and_then(|nth| is_up.get(nth));
-            known.copied().ok_or(OrderError::NoSuchServer(server))
+            let (known, store) = (is_up.get(server as usize), store(server));
+            known.copied().ok_or(Misuse::NoSuchStore { store })
         };
         match self {
             Self::Cut(links) => links
                 .iter()
                 .try_for_each(|(from, to)| is_running(*from).and(is_running(*to)).map(drop)),
-            Self::Start(server) if is_running(*server)? => Err(OrderError::AlreadyRunning(*server)),
+            Self::Start(server) if is_running(*server)? => Err(Misuse::AlreadyRunning {
+                store: store(*server),
+            }),
             Self::Crash(server)
             | Self::Command {
                 server: Some(server),
                 ..
-            } if !is_running(*server)? => Err(OrderError::NotRunning(*server)),
+            } if !is_running(*server)? => Err(Misuse::NotRunning {
+                store: store(*server),
+            }),
+            Self::Command { text, .. } if text.is_empty() => Err(Misuse::EmptyKey),
             Self::Command { text, .. }
-                if !(1..=MAX_COMMAND_LEN).contains(&text.len())
-                    || text.contains(char::is_control) =>
+                if text.len() > MAX_COMMAND_LEN || text.contains(char::is_control) =>
             {
-                let bytes = text.len() as u64;
-                Err(OrderError::BadCommand { bytes })
+                Err(too_long(text.len()))
             }
             Self::Delay(us)
             | Self::Message {
                 order: MessageOrder::Delay(us),
                 ..
-            } if *us > MAX_DELAY_US => {
-                let ms = u64::from(us / 1_000);
-                Err(OrderError::BadDelay { ms })
-            }
+            } if u64::from(*us) > MAX_DELAY_MS * 1_000 => Err(Misuse::BadDelay {
+                ms: u64::from(us / 1_000),
+                limit: MAX_DELAY_MS,
+            }),
             _ => Ok(()),
         }
     }
@@ -172,6 +141,14 @@ impl Order {
     }
 }
 
+/// The error for a command, key or value of `bytes` bytes that the kit does not accept.
+pub(crate) const fn too_long(bytes: usize) -> Misuse {
+    Misuse::TooLong {
+        bytes: bytes as u64,
+        limit: MAX_COMMAND_LEN as u64,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -183,22 +160,28 @@ mod tests {
             server,
             text: text.to_owned(),
         };
-        let bad = |bytes| OrderError::BadCommand { bytes };
+        let missing = |id| Misuse::NoSuchStore {
+            store: StoreId::new(id),
+        };
+        let (up, down) = (StoreId::new(0), StoreId::new(1));
         for (order, error) in [
-            (Order::Crash(3), OrderError::NoSuchServer(3)),
-            (Order::Crash(1), OrderError::NotRunning(1)),
-            (Order::Start(0), OrderError::AlreadyRunning(0)),
+            (Order::Crash(3), missing(3)),
+            (Order::Crash(1), Misuse::NotRunning { store: down }),
+            (Order::Start(0), Misuse::AlreadyRunning { store: up }),
             (
                 Order::Cut(vec![(0, 1), (u32::MAX, 1)]),
-                OrderError::NoSuchServer(u32::MAX),
+                missing(u32::MAX.into()),
             ),
-            (command(Some(1), "7"), OrderError::NotRunning(1)),
-            (command(Some(0), "7\ncrash 0"), bad(9)),
-            (command(None, ""), bad(0)),
-            (command(None, &"7".repeat(101)), bad(101)),
+            (command(Some(1), "7"), Misuse::NotRunning { store: down }),
+            (command(Some(0), "7\ncrash 0"), too_long(9)),
+            (command(None, ""), Misuse::EmptyKey),
+            (command(None, &"7".repeat(101)), too_long(101)),
             (
                 Order::Delay(u32::MAX),
-                OrderError::BadDelay { ms: 4_294_967 },
+                Misuse::BadDelay {
+                    ms: 4_294_967,
+                    limit: MAX_DELAY_MS,
+                },
             ),
         ] {
             assert_eq!(order.validate(&is_up), Err(error), "{order:?}");

@@ -1,3 +1,5 @@
+use types::id::StoreId;
+
 use super::*;
 
 /// A fake machine with three servers that records the calls it receives.
@@ -68,6 +70,10 @@ const SERVERS: Begin = Begin::Servers {
     delay_us: 0,
 };
 
+fn start_servers(machine: FakeMachine) -> Live<FakeMachine> {
+    Live::new(Box::new(machine), Program::default(), SERVERS)
+}
+
 /// Runs until `us` and returns the new output.
 fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
     while live.now_us() < us && live.step() {}
@@ -76,13 +82,14 @@ fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
 
 #[test]
 fn rewind_replays_earlier_commands_and_discards_later_ones() {
-    let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
+    let mut live = start_servers(FakeMachine::default());
     let mut before = run_until(&mut live, 5_000);
     assert_eq!(live.submit_order(Order::Crash(0)), Ok(()));
     before += &run_until(&mut live, 8_000);
+    let store = StoreId::new(0);
     assert_eq!(
         live.submit_order(Order::Crash(0)),
-        Err(OrderError::NotRunning(0))
+        Err(Misuse::NotRunning { store })
     );
     assert_eq!(live.submit_order(Order::Start(0)), Ok(()));
     before += &run_until(&mut live, 12_000);
@@ -110,13 +117,10 @@ fn live_run_matches_search_run_until_takeover() {
         schedule,
         us: 250_000,
     };
-    let mut live = Live::new(FakeMachine::default(), program, begin);
+    let mut live = Live::new(Box::<FakeMachine>::default(), program, begin);
     let begin = run_until(&mut live, 200_000);
     assert!(begin.contains("TestPersist3C"));
-    assert_eq!(
-        live.submit_order(Order::Crash(0)),
-        Err(OrderError::TestInControl)
-    );
+    assert_eq!(live.submit_order(Order::Crash(0)), Err(Misuse::RunEnded));
     let lines = run_until(&mut live, 253_000);
     let moment = lines.find("\"us\":250007,\"order\":\"take-over\"");
     assert!(live.is_taken_over() && moment.is_some(), "{lines}");
@@ -133,15 +137,12 @@ fn first_violation_stops_run() {
         script: vec![(3_000, new), (5_000, old), (7_000, new)],
         ..FakeMachine::default()
     };
-    let mut live = Live::new(machine, Program::default(), SERVERS);
+    let mut live = start_servers(machine);
     let lines = run_until(&mut live, 20_000);
-    let Some(Stopped::Broken { line, rule }) = live.stop_reason().cloned() else {
+    let Some(Stopped::Broken(rule)) = live.stop_reason().cloned() else {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
-    // The checker reports a violation in a state line only after it reads a line with a later
-    // timestamp.
-    assert_eq!(lines.lines().count(), line);
     live.ignore_violation();
     run_until(&mut live, 20_000);
     assert_eq!(live.stop_reason(), None);
@@ -149,12 +150,11 @@ fn first_violation_stops_run() {
 
 #[test]
 fn exited_program_rejects_commands() {
-    let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
+    let mut live = start_servers(FakeMachine::default());
     run_until(&mut live, 2_000);
     assert_eq!(live.submit_order(Order::Crash(2)), Ok(()));
-    let cause = Box::new(Cause::MemoryLimit);
-    assert_eq!(live.stop_reason(), Some(&Stopped::Ended(cause)));
-    assert_eq!(live.submit_order(Order::Crash(1)), Err(OrderError::Ended));
+    assert_eq!(live.stop_reason(), Some(&Stopped::Ended));
+    assert_eq!(live.submit_order(Order::Crash(1)), Err(Misuse::RunEnded));
 }
 
 #[test]
@@ -174,15 +174,16 @@ fn stale_read_stops_run() {
         script,
         ..FakeMachine::default()
     };
-    let mut live = Live::new(machine, Program::default(), SERVERS);
+    let mut live = start_servers(machine);
     run_until(&mut live, 5_000);
     assert_eq!(live.stop_reason(), None);
+    let store = StoreId::new(4);
     assert_eq!(
         live.submit_order(Order::Start(4)),
-        Err(OrderError::AlreadyRunning(4))
+        Err(Misuse::AlreadyRunning { store })
     );
     run_until(&mut live, 9_000);
-    let Some(Stopped::Broken { rule, .. }) = live.stop_reason() else {
+    let Some(Stopped::Broken(rule)) = live.stop_reason() else {
         panic!("expected the run to stop at a violation");
     };
     assert_eq!(rule.rule, types::verdict::Invariant::Linearizable);

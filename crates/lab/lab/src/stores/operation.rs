@@ -6,13 +6,13 @@ use std::fmt::Write as _;
 
 use trace::from_hex;
 use types::{
-    action::Action,
+    action::{Action, Misuse},
     id::{MAX_SAFE, RegionId, StoreId},
     scheduler::OperatorRequest,
     store::{AdminCommand, AdminRequest, ColumnFamily, Command},
 };
 
-use crate::{MAX_COMMAND_LEN, OrderError};
+use crate::live::{MAX_COMMAND_LEN, too_long};
 
 /// The fields of an encoded action. Unused fields are zero or empty.
 #[derive(Default)]
@@ -31,7 +31,7 @@ struct Fields<'a> {
 }
 
 /// Encodes an action.
-pub(crate) fn encode(action: &Action) -> Result<String, OrderError> {
+pub(crate) fn encode(action: &Action) -> Result<String, Misuse> {
     let fields = match action {
         Action::Submit { command, via } => Fields {
             store: via.map_or(0, StoreId::get),
@@ -43,17 +43,14 @@ pub(crate) fn encode(action: &Action) -> Result<String, OrderError> {
         {
             region_fields("compact", request.region, *store)
         }
-        _ => return Err(OrderError::Unsupported),
+        _ => return Err(Misuse::OwnServers),
     };
     let longest = fields.key.len().max(fields.value.len());
-    let needs_key = matches!(fields.verb, "put" | "get" | "delete");
-    if longest > MAX_COMMAND_LEN || needs_key && fields.key.is_empty() {
-        let bytes = if longest > MAX_COMMAND_LEN {
-            longest
-        } else {
-            0
-        } as u64;
-        return Err(OrderError::BadCommand { bytes });
+    if longest > MAX_COMMAND_LEN {
+        return Err(too_long(longest));
+    }
+    if matches!(fields.verb, "put" | "get" | "delete") && fields.key.is_empty() {
+        return Err(Misuse::EmptyKey);
     }
     let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
     let (cf, key, value) = (
@@ -66,7 +63,7 @@ pub(crate) fn encode(action: &Action) -> Result<String, OrderError> {
     ))
 }
 
-fn client_fields(command: &Command) -> Result<Fields<'_>, OrderError> {
+fn client_fields(command: &Command) -> Result<Fields<'_>, Misuse> {
     let (verb, cf, key, value, other): (_, _, _, &[u8], _) = match command {
         Command::Put { cf, key, value } => ("put", cf, key, value, 0),
         Command::Get { cf, key } => ("get", cf, key, &[], 0),
@@ -77,7 +74,7 @@ fn client_fields(command: &Command) -> Result<Fields<'_>, OrderError> {
             end,
             limit,
         } => ("scan", cf, start, end, *limit),
-        _ => return Err(OrderError::Unsupported),
+        _ => return Err(Misuse::OwnServers),
     };
     Ok(Fields {
         verb,
@@ -89,7 +86,7 @@ fn client_fields(command: &Command) -> Result<Fields<'_>, OrderError> {
     })
 }
 
-fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, OrderError> {
+fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, Misuse> {
     Ok(match request {
         OperatorRequest::AddPeer { region, store } => region_fields("add", *region, *store),
         OperatorRequest::RemovePeer { region, store } => region_fields("remove", *region, *store),
@@ -102,7 +99,7 @@ fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, OrderError>
             key: key.as_deref().unwrap_or_default(),
             ..region_fields("split", *region, StoreId::ZERO)
         },
-        _ => return Err(OrderError::Unsupported),
+        _ => return Err(Misuse::OwnServers),
     })
 }
 
@@ -201,12 +198,11 @@ mod tests {
             cf: ColumnFamily::Default,
             key: key.into(),
         };
-        let bad = |bytes| Err(OrderError::BadCommand { bytes });
-        assert_eq!(submit(get(Vec::new())), bad(0));
-        assert_eq!(submit(get(vec![7; 101])), bad(101));
+        assert_eq!(submit(get(Vec::new())), Err(Misuse::EmptyKey));
+        assert_eq!(submit(get(vec![7; 101])), Err(too_long(101)));
         let batch = Command::Batch {
             changes: Vec::new(),
         };
-        assert_eq!(submit(batch), Err(OrderError::Unsupported));
+        assert_eq!(submit(batch), Err(Misuse::OwnServers));
     }
 }

@@ -260,14 +260,10 @@ impl Group {
         if before.is_some_and(|known| known.commit >= commit) {
             return;
         }
-        self.leader_commits
-            .insert(at, LeaderCommit { term, commit, line });
-        let mut nth = 0;
-        self.leader_commits.retain(|known| {
-            nth += 1;
-            let is_other = nth - 1 != at;
-            !(is_other && known.term >= term && known.commit <= commit)
-        });
+        let commits = &mut self.leader_commits;
+        commits.retain(|known| known.term < term || known.commit > commit);
+        let at = commits.partition_point(|known| known.term <= term);
+        commits.insert(at, LeaderCommit { term, commit, line });
     }
 
     /// Checks state machine safety (R5): servers with the same applied index have the same

@@ -11,8 +11,9 @@ mod progress;
 mod timeline;
 mod traced;
 
+use std::collections::BTreeMap;
+
 use trace::ServerState;
-use types::sorted::SortedMap;
 
 use crate::claim::{Claim, Source};
 use crate::finding::{Anomaly, Finding, Grade};
@@ -80,7 +81,7 @@ struct Server {
     is_blank: bool,
     term: u64,
     /// The server's votes, keyed by incarnation and term.
-    votes: SortedMap<(u32, u64), Vote>,
+    votes: BTreeMap<(u32, u64), Vote>,
     /// Bitmask of the servers that this server has voted for.
     voted_for: u64,
     /// The state from the most recent line.
@@ -113,11 +114,11 @@ pub(crate) struct Group {
     /// Whether the lines come from a raftkit trace.
     is_traced: bool,
     /// The first known leader of each term.
-    wins: SortedMap<u64, LogLine>,
-    term_starts: SortedMap<u64, TermStart>,
+    wins: BTreeMap<u64, LogLine>,
+    term_starts: BTreeMap<u64, TermStart>,
     committed: Vec<Committed>,
     leader_commits: Vec<LeaderCommit>,
-    sums: SortedMap<u64, (u64, LogLine)>,
+    sums: BTreeMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
     pub(crate) ambiguity: Option<Ambiguity>,
     /// The first line from a server that restarted with empty state. Later lines may belong to
@@ -329,8 +330,9 @@ impl Group {
         self.counts.votes += u64::from(is_real_server);
         let votes = &mut self.servers[line.server].votes;
         if votes.len() >= MAX_VOTES {
-            let older = votes.extract_if(|_, _| true).take(MAX_VOTES / 2);
-            older.for_each(drop);
+            for _ in 0..MAX_VOTES / 2 {
+                votes.pop_first();
+            }
         }
         votes.insert((line.incarnation, term), vote);
         let win = self.wins.get(&term).copied();
@@ -451,15 +453,14 @@ impl Group {
         self.sums.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());
         for server in &mut self.servers {
-            (server.votes, server.old) = (SortedMap::new(), Vec::new());
+            (server.votes, server.old) = (BTreeMap::new(), Vec::new());
             server.clear_state();
         }
     }
 
     /// Returns the number of real servers.
     pub(crate) fn size(&self) -> usize {
-        let known = self.servers.iter().filter(|server| server.is_known);
-        known.count()
+        self.known_servers().count()
     }
 
     /// Removes and returns all observed incarnations, each with its server's name.

@@ -1,7 +1,7 @@
 //! Tracks a group's progress. It does not affect the verdict, but it helps explain stalls, which
 //! cause most test failures.
 
-use types::sorted::SortedSet;
+use std::collections::BTreeSet;
 
 use crate::claim::Claim;
 use crate::place::Place;
@@ -31,7 +31,7 @@ pub(crate) struct Progress {
     /// The most recent line.
     pub(crate) end: LineStamp,
     /// All terms seen so far.
-    terms: SortedSet<u64>,
+    terms: BTreeSet<u64>,
     /// The last log index that each server reported most recently.
     logs: Vec<Option<u64>>,
 }

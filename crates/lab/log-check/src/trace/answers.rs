@@ -4,6 +4,7 @@
 //! explanation is given only if a few requests prove it by themselves.
 
 use i18n::Message;
+use memchr::memmem;
 use serde::{Deserialize, Serialize};
 use trace::Call;
 
@@ -146,7 +147,8 @@ fn explain_unversioned_read<'a>(
     }
     let is_twice = |req: &&&ClientRequest| {
         let others = || writes().filter(|other| other.id != req.id);
-        count_occurrences(&wrong.text, &req.text) > 1
+        !req.text.is_empty()
+            && memmem::find_iter(&wrong.text, &req.text).count() > 1
             && !others().any(|other| contains_bytes(&other.text, &req.text))
     };
     if let Some(twice) = most_recent_request(appends().filter(is_twice)) {
@@ -265,21 +267,7 @@ fn explain_versioned_put<'a>(
 }
 
 fn contains_bytes(text: &[u8], part: &[u8]) -> bool {
-    part.is_empty() || count_occurrences(text, part) > 0
-}
-
-/// Counts the non-overlapping occurrences of `part`.
-fn count_occurrences(text: &[u8], part: &[u8]) -> usize {
-    let (mut at, mut count) = (0, 0);
-    while let Some(first) = part.first()
-        && let Some(next) = text[at..].iter().position(|byte| byte == first)
-    {
-        at += next;
-        let is_here = text[at..].starts_with(part);
-        count += usize::from(is_here);
-        at += if is_here { part.len() } else { 1 };
-    }
-    count
+    memmem::find(text, part).is_some()
 }
 
 fn build_client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment {

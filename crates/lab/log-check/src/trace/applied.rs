@@ -5,15 +5,13 @@ use trace::Applied;
 use crate::finding::Anomaly;
 
 use super::cluster::Cluster;
-use super::server::Observation;
 
 /// Maximum number of applied commands kept for comparison.
 const MAX_COMMANDS: usize = 200_000;
 
 impl Cluster {
     pub(super) fn on_applied(&mut self, id: usize, message: Applied, text: &[u8]) {
-        let state = self.servers[id].current().map_or(0, |now| now.step);
-        let step = self.steps.push((self.now, id), state, None, text);
+        let step = self.record_step(id, None, text);
         match message {
             Applied::Command { index, hash } if index > 0 => {
                 self.check_apply_order(id, index, step);
@@ -63,9 +61,7 @@ impl Cluster {
         let starts_at_one = self.servers[id]
             .current()
             .is_some_and(|now| now.log.is_known() && now.log.first() == 0);
-        let snapshot = self.servers[id]
-            .current()
-            .map_or(0, Observation::snapshot_index);
+        let snapshot = self.servers[id].snapshot_index();
         let service = &mut self.servers[id].service;
         let old = *service;
         service.snapshot_at_apply = snapshot;
@@ -107,8 +103,7 @@ impl Cluster {
     /// If the server has a snapshot that covers `next`, the bug is that the snapshot was not
     /// delivered to the service first.
     fn classify_gap(&self, id: usize, next: u64, index: u64) -> Anomaly {
-        let state = self.servers[id].current();
-        let snapshot = state.map_or(0, Observation::snapshot_index);
+        let snapshot = self.servers[id].snapshot_index();
         match snapshot >= next && snapshot < index {
             true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
             false => Anomaly::AppliedGap {
@@ -145,10 +140,7 @@ impl Cluster {
         };
         // Ignore an apparent duplicate: the tester's apply goroutine from before a restart can
         // overwrite the expected index. `check_apply_order` already detects real duplicates.
-        let state = self.servers[id].current();
-        let snapshot = state
-            .map_or(0, Observation::snapshot_index)
-            .max(service.snapshot);
+        let snapshot = self.servers[id].snapshot_index().max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
             return;
         }

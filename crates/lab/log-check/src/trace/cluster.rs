@@ -33,7 +33,7 @@ pub(super) struct Violation {
 }
 
 /// The checker state for one Raft group.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Cluster {
     pub(super) size: usize,
     rules: Group,
@@ -87,29 +87,11 @@ impl Cluster {
     /// Creates an empty group. `cut` contains the links that are already disconnected.
     pub(super) fn new(cut: BTreeMap<(usize, usize), u64>) -> Self {
         Self {
-            size: 0,
             rules: Group::for_trace(0),
-            processed: 0,
-            servers: Vec::new(),
-            has_unchecked: false,
-            steps: Steps::default(),
-            vote_encoding: VoteEncoding::default(),
-            messages: BTreeMap::new(),
-            violations: Vec::new(),
-            now: 0,
-            unchecked: Vec::new(),
-            is_confirmed: [false; 2],
             has_commits: true,
             has_commit_field: true,
-            has_late_logs: false,
-            knows_grants: false,
-            has_unordered_logs: false,
-            votes_in_known_terms: false,
-            unsaved_vote: None,
-            knows_terms: false,
-            commands: BTreeMap::new(),
-            progress: super::standstill::Progress::default(),
             cut,
+            ..Self::default()
         }
     }
 
@@ -245,9 +227,7 @@ impl Cluster {
                 );
                 // Entries in a snapshot are already committed, so a stale match index within the
                 // snapshot is harmless.
-                let snapshot = self.servers[id]
-                    .current()
-                    .map_or(0, Observation::snapshot_index);
+                let snapshot = self.servers[id].snapshot_index();
                 if self.servers[id].observe_incarnation(incarnation)
                     && !(1..=snapshot).contains(&index)
                 {
@@ -333,10 +313,15 @@ impl Cluster {
         }
     }
 
+    /// Stores the line `text` as a step of server `id`, and returns the step number.
+    pub(super) fn record_step(&mut self, id: usize, by: Option<HandledRpc>, text: &[u8]) -> u32 {
+        let before = self.servers[id].current().map_or(0, |now| now.step);
+        self.steps.push((self.now, id), before, by, text)
+    }
+
     fn on_state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
         let handled = self.request_being_handled(id, state.causes.function);
-        let before = self.servers[id].current().map_or(0, |now| now.step);
-        let step = self.steps.push((self.now, id), before, handled, text);
+        let step = self.record_step(id, handled, text);
         let mut now = Observation::new(state, step, self.now);
         if now.unordered_last.is_some() && !self.has_unordered_logs {
             now.state.clear_log();
@@ -534,12 +519,11 @@ impl Cluster {
     /// Whether installing a snapshot decreased the applied index or last log index of server `id`
     /// between the states `before` and `step`. A decrease of the commit index alone does not count.
     fn is_snapshot_rollback(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
-        let handled = self.steps.get(step).and_then(|step| step.handled);
-        let has_snapshot = match handled {
+        let has_snapshot = match self.steps.handled(step) {
             Some(handled) => handled.kind == Kind::Snapshot,
             None => self.servers[id].service.delivered_snapshot == Some(commit),
         };
-        let state = |number| self.steps.get(number)?.state();
+        let state = |number| self.steps.state(number);
         let rolls_back = |(old, new): (StateLine<'_>, StateLine<'_>)| {
             new.applied < old.applied || new.last < old.last
         };
@@ -554,17 +538,11 @@ impl Cluster {
         servers: (usize, usize),
     ) {
         let kind = std::mem::discriminant(&anomaly);
-        let is_known = |violation: &Violation| {
+        let is_known = |violation: &&Violation| {
             std::mem::discriminant(&violation.anomaly) == kind
                 && violation.anomaly.severity_rank() == anomaly.severity_rank()
         };
-        if self
-            .violations
-            .iter()
-            .filter(|violation| is_known(violation))
-            .count()
-            >= 4
-        {
+        if self.violations.iter().filter(is_known).count() >= 4 {
             return;
         }
         let logs = self

@@ -7,7 +7,7 @@ use crate::finding::Anomaly;
 use super::cluster::{Cluster, Violation};
 use super::outcome::{Cause, Event, Moment, TraceViolation};
 use super::server::Observation;
-use super::steps::{HandledRpc, Step};
+use super::steps::Step;
 use super::stores::StoreViolation;
 
 /// Maximum state lines between an applied index update and the entry's delivery to the service.
@@ -26,14 +26,6 @@ fn to_id(server: usize) -> u32 {
     u32::try_from(server).unwrap_or(u32::MAX)
 }
 
-fn rpc_to_cause(handled: Option<HandledRpc>) -> Option<Cause> {
-    handled.map(|handled| Cause {
-        from: to_id(handled.from),
-        kind: handled.kind,
-        is_empty: handled.is_empty,
-    })
-}
-
 impl Cluster {
     /// Builds a [`Moment`] for `event` at step `number`. Its source location is the code that
     /// changed `field`.
@@ -48,16 +40,10 @@ impl Cluster {
         let code = step.and_then(|step| match step.line()? {
             Line::State(state) => {
                 let causes = state.causes;
-                let assignment = match field {
-                    Field::Truncate => causes.assignment(Field::Truncate),
-                    _ => None,
+                let assignment = match causes.assignment(field) {
+                    None if field == Field::Truncate => causes.assignment(Field::Log),
+                    assignment => assignment,
                 };
-                let field = if field == Field::Truncate {
-                    Field::Log
-                } else {
-                    field
-                };
-                let assignment = assignment.or_else(|| causes.assignment(field));
                 assignment.or_else(|| Code::from_function(causes.function))
             }
             Line::Store(saved) => saved.causes.location(),
@@ -134,7 +120,11 @@ impl ExplanationBuilder<'_> {
     }
 
     fn triggering_message(&self, number: u32) -> Option<Cause> {
-        rpc_to_cause(self.cluster.steps.get(number)?.handled)
+        self.cluster.steps.handled(number).map(|handled| Cause {
+            from: to_id(handled.from),
+            kind: handled.kind,
+            is_empty: handled.is_empty,
+        })
     }
 
     fn explain_violation(&mut self, violation: &Violation) {
@@ -146,7 +136,7 @@ impl ExplanationBuilder<'_> {
             Anomaly::LeadsOnOthersVotes { term, to } => {
                 // A candidate that does not record its own vote can vote for another server after
                 // it becomes leader, so the two steps can be in either order.
-                let state = self.cluster.steps.get(first).and_then(Step::state);
+                let state = self.cluster.steps.state(first);
                 let (voted, led) = match state.is_some_and(|state| state.is_leader()) {
                     true => (second, first),
                     false => (first, second),
@@ -192,7 +182,7 @@ impl ExplanationBuilder<'_> {
                 let has = |state: &StateLine<'_>| state.log.terms.iter().any(|(_, has)| *has == of);
                 // The state line may not show the entry yet, because the server can append the
                 // entry and send the request without releasing its lock.
-                let reported = self.cluster.steps.get(first).and_then(Step::state);
+                let reported = self.cluster.steps.state(first);
                 if reported.is_some_and(|state| has(&state)) {
                     let had = self.cluster.first_step_where(first, has);
                     self.add_proof_moment(had, Event::HasTerm { term: of }, Field::Log);
@@ -209,10 +199,7 @@ impl ExplanationBuilder<'_> {
     fn add_non_leader_moment(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
         let deposed = cluster.first_step_where(number, |state| state.leads == Some(false));
-        let before = cluster
-            .steps
-            .get(self.prev_state_step(deposed))
-            .and_then(Step::state);
+        let before = cluster.steps.state(self.prev_state_step(deposed));
         if before.is_some_and(|state| state.is_leader()) {
             let by = self.triggering_message(deposed);
             self.add_proof_moment(deposed, Event::StepsDown { by }, Field::Leads);
@@ -226,6 +213,7 @@ impl ExplanationBuilder<'_> {
     /// Explains violations that involve log entries.
     fn explain_log_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
+        let steps = &self.cluster.steps;
         match violation.anomaly {
             Anomaly::CommittedLost { index }
             | Anomaly::OthersCommittedLost { index, .. }
@@ -280,7 +268,7 @@ impl ExplanationBuilder<'_> {
                 self.add_proof_moment(decreased, Event::EntersTerm { term: to, by }, Field::Term);
                 self.blamed = decreased;
             }
-            Anomaly::OldSnapshot { index, commit } if !self.is_state_line(second) => {
+            Anomaly::OldSnapshot { index, commit } if steps.state(second).is_none() => {
                 self.add_apply_moment(first, Event::Applies { index: commit });
                 self.explain_stale_snapshot((first, second), index);
             }
@@ -406,29 +394,17 @@ impl ExplanationBuilder<'_> {
 
     /// Adds the events that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
+        let saves = |is_first| Event::Saves {
+            violation,
+            is_first,
+        };
         if first != second {
-            let is_first = true;
-            self.add_proof_moment(
-                first,
-                Event::Saves {
-                    violation,
-                    is_first,
-                },
-                Field::Log,
-            );
+            self.add_proof_moment(first, saves(true), Field::Log);
         }
         if matches!(violation, StoreViolation::AppliedAgain { .. }) {
             self.blamed = self.add_restart_moment(second).unwrap_or(second);
         }
-        let is_first = false;
-        self.add_proof_moment(
-            second,
-            Event::Saves {
-                violation,
-                is_first,
-            },
-            Field::Log,
-        );
+        self.add_proof_moment(second, saves(false), Field::Log);
         // These violations are caused by an update missing from a function that ran earlier, so
         // blame that function instead of the line that exposed the problem.
         if let StoreViolation::MembersDiffer { .. } | StoreViolation::LogBeforeSnapshot { .. } =
@@ -444,7 +420,7 @@ impl ExplanationBuilder<'_> {
     fn explain_entry_after_snapshot(&mut self, second: u32, index: u64, snapshot: u64) {
         let taken = self.find_snapshot_install(second, snapshot);
         let event = Event::TakesSnapshot { index: snapshot };
-        let state = self.cluster.steps.get(taken).and_then(Step::state);
+        let state = self.cluster.steps.state(taken);
         let sets = |field| state?.causes.assignment(field);
         let field = match sets(Field::Applied) {
             Some(_) => Field::Applied,
@@ -453,14 +429,6 @@ impl ExplanationBuilder<'_> {
         self.add_proof_moment(taken, event, field);
         self.add_apply_moment(second, Event::Applies { index });
         self.blamed = taken;
-    }
-
-    fn is_state_line(&self, number: u32) -> bool {
-        self.cluster
-            .steps
-            .get(number)
-            .and_then(Step::state)
-            .is_some()
     }
 
     /// Explains a stale snapshot that was delivered at step `number`, after a newer entry was
@@ -530,7 +498,7 @@ impl ExplanationBuilder<'_> {
 
     /// Adds the arrival of the response recorded at step `number`.
     fn add_response_arrival(&mut self, number: u32, is_proof: bool) {
-        let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
+        let handled = self.cluster.steps.handled(number);
         if let Some(handled) = handled {
             let event = Event::HasAnswer {
                 from: to_id(handled.from),
@@ -556,7 +524,7 @@ impl ExplanationBuilder<'_> {
         let (first, second) = violation.steps;
         self.add_proof_moment(first, Event::Votes { to: to_id(to) }, Field::Vote);
         // Look for a state between the two votes in which the vote was cleared or overwritten.
-        let voted = self.cluster.steps.get(first).and_then(Step::state);
+        let voted = self.cluster.steps.state(first);
         let vote = voted.and_then(|state| state.vote);
         let is_kept = |state: &StateLine<'_>| state.vote != vote && state.term == term;
         let between = self.cluster.steps.states_before(second);
@@ -603,7 +571,7 @@ impl ExplanationBuilder<'_> {
     /// Whether a state line shows that the vote was cleared and granted again within one critical
     /// section.
     fn has_vote_reset_under_lock(&self, number: u32) -> bool {
-        let state = self.cluster.steps.get(number).and_then(Step::state);
+        let state = self.cluster.steps.state(number);
         state.is_some_and(|state| state.causes.assignment(Field::Clear).is_some())
     }
 
@@ -626,7 +594,7 @@ impl ExplanationBuilder<'_> {
     }
 
     fn add_success_response(&mut self, number: u32) {
-        let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
+        let handled = self.cluster.steps.handled(number);
         let to = to_id(handled.map_or(0, |handled| handled.from));
         self.add_proof_moment(number, Event::Acknowledges { to }, Field::Term);
     }
@@ -651,14 +619,14 @@ impl ExplanationBuilder<'_> {
     /// committed it.
     fn add_entry_loss_moments(&mut self, violation: &Violation, index: u64) {
         let (commit, leader) = (violation.steps.1, violation.servers.0);
-        let leads = self.cluster.steps.get(commit).and_then(Step::state);
+        let leads = self.cluster.steps.state(commit);
         let term = leads.map_or(0, |state| state.term);
         let has = |state: &StateLine<'_>| Observation::new(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
             let newest = self.cluster.latest_state_step(server, commit);
             let lacks = |state: &StateLine<'_>| state.last.is_some() && !has(state);
             let cut = self.cluster.first_step_where(newest, lacks);
-            let state = |number| self.cluster.steps.get(number).and_then(Step::state);
+            let state = |number| self.cluster.steps.state(number);
             let had = state(self.prev_state_step(cut)).is_some_and(|state| has(&state));
             if cut < commit && had && state(newest).is_some_and(|state| lacks(&state)) {
                 let by = self.triggering_message(cut);
@@ -688,7 +656,7 @@ impl ExplanationBuilder<'_> {
         if let Some((state, to)) = decreased {
             // If the implementation has no separate applied index, blame the decrease of its commit
             // index.
-            let reported = self.cluster.steps.get(state).and_then(Step::state);
+            let reported = self.cluster.steps.state(state);
             let sets = |field| reported.as_ref()?.causes.assignment(field);
             match (sets(Field::Applied), sets(Field::Commit)) {
                 (None, Some(_)) => {
@@ -733,7 +701,7 @@ impl ExplanationBuilder<'_> {
     fn find_apply_under_lock(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
         let steps = &self.cluster.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);
-        let state = steps.get(self.prev_state_step(first)).and_then(Step::state);
+        let state = steps.state(self.prev_state_step(first));
         let is_reported = state.is_some_and(|state| state.applied >= Some(last));
         let reported = match is_reported {
             true => first,

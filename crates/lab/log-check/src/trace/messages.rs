@@ -205,12 +205,7 @@ impl Cluster {
                     self.on_response(&message, reply, text);
                 }
             }
-            Step::Lost => {
-                if let Some(message) = self.messages.remove(&rpc) {
-                    self.servers[message.to].open.retain(|open| *open != rpc);
-                    self.on_message_lost(&message);
-                }
-            }
+            Step::Lost => self.on_message_lost(rpc),
         }
     }
 
@@ -252,9 +247,12 @@ impl Cluster {
 
     /// Handles a lost request or response. A vote that appears in the voter's state is still
     /// recorded.
-    fn on_message_lost(&mut self, message: &Message) {
-        if message.vote > 0 && message.response.is_some() {
-            self.record_vote(message, message.vote);
+    fn on_message_lost(&mut self, rpc: u64) {
+        if let Some(message) = self.messages.remove(&rpc) {
+            self.servers[message.to].open.retain(|open| *open != rpc);
+            if message.vote > 0 {
+                self.record_vote(&message, message.vote);
+            }
         }
     }
 
@@ -284,8 +282,7 @@ impl Cluster {
                 from: receiver,
                 ..message.to_handled_rpc()
             });
-            let state = self.servers[sender].current().map_or(0, |now| now.step);
-            let step = self.steps.push((self.now, sender), state, handled, text);
+            let step = self.record_step(sender, handled, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
                 // Ignore votes that arrive after the election is won. TinyKV may handle them before
@@ -343,8 +340,7 @@ impl Cluster {
             message.is_some_and(|message| *message.call == *function)
         });
         if let (Some(rpc), None) = (open.next(), open.next()) {
-            let state = self.servers[id].current().map_or(0, |now| now.step);
-            let step = self.steps.push((self.now, id), state, None, text);
+            let step = self.record_step(id, None, text);
             if let Some(message) = self.messages.get_mut(&rpc) {
                 message.restart = step;
             }
@@ -359,8 +355,7 @@ impl Cluster {
         (term, of): (u64, u64),
         text: &[u8],
     ) {
-        let state = self.servers[leader].current().map_or(0, |now| now.step);
-        let step = self.steps.push((self.now, leader), state, None, text);
+        let step = self.record_step(leader, None, text);
         let late = self.servers[leader].stale_responses.iter();
         let mut late = late.filter(|response| (response.from, response.of) == (follower, of));
         // If no stale response was recorded, the leader handled a snapshot response. That is
@@ -469,12 +464,7 @@ impl Cluster {
             .filter(|(_, message)| message.from == id);
         let sent: Vec<u64> = sent.map(|(rpc, _)| *rpc).collect();
         for rpc in sent {
-            if let Some(message) = self.messages.remove(&rpc) {
-                self.servers[message.to].open.retain(|open| *open != rpc);
-                if message.vote > 0 && message.response.is_some() {
-                    self.record_vote(&message, message.vote);
-                }
-            }
+            self.on_message_lost(rpc);
         }
     }
 
@@ -491,7 +481,7 @@ impl Cluster {
             return;
         };
         let (term, step, end) = (now.term, now.step, now.log_end());
-        let handled = self.steps.get(step).and_then(|step| step.handled);
+        let handled = self.steps.handled(step);
         let is_from_leader = |by: HandledRpc| matches!(by.kind, Kind::Append | Kind::Snapshot);
         if handled.is_some_and(|by| by.from == to && is_from_leader(by)) {
             // Some implementations store the leader in their vote field, and later grant that
@@ -601,34 +591,22 @@ impl Cluster {
         let Some((step, to)) = server.state.as_ref().map(|now| (now.step, now.term)) else {
             return;
         };
-        if let Some((from, term_step)) = unverified
-            .term
-            .filter(|(term, _)| unverified.saved_term >= *term)
-        {
-            self.report_violation(
-                Anomaly::TermNotRestored { from, to },
-                (term_step, step),
-                (id, id),
-            );
-        } else if let Some((term, candidate, voted)) = unverified.vote {
-            let to = candidate;
-            let anomaly = match unverified.is_vote_saved {
-                true => Anomaly::VoteNotRestored { term, to },
-                false => Anomaly::VoteNotSaved { term, to },
-            };
-            self.report_violation(anomaly, (voted, step), (id, id));
-        } else if let Some((from, term_step)) = unverified.term {
-            self.report_violation(
-                Anomaly::TermNotSaved { from, to },
-                (term_step, step),
-                (id, id),
-            );
+        let saved_term = unverified.saved_term;
+        let persisted = unverified.term.filter(|(term, _)| saved_term >= *term);
+        let (anomaly, first) = if let Some((from, entered)) = persisted {
+            (Anomaly::TermNotRestored { from, to }, entered)
+        } else if let Some((term, to, voted)) = unverified.vote {
+            match unverified.is_vote_saved {
+                true => (Anomaly::VoteNotRestored { term, to }, voted),
+                false => (Anomaly::VoteNotSaved { term, to }, voted),
+            }
+        } else if let Some((from, entered)) = unverified.term {
+            (Anomaly::TermNotSaved { from, to }, entered)
         } else if let Some((index, term, accepted)) = unverified.entry {
-            self.report_violation(
-                Anomaly::EntryNotSaved { index, term },
-                (accepted, step),
-                (id, id),
-            );
-        }
+            (Anomaly::EntryNotSaved { index, term }, accepted)
+        } else {
+            return;
+        };
+        self.report_violation(anomaly, (first, step), (id, id));
     }
 }

@@ -43,6 +43,7 @@ pub use self::evidence::{
 };
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
+pub use self::sources::SourceFiles;
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::build_report;

@@ -10,7 +10,7 @@ use crate::finding::Anomaly;
 use super::answers::{Exchange, InvalidResponse};
 use super::lagging::Lagging;
 use super::outages::Outage;
-use super::sources;
+use super::sources::{self, SourceFiles};
 use super::stores::StoreViolation;
 
 /// The result of checking a run.
@@ -178,8 +178,8 @@ impl TraceViolation {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
     }
 
-    /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
-    pub fn resolve_locations(&mut self, files: &[(String, String)]) {
+    /// Refines the source locations using the student's `files`.
+    pub fn resolve_locations(&mut self, files: &SourceFiles) {
         for moment in &mut self.moments {
             sources::complete_location(moment.code.as_mut(), files);
         }
@@ -506,8 +506,8 @@ impl Stall {
         self.code.as_ref()
     }
 
-    /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
-    pub fn resolve_locations(&mut self, files: &[(String, String)]) {
+    /// Refines the source locations using the student's `files`.
+    pub fn resolve_locations(&mut self, files: &SourceFiles) {
         // Requests are sent by a helper from the lab skeleton, so blame the student's code that
         // builds the request instead.
         let refusal = self.moments.iter().find_map(|moment| match moment.event {

@@ -1,6 +1,6 @@
 //! Converts the outcome of a trace to a report for `check-log`.
 
-use i18n::Message;
+use i18n::{Message, format::format_seconds};
 use trace::Code;
 
 use crate::describe::message;
@@ -19,7 +19,7 @@ fn format_location(code: &Code) -> String {
 }
 
 fn format_moment(moment: &Moment) -> Message {
-    let seconds = format!("{}.{:03}", moment.us / 1_000_000, moment.us / 1_000 % 1_000);
+    let seconds = format_seconds(moment.us);
     let event = moment.title();
     match &moment.code {
         Some(code) => message!(

@@ -275,6 +275,11 @@ impl Server {
         self.state.as_ref().filter(|_| self.has_reported)
     }
 
+    /// Returns the current incarnation's snapshot index, or 0 if it has not reported a state.
+    pub(super) fn snapshot_index(&self) -> u64 {
+        self.current().map_or(0, Observation::snapshot_index)
+    }
+
     /// Records that `voter` may have voted for this server.
     pub(super) fn add_voter(&mut self, term: u64, voter: usize) {
         *self.voters.entry(term).or_default() |= 1 << voter;

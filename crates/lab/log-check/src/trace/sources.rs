@@ -1,10 +1,15 @@
 //! Heuristics that refine source locations using the student's Go files.
 
+use std::collections::BTreeMap;
+
 use trace::Code;
+
+/// The contents of the student's Go files, keyed by base name.
+pub type SourceFiles = BTreeMap<String, String>;
 
 /// Completes a source location: looks up the function name if the line number is known, and the
 /// file and line number otherwise.
-pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, String)]) {
+pub(super) fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
     let Some(code) = code else {
         return;
     };
@@ -19,7 +24,7 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, Strin
         if let Some((file, line)) = found {
             (code.file, code.line) = (file, line);
         }
-    } else if let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) {
+    } else if let Some(text) = files.get(&code.file) {
         let before = function_declarations(text).take_while(|(line, _)| *line <= code.line);
         if let Some((_, name)) = before.last() {
             name.clone_into(&mut code.function);
@@ -32,11 +37,7 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, Strin
 ///
 /// If only one function builds such requests, that function is used. If several do, the one on the
 /// call stack is used. If none is on the stack, this falls back to [`blame_caller_of_setter`].
-pub(super) fn blame_request_builder(
-    code: &mut Option<Code>,
-    call: &str,
-    files: &[(String, String)],
-) {
+pub(super) fn blame_request_builder(code: &mut Option<Code>, call: &str, files: &SourceFiles) {
     let builders = find_request_builders(call, files);
     let is_in =
         |one: &Code, other: &Code| (&one.file, &one.function) == (&other.file, &other.function);
@@ -49,9 +50,7 @@ pub(super) fn blame_request_builder(
     let Some(code) = code else {
         return;
     };
-    let mut stack =
-        std::iter::successors(Some(code.clone()), |location| caller_of(location, files));
-    let built = stack.find_map(|location| {
+    let built = call_stack(code, files).find_map(|location| {
         let is_before =
             |builder: &&Code| is_in(builder, &location) && builder.line <= location.line;
         builders.iter().rfind(is_before)
@@ -97,7 +96,7 @@ fn is_tinykv_message_construction(line: &str, kind: &str) -> bool {
 }
 
 /// Returns all lines that build a request for the method `call`.
-fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
+fn find_request_builders(call: &str, files: &SourceFiles) -> Vec<Code> {
     let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
     let mut lines = sources.clone().flat_map(|(_, text)| text.lines());
     let request = lines.find_map(|line| request_type(line, call));
@@ -127,7 +126,7 @@ fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
 ///
 /// The enclosing function is searched first, unless it makes a copy, and then all files. A match is
 /// only used if it is unique.
-pub(super) fn blame_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_uncopied_slice(code: &mut Code, files: &SourceFiles) {
     let body = enclosing_function_lines(code, files);
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
@@ -159,7 +158,7 @@ pub(super) fn blame_uncopied_slice(code: &mut Code, files: &[(String, String)]) 
 
 /// Updates the source location `code`, at which a server becomes leader, to point to the preceding
 /// check for a granted vote. Does nothing if the enclosing function has no such check.
-pub(super) fn blame_vote_check(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_vote_check(code: &mut Code, files: &SourceFiles) {
     let checks_grant = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
     let body = enclosing_function_lines(code, files);
     let mut before = body.iter().filter(|(line, _)| *line <= code.line);
@@ -171,7 +170,7 @@ pub(super) fn blame_vote_check(code: &mut Code, files: &[(String, String)]) {
 /// Updates the source location `code` to the innermost stack frame whose statement comes after an
 /// `if` or `case`. That function decides whether to vote, become leader or commit, so a missing
 /// check belongs there.
-pub(super) fn blame_deciding_caller(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_deciding_caller(code: &mut Code, files: &SourceFiles) {
     walk_callers_while(code, files, |body, statement| {
         let mut before = body.iter().filter(|(line, _)| *line <= statement);
         !before.any(|(_, text)| has_condition(text))
@@ -181,7 +180,7 @@ pub(super) fn blame_deciding_caller(code: &mut Code, files: &[(String, String)])
 /// Updates the source location `code` to the innermost stack frame that is not a setter. A setter
 /// is a function with no condition and no other assignment. Blaming one would group unrelated bugs
 /// together.
-pub(super) fn blame_caller_of_setter(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_caller_of_setter(code: &mut Code, files: &SourceFiles) {
     let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
     walk_callers_while(code, files, |body, statement| {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
@@ -192,7 +191,7 @@ pub(super) fn blame_caller_of_setter(code: &mut Code, files: &[(String, String)]
 /// Updates the source location `code` to the caller that supplies the assigned value, skipping
 /// functions that only forward a parameter. For example, the bug is not in `becomeFollower(term)`
 /// but in the caller that passes a stale term.
-pub(super) fn blame_value_origin(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_value_origin(code: &mut Code, files: &SourceFiles) {
     blame_caller_of_setter(code, files);
     walk_callers_while(code, files, |body, statement| {
         let text = body.iter().find(|(line, _)| *line == statement);
@@ -209,12 +208,9 @@ pub(super) fn blame_value_origin(code: &mut Code, files: &[(String, String)]) {
 
 /// Locates `newRaft`, which restores the Raft state in TinyKV long before the first state line.
 /// Returns `None` for the MIT labs.
-pub(super) fn find_new_raft_function(files: &[(String, String)]) -> Option<Code> {
-    let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
-    let mut code = files.iter().any(is_tinykv).then(|| Code {
-        function: "newRaft".to_owned(),
-        ..Code::default()
-    });
+pub(super) fn find_new_raft_function(files: &SourceFiles) -> Option<Code> {
+    let is_tinykv = |text: &String| text.contains("func newRaft(c *Config)");
+    let mut code = Code::from_function("newRaft").filter(|_| files.values().any(is_tinykv));
     complete_location(code.as_mut(), files);
     code
 }
@@ -223,7 +219,7 @@ pub(super) fn find_new_raft_function(files: &[(String, String)]) -> Option<Code>
 pub(super) const SAVE_READY_STATE: &str = "SaveReadyState";
 
 /// Locates the declaration of [`SAVE_READY_STATE`]. Returns `None` for the MIT labs.
-pub(super) fn find_save_ready_state(files: &[(String, String)]) -> Option<Code> {
+pub(super) fn find_save_ready_state(files: &SourceFiles) -> Option<Code> {
     let mut code = Code::from_function(SAVE_READY_STATE);
     complete_location(code.as_mut(), files);
     code.filter(|code| code.line > 0)
@@ -232,7 +228,7 @@ pub(super) fn find_save_ready_state(files: &[(String, String)]) -> Option<Code> 
 /// Updates the source location `code` to point to the send on the apply channel that is nearest on
 /// the call stack. Does nothing unless the sources contain several such sends, because only
 /// concurrent senders can reorder messages.
-pub(super) fn blame_apply_sender(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn blame_apply_sender(code: &mut Code, files: &SourceFiles) {
     let sends = |text: &str| {
         let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
         let name = channel.and_then(|channel| channel.rsplit([' ', '.', '\t']).next());
@@ -243,16 +239,12 @@ pub(super) fn blame_apply_sender(code: &mut Code, files: &[(String, String)]) {
     if lines.filter(|text| sends(text)).count() < 2 {
         return;
     }
-    let mut location = code.clone();
-    loop {
-        if let Some(line) = find_unique_line(&enclosing_function_lines(&location, files), sends) {
-            *code = Code { line, ..location };
-            return;
-        }
-        let Some(caller) = caller_of(&location, files) else {
-            return;
-        };
-        location = caller;
+    let found = call_stack(code, files).find_map(|location| {
+        let line = find_unique_line(&enclosing_function_lines(&location, files), sends)?;
+        Some(Code { line, ..location })
+    });
+    if let Some(found) = found {
+        *code = found;
     }
 }
 
@@ -260,7 +252,7 @@ pub(super) fn blame_apply_sender(code: &mut Code, files: &[(String, String)]) {
 /// `is_helper` receives the lines of the enclosing function and the line number of the statement.
 fn walk_callers_while(
     code: &mut Code,
-    files: &[(String, String)],
+    files: &SourceFiles,
     is_helper: impl Fn(&[(u32, &str)], u32) -> bool,
 ) {
     while let Some(caller) = caller_of(code, files) {
@@ -272,7 +264,12 @@ fn walk_callers_while(
     }
 }
 
-fn caller_of(code: &Code, files: &[(String, String)]) -> Option<Code> {
+/// Iterates over `code` and its callers, innermost first.
+fn call_stack(code: &Code, files: &SourceFiles) -> impl Iterator<Item = Code> {
+    std::iter::successors(Some(code.clone()), move |callee| caller_of(callee, files))
+}
+
+fn caller_of(code: &Code, files: &SourceFiles) -> Option<Code> {
     let mut caller = Some(code.clone().into_caller()).filter(|caller| caller != code);
     complete_location(caller.as_mut(), files);
     caller
@@ -286,9 +283,8 @@ fn has_condition(line: &str) -> bool {
 
 /// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
 /// the function is not in `files`.
-fn enclosing_function_lines<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
-    let file = files.iter().find(|(file, _)| *file == code.file);
-    let text = file.map_or("", |(_, text)| text);
+fn enclosing_function_lines<'a>(code: &Code, files: &'a SourceFiles) -> Vec<(u32, &'a str)> {
+    let text = files.get(&code.file).map_or("", String::as_str);
     let starts = function_declarations(text).map(|(line, _)| line);
     let Some(start) = starts.take_while(|line| *line <= code.line).last() else {
         return Vec::new();
@@ -311,8 +307,8 @@ fn find_unique_line(lines: &[(u32, &str)], predicate: impl Fn(&str) -> bool) -> 
 
 /// Updates the source location `code` to point to the enclosing `if`, provided that the statement
 /// is alone in its block. If the statement should not have run, the bug is in the condition.
-pub(super) fn blame_guard_condition(code: &mut Code, files: &[(String, String)]) {
-    let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
+pub(super) fn blame_guard_condition(code: &mut Code, files: &SourceFiles) {
+    let Some(text) = files.get(&code.file) else {
         return;
     };
     let lines = (1_u32..).zip(text.lines().map(|line| strip_comment(line).trim()));
@@ -364,7 +360,7 @@ mod tests {
         "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
     const OTHER_BUILDER_SOURCE: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
 
-    fn locate_request_builder(files: &[(String, String)]) -> Option<(u32, String)> {
+    fn locate_request_builder(files: &SourceFiles) -> Option<(u32, String)> {
         let mut code = None;
         blame_request_builder(&mut code, "AppendEntries", files);
         code.map(|code| (code.line, code.function))
@@ -372,7 +368,7 @@ mod tests {
 
     #[test]
     fn finds_line_that_builds_request() {
-        let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
+        let files = |texts: &[&str]| SourceFiles::from([("raft.go".to_owned(), texts.concat())]);
         let built = |texts: &[&str]| locate_request_builder(&files(texts));
         assert_eq!(
             built(&[HANDLER_SOURCE, BUILDER_SOURCE]),
@@ -390,7 +386,7 @@ mod tests {
         );
         assert!(built(&[HANDLER_SOURCE, &BUILDER_SOURCE.replace("Args{", "Args {")]).is_some());
         let mut with_test = files(&[HANDLER_SOURCE, BUILDER_SOURCE]);
-        with_test.push(("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned()));
+        with_test.insert("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned());
         assert!(locate_request_builder(&with_test).is_some());
     }
 
@@ -403,7 +399,7 @@ mod tests {
             "func replicate() {\n\targs := AppendArgs{Entries: all}\n\tsend(&args)\n}\n",
             "func retry() {\n\tif isOpen {\n\t\tsend(last)\n\t}\n}\n",
         ];
-        let heuristic = |code: &mut Code, files: &[(String, String)]| {
+        let heuristic = |code: &mut Code, files: &SourceFiles| {
             let mut location = Some(code.clone());
             complete_location(location.as_mut(), files);
             blame_request_builder(&mut location, "AppendEntries", files);
@@ -425,7 +421,7 @@ mod tests {
         blame_request_builder(
             &mut code,
             "MsgAppend",
-            &[("raft.go".to_owned(), text.to_owned())],
+            &[("raft.go".to_owned(), text.to_owned())].into(),
         );
         assert_eq!(code.map(|code| code.line), Some(9));
     }
@@ -449,7 +445,7 @@ mod tests {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
         let line = |text: &str| {
-            Some(find_new_raft_function(&[("raft.go".to_owned(), text.to_owned())])?.line)
+            Some(find_new_raft_function(&[("raft.go".to_owned(), text.to_owned())].into())?.line)
         };
         assert_eq!((line(&tinykv), line(ready)), (Some(4), None));
     }
@@ -462,7 +458,7 @@ mod tests {
                 func other() {{\n\tlog = log[1:]\n}}\n"
             );
             let file = "raft.go".to_owned();
-            let files = [(file.clone(), text)];
+            let files = SourceFiles::from([(file.clone(), text)]);
             let mut code = Code {
                 file,
                 line: 3,
@@ -482,7 +478,7 @@ mod tests {
         let text = "func other() {\n\tif x.Granted {\n\t}\n}\n\nfunc ask() {\n\
             \tif reply.VoteGranted {\n\t\tvotes++\n\t\trf.lead()\n\t}\n}\n\n\
             func lead() {\n\trf.role = Leader\n}\n";
-        let files = [("raft.go".to_owned(), text.to_owned())];
+        let files = SourceFiles::from([("raft.go".to_owned(), text.to_owned())]);
         let line = |line| {
             let file = "raft.go".to_owned();
             let mut code = Code {
@@ -502,7 +498,7 @@ mod tests {
             func grant() {\n\tsetVote()\n}\n\
             func setVote() {\n\t// if in doubt\n\tvote = 1\n}\n\
             func mayVote() {\n\tif isFree {\n\t\tvote = 1\n\t}\n}\n";
-        let files = [("raft.go".to_owned(), text.to_owned())];
+        let files = SourceFiles::from([("raft.go".to_owned(), text.to_owned())]);
         let marked = |line, callers: &[&str]| {
             let mut code = Code {
                 file: "raft.go".to_owned(),
@@ -522,11 +518,7 @@ mod tests {
 
     /// Applies `heuristic` to the location at line `lines[0]` and returns the resulting line
     /// number. The remaining `lines` are the call stack.
-    fn apply_heuristic(
-        heuristic: fn(&mut Code, &[(String, String)]),
-        text: &str,
-        lines: &[u32],
-    ) -> u32 {
+    fn apply_heuristic(heuristic: fn(&mut Code, &SourceFiles), text: &str, lines: &[u32]) -> u32 {
         let callers = lines[1..].iter().map(|line| format!("raft.go:{line}"));
         let mut code = Code {
             file: "raft.go".to_owned(),
@@ -534,7 +526,7 @@ mod tests {
             function: String::new(),
             callers: callers.collect(),
         };
-        heuristic(&mut code, &[("raft.go".to_owned(), text.to_owned())]);
+        heuristic(&mut code, &[("raft.go".to_owned(), text.to_owned())].into().into());
         code.line
     }
 
@@ -580,7 +572,7 @@ mod tests {
         let marked = |before: &str, after: &str| {
             let text = format!("{before}\n\n\tvote = -1\n{after}\n}}\n");
             let file = "raft.go".to_owned();
-            let files = [(file.clone(), text)];
+            let files = SourceFiles::from([(file.clone(), text)]);
             let mut code = Code {
                 file,
                 line: 3,
@@ -595,7 +587,7 @@ mod tests {
     }
 
     fn complete_location_in_sample(mut code: Code) -> (u32, String) {
-        let files = [("raft.go".to_owned(), SAMPLE_SOURCE.to_owned())];
+        let files = SourceFiles::from([("raft.go".to_owned(), SAMPLE_SOURCE.to_owned())]);
         complete_location(Some(&mut code), &files);
         (code.line, code.function)
     }

@@ -2,10 +2,9 @@
 //!
 //! This module only reports observations. It does not try to determine the root cause.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use trace::{Code, Field, Kind, MAX_STORES};
-use types::sorted::SortedSet;
 
 use super::cluster::Cluster;
 use super::messages::Message;
@@ -47,12 +46,12 @@ struct Rejections {
 #[derive(Debug, Default)]
 struct Election {
     /// The terms in which each server campaigned.
-    campaigns: BTreeMap<usize, SortedSet<u64>>,
+    campaigns: BTreeMap<usize, BTreeSet<u64>>,
     /// Rejection counts, keyed by voter and candidate.
     rejected: BTreeMap<(usize, usize), u64>,
     /// The servers that granted a vote, keyed by term and candidate. Votes that arrived after the
     /// candidate started its next campaign are excluded.
-    granted: BTreeMap<(u64, usize), SortedSet<usize>>,
+    granted: BTreeMap<(u64, usize), BTreeSet<usize>>,
     /// When each server last requested votes.
     last: BTreeMap<usize, u64>,
     /// The name of the vote request handler.
@@ -70,7 +69,7 @@ pub(super) struct Progress {
     /// Rejected appends, keyed by leader and follower.
     rejected: BTreeMap<(usize, usize), Rejections>,
     /// Followers that have accepted a request from the leader since the last commit.
-    accepted: SortedSet<usize>,
+    accepted: BTreeSet<usize>,
     /// When the leader last received a response.
     last_response_us: u64,
     /// The highest commit index, and when it was reached.
@@ -101,7 +100,7 @@ impl Progress {
         }
         if let Some(commit) = now.commit.filter(|commit| *commit > self.commit.0) {
             self.commit = (commit, us);
-            self.accepted = SortedSet::new();
+            self.accepted.clear();
         }
     }
 
@@ -118,7 +117,7 @@ impl Progress {
         });
         self.election = Election::default();
         self.rejected.clear();
-        self.accepted = SortedSet::new();
+        self.accepted.clear();
     }
 
     /// The highest commit index of any server so far.
@@ -171,7 +170,7 @@ impl Progress {
                 self.election.function.clone_from(&message.call);
             }
             let campaigns = self.election.campaigns.get(&from);
-            let newest = campaigns.and_then(|terms| terms.iter().last().copied());
+            let newest = campaigns.and_then(|terms| terms.last().copied());
             let is_vote =
                 success == Some(true) && !message.has_boolean_field && message.term == newest;
             if let Some(term) = newest.filter(|_| is_vote) {
@@ -451,7 +450,7 @@ impl Cluster {
             return None;
         }
         let election = &self.progress.election;
-        let terms = |campaigns: &SortedSet<u64>| campaigns.len() as u64;
+        let terms = |campaigns: &BTreeSet<u64>| campaigns.len() as u64;
         // Ignore partitioned candidates, which cannot win.
         let campaigns = election.campaigns.iter();
         let campaigns = campaigns.filter(|(id, _)| self.can_reach_majority(**id));
@@ -483,7 +482,7 @@ impl Cluster {
             }
             _ => {
                 let all = campaigns.clone().flat_map(|(_, terms)| terms.iter());
-                let all: SortedSet<u64> = all.copied().collect();
+                let all: BTreeSet<u64> = all.copied().collect();
                 let by = to_server_ids(campaigns.map(|(id, _)| *id));
                 let terms = all.len() as u64;
                 (StallKind::NoWinner { by, terms }, None)

@@ -93,6 +93,16 @@ impl Steps {
         self.all.get(usize::try_from(nth).ok()?)
     }
 
+    /// Returns the state in line `number`, or `None` if it is not a buffered state line.
+    pub(super) fn state(&self, number: u32) -> Option<StateLine<'_>> {
+        self.get(number)?.state()
+    }
+
+    /// Returns the request that the server was handling at line `number`, if known.
+    pub(super) fn handled(&self, number: u32) -> Option<HandledRpc> {
+        self.get(number)?.handled
+    }
+
     /// Returns the state lines that precede line `number` on the same server, newest first.
     pub(super) fn states_before(&self, number: u32) -> impl Iterator<Item = (u32, &Step)> {
         let before = |number: &u32| self.get(*number).map(|step| step.before);

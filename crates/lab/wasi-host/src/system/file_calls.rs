@@ -1,7 +1,7 @@
 //! WASI calls for the standard streams and the in-memory file system.
 
 use super::{MAX_ARRAY_LEN, System, saturating_u32};
-use crate::files::{FileError, Stat};
+use crate::files::{FileError, Node, Stat};
 use crate::memory::Memory;
 
 type Result = std::result::Result<(), FileError>;
@@ -44,19 +44,8 @@ impl System {
         gathered
     }
 
-    /// Writes at offset `at` without changing the file offset.
-    pub fn fd_pwrite(
-        &mut self,
-        memory: &mut impl Memory,
-        file: u32,
-        list: [u32; 2],
-        at: u64,
-        result_ptr: u32,
-    ) -> Result {
-        self.write_file(memory, file, list, Some(at), result_ptr)
-    }
-
-    fn write_file(
+    /// Writes at offset `at`, or at the file offset if `at` is `None`. Implements `fd_pwrite`.
+    pub fn write_file(
         &mut self,
         memory: &mut impl Memory,
         file: u32,
@@ -89,19 +78,8 @@ impl System {
         self.read_file(memory, file, list, None, result_ptr)
     }
 
-    /// Reads at offset `at` without changing the file offset.
-    pub fn fd_pread(
-        &mut self,
-        memory: &mut impl Memory,
-        file: u32,
-        list: [u32; 2],
-        at: u64,
-        result_ptr: u32,
-    ) -> Result {
-        self.read_file(memory, file, list, Some(at), result_ptr)
-    }
-
-    fn read_file(
+    /// Reads at offset `at`, or at the file offset if `at` is `None`. Implements `fd_pread`.
+    pub fn read_file(
         &mut self,
         memory: &mut impl Memory,
         file: u32,
@@ -145,7 +123,7 @@ impl System {
     pub fn fd_fdstat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         let kind = match file {
             0..ROOT_FD => FILETYPE_CHARACTER_DEVICE,
-            _ => file_type(&self.files.stat_fd(file)?),
+            _ => file_type(self.files.stat_fd(file)?.node),
         };
         memory.write(at, &[0; 24]);
         memory.write(at, &[kind]);
@@ -188,11 +166,7 @@ impl System {
             entry[..4].copy_from_slice(&node.number.to_le_bytes());
             entry[8..12].copy_from_slice(&node.number.to_le_bytes());
             entry[16..20].copy_from_slice(&saturating_u32(name.len()).to_le_bytes());
-            entry[20] = if node.is_dir {
-                FILETYPE_DIRECTORY
-            } else {
-                FILETYPE_REGULAR_FILE
-            };
+            entry[20] = file_type(node);
             bytes.extend(entry);
             bytes.extend(name);
         }
@@ -296,8 +270,8 @@ impl System {
     }
 }
 
-fn file_type(stat: &Stat) -> u8 {
-    if stat.node.is_dir {
+const fn file_type(node: Node) -> u8 {
+    if node.is_dir {
         FILETYPE_DIRECTORY
     } else {
         FILETYPE_REGULAR_FILE
@@ -306,7 +280,7 @@ fn file_type(stat: &Stat) -> u8 {
 
 fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
     memory.write_u32(at.wrapping_add(8), stat.node.number);
-    memory.write(at.wrapping_add(16), &[file_type(stat)]);
+    memory.write(at.wrapping_add(16), &[file_type(stat.node)]);
     memory.write_u32(at.wrapping_add(24), 1);
     memory.write_u64(at.wrapping_add(32), stat.size);
     for time in [40, 48, 56] {
@@ -416,7 +390,10 @@ mod tests {
         memory.write(100, b"hello");
         let list = write_iovec(&mut memory, 100, 5);
         assert_eq!(system.fd_write(&mut memory, file, list, 8), Ok(()));
-        assert_eq!(system.fd_pwrite(&mut memory, file, list, 3, 8), Ok(()));
+        assert_eq!(
+            system.write_file(&mut memory, file, list, Some(3), 8),
+            Ok(())
+        );
         assert_eq!(memory.read_u32(8), 5);
         assert_eq!(system.fd_seek(&mut memory, file, 1, 0, 8), Ok(()));
         let list = write_iovec(&mut memory, 200, 100);
@@ -425,7 +402,10 @@ mod tests {
             (memory.read_u32(8), &memory[200..207]),
             (7, b"elhello".as_slice())
         );
-        assert_eq!(system.fd_pread(&mut memory, file, list, 6, 8), Ok(()));
+        assert_eq!(
+            system.read_file(&mut memory, file, list, Some(6), 8),
+            Ok(())
+        );
         assert_eq!(
             (memory.read_u32(8), &memory[200..202]),
             (2, b"lo".as_slice())

@@ -137,30 +137,16 @@ fn excerpt_around(value: &str, part: Range<usize>) -> String {
     format!("{before}{shown}{after}")
 }
 
-/// The names of the faults to inject during the workload.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Faults<'a>(&'a [&'a str]);
-
-impl Faults<'_> {
-    fn has(self, name: &str) -> bool {
-        self.0.contains(&name)
-    }
-}
-
 /// A pending membership change: the region, its previous `conf_ver`, and the deadline.
 type Change = (RegionId, u64, VirtualTime);
 
 impl Runner {
-    fn has_sessions(&mut self) -> bool {
-        self.settings().has_sessions()
-    }
-
     fn choose_workload_mix(&mut self, faults: &[&str]) -> Mix {
         if faults.contains(&"one-key") {
             Mix::OneKey
         } else if faults.contains(&"shared-keys") {
             Mix::Shared
-        } else if self.has_sessions() {
+        } else if self.settings().has_sessions() {
             Mix::Append
         } else {
             Mix::Scan
@@ -169,7 +155,8 @@ impl Runner {
 
     /// Runs `count` clients for `WORKLOAD_MS` while injecting `faults`.
     pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> Outcome {
-        let (mix, now, faults) = (self.choose_workload_mix(faults), self.now(), Faults(faults));
+        let (mix, now) = (self.choose_workload_mix(faults), self.now());
+        let has = |name: &'static str| faults.contains(&name);
         let is_new = self.clients.is_empty();
         let client = |index| Client {
             index,
@@ -182,12 +169,12 @@ impl Runner {
         if is_new {
             self.clients = (0..count).map(client).collect();
         }
-        if faults.has("unreliable") {
+        if has("unreliable") {
             self.make_network_unreliable()?;
         }
         // Membership changes and partitions already trigger snapshots. Without them, disconnect a
         // store so that it falls behind.
-        if faults.has("snapshots") && !faults.has("members") && !faults.has("partitions") {
+        if has("snapshots") && !has("members") && !has("partitions") {
             let store = self.random_store();
             self.set_disconnected_stores(vec![store])?;
         }
@@ -204,7 +191,7 @@ impl Runner {
             if self.now() >= network_at {
                 network_at = self.inject_network_faults(faults)?;
             }
-            if faults.has("members") && self.now() >= members_at {
+            if has("members") && self.now() >= members_at {
                 members_at = self.step_membership_change(&mut change)?;
             }
             self.poll_clients(true)?;
@@ -373,8 +360,8 @@ impl Runner {
 
     /// Injects a random partition or churn, if `faults` enables them. Returns the time at which to
     /// call this again.
-    fn inject_network_faults(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
-        if faults.has("partitions") {
+    fn inject_network_faults(&mut self, faults: &[&str]) -> Outcome<VirtualTime> {
+        if faults.contains(&"partitions") {
             let stores = self.stores().into_iter();
             let (first, second): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
             let is_healed = first.is_empty() || second.is_empty();
@@ -385,10 +372,11 @@ impl Runner {
                 Action::Partition { groups }
             })?;
         }
-        if faults.has("churn") {
+        if faults.contains(&"churn") {
             self.inject_churn()?;
         }
-        let ms = if self.has_sessions() { 1_000 } else { 500 } + self.rng.below(200);
+        let has_sessions = self.settings().has_sessions();
+        let ms = if has_sessions { 1_000 } else { 500 } + self.rng.below(200);
         Ok(self.deadline_in_ms(ms))
     }
 

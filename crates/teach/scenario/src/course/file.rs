@@ -104,13 +104,11 @@ impl TestTemplate {
         let (checks, steps) = match (self.clients, &self.checks) {
             (None, Some(checks)) => (
                 checks.clone(),
-                self.steps.iter().map(StepTemplate::to_step).collect(),
+                self.steps.iter().map(|step| step.to_step(&[])).collect(),
             ),
             (Some(clients), None) => {
-                let mut checks = file
-                    .rounds
-                    .checks
-                    .fill_placeholders(&[("clients", &clients.to_string())]);
+                let (count, Text { en, zh }) = (clients.to_string(), &file.rounds.checks);
+                let mut checks = fill_text(en, zh, &[("clients", count.as_str())]);
                 for name in &self.faults {
                     let fault = file.rounds.faults.iter().find(|fault| fault.name == *name);
                     let fault = fault.ok_or_else(|| format!("unknown fault {name:?}"))?;
@@ -133,9 +131,7 @@ impl TestTemplate {
             other_names: other_names.unwrap_or_default(),
             course: file.course.clone(),
             checks,
-            settings: { settings.into_iter() }
-                .map(|(name, value)| (name, value.0))
-                .collect(),
+            settings: settings.into_iter().collect(),
             steps,
             bug: self.bug.clone(),
         })
@@ -151,64 +147,34 @@ impl TestTemplate {
             let round = round.to_string();
             let steps = rounds.steps.iter().filter(is_wanted);
             let values = [
-                ("clients", &clients),
-                ("faults", &faults),
-                ("round", &round),
+                ("clients", clients.as_str()),
+                ("faults", faults.as_str()),
+                ("round", round.as_str()),
             ];
-            let fill = |step: &StepTemplate| {
-                let values = values.map(|(name, value)| (name, value.as_str()));
-                step.to_step().fill_placeholders(&values)
-            };
-            steps.map(fill).collect::<Vec<_>>()
+            steps.map(|step| step.to_step(&values)).collect::<Vec<_>>()
         });
         all.collect()
     }
 }
 
 impl StepTemplate {
-    fn to_step(&self) -> CourseStep {
-        let lines = std::iter::repeat_n(&self.lines, self.times);
+    fn to_step(&self, values: &[(&str, &str)]) -> CourseStep {
+        let lines = std::iter::repeat_n(&self.lines, self.times).flatten();
         CourseStep {
-            text: Text {
-                en: self.en.clone(),
-                zh: self.zh.clone(),
-            },
-            lines: lines.flatten().cloned().collect(),
+            text: fill_text(&self.en, &self.zh, values),
+            lines: lines.map(|line| fill(line, values)).collect(),
         }
     }
 }
 
 /// Substitutes values for placeholders such as `{round}`.
-trait Fill {
-    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self;
+fn fill(text: &str, values: &[(&str, &str)]) -> String {
+    values.iter().fold(text.to_owned(), |text, (name, value)| {
+        text.replace(&format!("{{{name}}}"), value)
+    })
 }
 
-impl Fill for String {
-    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
-        let fill =
-            |text: Self, (name, value): &(&str, &str)| text.replace(&format!("{{{name}}}"), value);
-        values.iter().fold(self.clone(), fill)
-    }
-}
-
-impl Fill for Text {
-    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
-        Self {
-            en: self.en.fill_placeholders(values),
-            zh: self.zh.fill_placeholders(values),
-        }
-    }
-}
-
-impl Fill for CourseStep {
-    fn fill_placeholders(&self, values: &[(&str, &str)]) -> Self {
-        Self {
-            text: self.text.fill_placeholders(values),
-            lines: self
-                .lines
-                .iter()
-                .map(|line| line.fill_placeholders(values))
-                .collect(),
-        }
-    }
+fn fill_text(en: &str, zh: &str, values: &[(&str, &str)]) -> Text {
+    let (en, zh) = (fill(en, values), fill(zh, values));
+    Text { en, zh }
 }

@@ -7,7 +7,6 @@ use types::{
     disk::{Row, RowKey, Table},
     frame::{Frame, MessageDetail, OperationState, ProcessStatus, StoreFrame},
     id::{ClientId, StoreId},
-    raft::Role,
     scheduler::OperatorRequest,
     settings::Settings,
     store::{Command, CommandResult},
@@ -16,7 +15,7 @@ use types::{
 };
 
 use super::clients::Client;
-use crate::{Line, Run};
+use crate::{Line, Run, condition::is_leading};
 
 /// The result of a script line. The error is the test's failure message.
 pub(super) type Outcome<T = ()> = Result<T, String>;
@@ -175,16 +174,12 @@ impl Runner {
             return Ok(());
         }
         self.last_poll_at = now;
-        let frame = self.frame();
-        let mut stores = frame.stores.iter();
-        match stores.find(|store| matches!(store.life, ProcessStatus::Stopped(_))) {
-            Some(StoreFrame {
-                id,
-                life: ProcessStatus::Stopped(stop),
-                ..
-            }) => Err(format!("{id} stopped: {stop}")),
-            _ => Ok(()),
+        for store in self.frame().stores {
+            if let ProcessStatus::Stopped(stop) = &store.life {
+                return Err(format!("{} stopped: {stop}", store.id));
+            }
         }
+        Ok(())
     }
 
     /// Advances time until `done` returns `true`, or fails after `TIMEOUT_MS`.
@@ -255,10 +250,7 @@ impl Runner {
     /// Returns the connected stores that are in the leader role, sorted by term.
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
         let Frame { stores, .. } = self.frame();
-        let leads = |store: &StoreFrame| {
-            let runs = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
-            runs && store.role == Role::Leader && !self.isolated.contains(&store.id)
-        };
+        let leads = |store: &StoreFrame| is_leading(store) && !self.isolated.contains(&store.id);
         let mut leaders: Vec<_> = stores.into_iter().filter(leads).collect();
         leaders.sort_by_key(|store| store.term);
         leaders
@@ -464,8 +456,8 @@ impl Runner {
     fn has_peer_on(&mut self, store: StoreId) -> bool {
         let node = self.sim().node(StoreId::SCHEDULER);
         let scheduler = node.and_then(Server::scheduler);
-        let regions = scheduler.map_or_else(Vec::new, |scheduler| scheduler.view().regions);
-        let first = regions.first();
+        let map = scheduler.map(|scheduler| scheduler.cluster().map());
+        let first = map.and_then(|map| map.iter_in_key_order().next());
         first.is_some_and(|known| known.region.peer_on(store).is_some())
     }
 

@@ -9,7 +9,6 @@ use crate::{
         State,
         links::{LinkChange, Links, Way},
         page::Overlay,
-        small_sort,
     },
     update::{Msg, NetworkMsg},
 };
@@ -65,7 +64,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
         if ways.len() == state.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
-        small_sort::sort_by_key(&mut ways, |way| *way);
+        ways.sort_unstable();
         Ok(Msg::Act(Action::Block { ways }))
     })
 };

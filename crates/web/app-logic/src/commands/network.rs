@@ -4,7 +4,7 @@ use types::{action::Action, id::StoreId};
 
 use super::{Definition, DisabledReason, Group, LINK_MENU, Permission, StoreCommand, Toggled};
 use crate::{
-    state::{State, page::Tool, small_sort},
+    state::{State, page::Tool},
     update::{Msg, NetworkMsg},
 };
 
@@ -113,7 +113,7 @@ impl State {
                 .filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
-        small_sort::sort_by_key(&mut ways, |way| *way);
+        ways.sort_unstable();
         ways.dedup();
         Action::Block { ways }
     }
@@ -127,7 +127,7 @@ impl State {
         if !self.is_scheduler_isolated() {
             ways.extend(self.scheduler_links());
         }
-        small_sort::sort_by_key(&mut ways, |way| *way);
+        ways.sort_unstable();
         Action::Block { ways }
     }
 }

@@ -245,7 +245,7 @@ impl State {
         Ok(Action::Operator { request })
     }
 
-    pub(super) fn shown_region(&self) -> Result<&Region, DisabledReason> {
+    pub(crate) fn shown_region(&self) -> Result<&Region, DisabledReason> {
         self.region().ok_or(DisabledReason::NotOpen)
     }
 
@@ -366,7 +366,7 @@ impl State {
         }
     }
 
-    pub(super) fn region_leader(&self) -> Result<StoreId, DisabledReason> {
+    pub(crate) fn region_leader(&self) -> Result<StoreId, DisabledReason> {
         let leader = self.leader().map(|leader| leader.id);
         leader.ok_or(DisabledReason::NoLeader)
     }
@@ -384,7 +384,7 @@ fn peer_on(region: &Region, store: StoreId) -> Result<PeerMeta, DisabledReason> 
     region.peer_on(store).ok_or(DisabledReason::NoPeer)
 }
 
-pub(super) fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
+pub(crate) fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
     let request = AdminRequest { region, command };
     Action::Admin { store, request }
 }

@@ -41,26 +41,9 @@ pub fn term(body: &FactBody) -> Option<Term> {
             RaftFact::SnapshotSent { last: at, .. }
             | RaftFact::SnapshotRestored { last: at, .. }
             | RaftFact::Compacted { to: at } => Some(at.term),
-            RaftFact::Committed { .. }
-            | RaftFact::VoteCounted { .. }
-            | RaftFact::ConflictsDeleted { .. }
-            | RaftFact::Durable { .. }
-            | RaftFact::Progressed { .. }
-            | RaftFact::ConfChanged { .. }
-            | RaftFact::TransferStarted { .. }
-            | RaftFact::TransferEnded { .. }
-            | RaftFact::ReadAsked { .. }
-            | RaftFact::ReadConfirmed { .. }
-            | RaftFact::AppendRefused { .. } => None,
+            _ => None,
         },
-        FactBody::Applied { .. }
-        | FactBody::Flushed { .. }
-        | FactBody::TimerReset { .. }
-        | FactBody::TimerStopped
-        | FactBody::RegionChanged { .. }
-        | FactBody::PeerRemoved { .. }
-        | FactBody::RulesChanged { .. }
-        | FactBody::Crashed(_) => None,
+        _ => None,
     }
 }
 
@@ -260,19 +243,8 @@ fn describe_role_change(
         (Role::Follower, RoleReason::Removed) => "fact-follows-removed",
         (Role::Follower, RoleReason::LeaderForgotten) => "fact-follows-forgotten",
         (Role::Follower, RoleReason::HigherTerm) if leader.is_none() => "fact-follows-higher-term",
-        (
-            Role::Follower,
-            RoleReason::HigherTerm
-            | RoleReason::LeaderContact
-            | RoleReason::Requested
-            | RoleReason::Won
-            | RoleReason::PreVoteWon
-            | RoleReason::LeaderTransfer
-            | RoleReason::ElectionTimeout { .. },
-        ) => match leader {
-            Some(_) => "fact-follows",
-            None => "fact-follows-nobody",
-        },
+        (Role::Follower, _) if leader.is_some() => "fact-follows",
+        (Role::Follower, _) => "fact-follows-nobody",
     };
     let timeout_ms = match reason {
         RoleReason::ElectionTimeout { ticks } => u64::from(ticks) * tick_us / US_PER_MS,

@@ -153,12 +153,6 @@ pub fn hold_reason_name(held: Option<Held>) -> &'static str {
     }
 }
 
-/// The untranslated identifier of a log entry kind.
-#[must_use]
-pub fn entry_kind_name(kind: EntryKind) -> &'static str {
-    strip_key_prefix(entry_kind_key(kind))
-}
-
 /// The locale key of a log entry kind, shown for entries that carry no command.
 #[must_use]
 pub const fn entry_kind_key(kind: EntryKind) -> &'static str {
@@ -263,12 +257,6 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
 
 fn describe_message_misuse(key: &'static str, id: OutputId) -> Message {
     Message::new(key).with("message", id.to_string())
-}
-
-/// The untranslated identifier of the reason why an action was rejected.
-#[must_use]
-pub fn misuse_name(misuse: &Misuse) -> &'static str {
-    misuse.into()
 }
 
 /// Describes an invalid setting.

@@ -55,11 +55,11 @@ pub struct Appearance {
     pub projector: bool,
 }
 
-impl Appearance {
-    pub(crate) const fn new(theme: Theme, lang: Lang) -> Self {
+impl Default for Appearance {
+    fn default() -> Self {
         Self {
-            theme,
-            lang,
+            theme: Theme::default(),
+            lang: Lang::default(),
             letters: true,
             projector: false,
         }

@@ -1,10 +1,9 @@
 //! The list of recent events.
 
 use std::{
-    collections::VecDeque,
+    collections::{HashMap, VecDeque},
     mem::{Discriminant, discriminant},
 };
-use types::sorted::SortedMap;
 
 use types::{
     action::Action,
@@ -183,7 +182,7 @@ pub struct Feed {
     /// The lines, newest first.
     pub lines: VecDeque<Line>,
     /// Periodic samples of each store's disk writes per second, oldest first.
-    pub writes: SortedMap<StoreId, VecDeque<u32>>,
+    pub writes: HashMap<StoreId, VecDeque<u32>>,
     /// Every peer seen in a frame, sorted by id. Old lines can refer to peers that were since
     /// removed.
     pub peers: Vec<PeerMeta>,

@@ -8,7 +8,7 @@ use std::f64::consts::TAU;
 
 use types::id::StoreId;
 
-use super::{angle, small_sort};
+use super::{angle, spots::side_of_line};
 
 /// A point or a direction.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -154,7 +154,7 @@ impl Geometry {
         } else {
             geometry.places = place_on_ring(room, center, radius, stores);
         }
-        small_sort::sort_by_key(&mut geometry.places, |place| place.store);
+        geometry.places.sort_unstable_by_key(|place| place.store);
         geometry
     }
 
@@ -207,10 +207,8 @@ impl Geometry {
     /// The stores on each side of the line through two points.
     #[must_use]
     pub fn split_by_line(&self, from: Point, to: Point) -> (Vec<StoreId>, Vec<StoreId>) {
-        let side =
-            |at: Point| (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x);
-        let (left, right): (Vec<&Place>, Vec<&Place>) =
-            self.places.iter().partition(|place| side(place.at) < 0.0);
+        let is_left = |place: &&Place| side_of_line((from, to), place.at) < 0.0;
+        let (left, right) = self.places.iter().partition(is_left);
         let ids = |places: Vec<&Place>| places.into_iter().map(|place| place.store).collect();
         (ids(left), ids(right))
     }
@@ -247,11 +245,9 @@ impl Geometry {
         let place = |store: &StoreId| stores.iter().position(|id| id == store);
         let mut groups: Vec<Vec<StoreId>> = cut.to_vec();
         for group in &mut groups {
-            small_sort::sort_by_key(group, place);
+            group.sort_unstable_by_key(place);
         }
-        small_sort::sort_by_key(&mut groups, |group| {
-            (group.len(), group.first().and_then(place))
-        });
+        groups.sort_unstable_by_key(|group| (group.len(), group.first().and_then(place)));
         let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
         // Clamp to zero, because the stage has no width until the page is first laid out.

@@ -6,12 +6,12 @@
 use protocol::{RequestId, Run};
 use types::{
     frame::{Frame, StoreFrame},
-    raft::Role,
     time::VirtualTime,
     verdict::{HistoryVerdict, Invariant},
 };
 
 use super::{State, decimals::decimals, embed, is_alive};
+use crate::i18n::variants::role_name;
 
 /// The prefix of every message.
 pub const PREFIX: &str = "raft-playground/";
@@ -215,12 +215,7 @@ fn violation_json(frame: &Frame) -> String {
 }
 
 fn store_json(store: &StoreFrame) -> String {
-    let role = match store.role {
-        Role::Leader => "leader",
-        Role::Candidate => "candidate",
-        Role::PreCandidate => "pre-candidate",
-        Role::Follower => "follower",
-    };
+    let role = role_name(store.role);
     format!(
         r#"{{"id":{},"runs":{},"role":"{role}","term":{},"commit":{},"last":{}}}"#,
         store.id.get(),

@@ -4,16 +4,12 @@ use std::rc::Rc;
 
 use js_sys::Array;
 use lab_protocol::view::{FileStatus, Page, Panel, Run, RunKind, View};
-use types::{
-    action::Action,
-    id::StoreId,
-    store::{ColumnFamily, Command},
-};
+use types::id::StoreId;
+
+use super::client::ClientForm;
 
 /// The shell command that builds the student's program.
 pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
-/// Maximum keys returned by a scan.
-const SCAN_LIMIT: u32 = 100;
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Lab {
@@ -25,6 +21,7 @@ pub struct Lab {
     pub(crate) is_staged: bool,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,
+    /// The form of the TinyKV client.
     pub form: ClientForm,
     /// Whether to include the program's output when the user saves a run.
     pub saves_output: bool,
@@ -38,24 +35,6 @@ pub struct Lab {
     pub(crate) reply_count: u32,
     /// Whether the search started over because the worker had to be replaced.
     pub has_restarted: bool,
-}
-
-/// The form of the TinyKV client.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct ClientForm {
-    /// The key, or the start of a scan.
-    pub key: String,
-    pub value: String,
-    /// The id of the store to send to, or empty for the leader.
-    pub via: String,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Verb {
-    Put,
-    Get,
-    Delete,
-    Scan,
 }
 
 impl Lab {
@@ -91,27 +70,5 @@ impl Lab {
     #[must_use]
     pub fn has_file_error(&self) -> bool {
         matches!(self.view.file, Some(FileStatus::Failed(..)))
-    }
-}
-
-impl ClientForm {
-    pub(crate) fn action(&self, verb: Verb) -> Action {
-        let (cf, key) = (ColumnFamily::Default, self.key.clone().into());
-        let command = match verb {
-            Verb::Put => {
-                let value = self.value.clone().into();
-                Command::Put { cf, key, value }
-            }
-            Verb::Get => Command::Get { cf, key },
-            Verb::Delete => Command::Delete { cf, key },
-            Verb::Scan => Command::Scan {
-                cf,
-                start: key,
-                end: Vec::new().into(),
-                limit: SCAN_LIMIT,
-            },
-        };
-        let via = self.via.parse().ok().map(StoreId::new);
-        Action::Submit { command, via }
     }
 }

@@ -31,38 +31,24 @@ pub enum Layer {
     Welcome,
 }
 
-/// All layers, the topmost first.
-const LAYER_ORDER: [Layer; 9] = [
-    Layer::Overlay,
-    Layer::Tool,
-    Layer::Comparison,
-    Layer::Card,
-    Layer::Presentation,
-    Layer::Explanation,
-    Layer::Job,
-    Layer::Past,
-    Layer::Welcome,
-];
-
 impl State {
     /// The layer that Escape closes next, if any.
     #[must_use]
     pub fn top_layer(&self) -> Option<Layer> {
-        LAYER_ORDER.into_iter().find(|layer| self.has_layer(*layer))
-    }
-
-    fn has_layer(&self, layer: Layer) -> bool {
-        match layer {
-            Layer::Overlay => self.overlay.is_some(),
-            Layer::Tool => self.partition.tool != Tool::Select,
-            Layer::Comparison => self.comparison.is_some() && !self.presenter.on,
-            Layer::Card => self.shown_verdict().is_some(),
-            Layer::Presentation => self.presenter.on,
-            Layer::Explanation => self.explanation.is_some(),
-            Layer::Job => self.has_pending_view_job(),
-            Layer::Past => self.past.is_some() && !self.shows_recording(),
-            Layer::Welcome => self.shows_welcome(),
-        }
+        let is_comparing = self.comparison.is_some() && !self.presenter.on;
+        let topmost_first = [
+            (Layer::Overlay, self.overlay.is_some()),
+            (Layer::Tool, self.partition.tool != Tool::Select),
+            (Layer::Comparison, is_comparing),
+            (Layer::Card, self.shown_verdict().is_some()),
+            (Layer::Presentation, self.presenter.on),
+            (Layer::Explanation, self.explanation.is_some()),
+            (Layer::Job, self.has_pending_view_job()),
+            (Layer::Past, self.past.is_some() && !self.shows_recording()),
+            (Layer::Welcome, self.shows_welcome()),
+        ];
+        let mut layers = topmost_first.into_iter();
+        layers.find_map(|(layer, is_open)| is_open.then_some(layer))
     }
 
     /// The verdict whose details are currently displayed, if any.

@@ -34,7 +34,6 @@ pub mod search;
 pub mod setting_groups;
 pub mod settings_form;
 pub mod setup;
-pub mod small_sort;
 pub mod speed;
 pub mod spots;
 pub mod stalls;
@@ -48,8 +47,7 @@ pub mod watched;
 pub mod welcome;
 pub mod why;
 
-use std::rc::Rc;
-use types::sorted::{SortedMap, SortedSet};
+use std::{collections::HashSet, rc::Rc};
 
 use protocol::{ClusterName, DiskKind, Notice, OpenError, RequestId, StorageUse};
 use symptoms::Demo;
@@ -58,10 +56,11 @@ use types::{
     admin::{AdminError, AdminId},
     frame::{Frame, ProcessStatus, StoreFrame},
     id::StoreId,
-    raft::{LogIndex, MessageKind, Role},
+    raft::{LogIndex, Role},
     settings::Settings,
+    sorted::SortedMap,
     time::VirtualTime,
-    until::{Until, UntilEvent},
+    until::Until,
     verdict::Violation,
     view::FactBody,
 };
@@ -96,9 +95,10 @@ use crate::{
 };
 
 /// The state of the connection between page and conductor.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum Phase {
     /// The worker is starting.
+    #[default]
     Booting,
     /// The conductor is opening the cluster.
     Opening,
@@ -296,7 +296,7 @@ pub(crate) struct Lateness {
 }
 
 /// All of the page's state.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct State {
     /// The parsed URL parameters.
     pub setup: Setup,
@@ -354,8 +354,8 @@ pub struct State {
     pub forms: Forms,
     /// The state of the *Share* dialog.
     pub share: Share,
-    /// The event selected in the last row of the *Run until…* menu.
-    pub until: Until,
+    /// The event selected in the last row of the *Run until…* menu. See [`Self::custom_until`].
+    pub(crate) until: Option<Until>,
     pub client: ClientForm,
     pub inspector: Inspector,
     /// The symptom finder.
@@ -398,7 +398,7 @@ pub struct State {
     /// The stores whose workers have not responded in time.
     pub(crate) late_stores: SortedMap<StoreId, Lateness>,
     /// The stores that the scheduler is draining.
-    pub(crate) draining: SortedSet<StoreId>,
+    pub(crate) draining: HashSet<StoreId>,
     pub(crate) next_request_id: RequestId,
     pub(crate) next_notice: u64,
 }
@@ -431,59 +431,15 @@ impl State {
                 panel: Panel::initial(&setup),
                 ..Dock::default()
             },
-            forms: Forms::default(),
-            share: Share::default(),
             setup,
-            disks: None,
-            resumed: false,
-            frame: None,
-            past: None,
-            watched: None,
-            lab: lab::Lab::default(),
-            feed: Feed::default(),
-            timeline: Timeline::default(),
-            stalls: Stalls::default(),
-            violation: None,
-            shown_bug: None,
-            opened_from: None,
-            comparison: None,
-            different_stores: Vec::new(),
-            scene: None,
-            why: None,
-            verdict: None,
-            appearance: Appearance::new(theme, lang),
-            welcome: false,
-            details: false,
-            window: Window::default(),
-            selected: None,
-            partition: PartitionTool::default(),
-            overlay: None,
-            until: UntilEvent::Received(MessageKind::Append).anywhere(),
-            client: ClientForm::default(),
-            inspector: Inspector::default(),
-            finder: Finder::default(),
-            own_log: OwnLog::default(),
-            lessons: Lessons::default(),
-            course: CourseTests::default(),
-            has_started_lesson: false,
-            notices: Vec::new(),
-            queries: SortedMap::new(),
-            job_at: None,
-            storage: None,
-            ring: Ring::default(),
-            explanation: None,
-            presenter: Presenter::default(),
-            host: embed::Host::default(),
-            files: files::Files::default(),
-            reload: Reload::default(),
-            resumes_after_own_raft: false,
-            pending_actions: Vec::new(),
-            pending_speed: PendingSpeed::default(),
-            speed_monitor: SpeedMonitor::default(),
-            late_stores: SortedMap::new(),
-            draining: SortedSet::new(),
+            appearance: Appearance {
+                theme,
+                lang,
+                ..Appearance::default()
+            },
             next_request_id: 1,
             next_notice: 1,
+            ..Self::default()
         };
         state.apply_url_options()
     }
@@ -627,12 +583,7 @@ impl State {
     #[must_use]
     pub fn count_running_voters(&self, stores: &[StoreId]) -> usize {
         let mut running = stores.to_vec();
-        running.retain(|store| {
-            matches!(
-                self.process_state(*store),
-                Some(ProcessStatus::Up | ProcessStatus::Late)
-            )
-        });
+        running.retain(|store| self.is_up(*store));
         self.count_voters(&running)
     }
 
@@ -656,7 +607,7 @@ impl State {
         };
         let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
         stores.retain(|store| !self.is_learner(*store));
-        small_sort::sort_by_key(&mut stores, |store| *store);
+        stores.sort_unstable();
         stores
     }
 }

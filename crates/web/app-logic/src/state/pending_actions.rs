@@ -136,6 +136,18 @@ impl State {
         Some(pending.unwrap_or_else(|| status.clone()))
     }
 
+    /// Whether the store is running and not paused.
+    pub(crate) fn is_up(&self, store: StoreId) -> bool {
+        let status = self.process_state(store);
+        matches!(status, Some(ProcessStatus::Up | ProcessStatus::Late))
+    }
+
+    /// Whether the store has crashed or stopped itself.
+    pub(crate) fn is_down(&self, store: StoreId) -> bool {
+        use ProcessStatus::{Crashed, Stopped};
+        matches!(self.process_state(store), Some(Crashed | Stopped(_)))
+    }
+
     /// The name of the bug injected into a store, if any.
     #[must_use]
     pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {

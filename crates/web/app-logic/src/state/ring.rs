@@ -1,14 +1,15 @@
 //! The order in which the stores are drawn in a circle. A wiped store gets a new id but keeps its
 //! position.
 
+use std::collections::HashMap;
+
 use types::id::StoreId;
-use types::sorted::SortedMap;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ring {
     order: Vec<StoreId>,
     /// Maps each removed store to the store that replaced it.
-    replaced_by: SortedMap<StoreId, StoreId>,
+    replaced_by: HashMap<StoreId, StoreId>,
 }
 
 impl Ring {

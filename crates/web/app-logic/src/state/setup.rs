@@ -1,5 +1,6 @@
 //! Parses and builds the page's URL parameters.
 
+pub use protocol::scene::default_settings;
 use protocol::{ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
@@ -311,6 +312,10 @@ impl Setup {
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
         let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
+        let (allow, show) = (
+            self.options.allow_parameter(),
+            self.options.show_parameter(),
+        );
         let parameters = [
             ("embed", self.embed.then_some("1")),
             ("disks", self.simulated.map(disks_value)),
@@ -318,16 +323,10 @@ impl Setup {
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
             ("own_raft", self.own_raft.then_some(own_raft)),
+            ("allow", allow.as_deref()),
+            ("show", show.as_deref()),
         ];
         for (name, value) in parameters {
-            if let Some(value) = value {
-                text.push_str(&format!("&{name}={value}"));
-            }
-        }
-        for (name, value) in [
-            ("allow", self.options.allow_parameter()),
-            ("show", self.options.show_parameter()),
-        ] {
             if let Some(value) = value {
                 text.push_str(&format!("&{name}={value}"));
             }
@@ -461,41 +460,13 @@ fn hashed_name(stem: &str, text: &str) -> ClusterName {
 
 /// The parameter that `name` probably misspells.
 pub(super) fn closest_parameter(name: &str) -> Option<&'static str> {
-    let plain = name.to_ascii_lowercase().replace('-', "_");
+    // Known names are short, so truncate long input to bound the cost.
+    let plain = truncate(name, 100).to_ascii_lowercase().replace('-', "_");
     let known = TABLE.iter().map(|spec| spec.name).chain(PAGE_PARAMETERS);
     let known = known.chain(embed::PARAMETERS);
-    let distances = known.map(|known| (edit_distance(&plain, known), known));
+    let distances = known.map(|known| (strsim::osa_distance(&plain, known), known));
     let (count, known) = distances.min_by_key(|(count, _)| *count)?;
     (count <= known.len() / 3).then_some(known)
-}
-
-/// The edit distance between two words, counting insertions, deletions, substitutions and adjacent
-/// transpositions.
-fn edit_distance(source: &str, target: &str) -> usize {
-    let (source, target): (Vec<char>, Vec<char>) =
-        (source.chars().collect(), target.chars().collect());
-    // Known names are short, so truncate long input to bound the cost.
-    let source = &source[..source.len().min(100)];
-    let mut rows = vec![(0..=target.len()).collect::<Vec<usize>>()];
-    for (i, letter) in source.iter().enumerate() {
-        let mut row = vec![i + 1];
-        for (j, expected) in target.iter().enumerate() {
-            let replaced = rows[i][j] + usize::from(letter != expected);
-            let mut best = replaced.min(rows[i][j + 1] + 1).min(row[j] + 1);
-            if i > 0 && j > 0 && source[i - 1] == *expected && *letter == target[j - 1] {
-                best = best.min(rows[i - 1][j - 1] + 1);
-            }
-            row.push(best);
-        }
-        rows.push(row);
-    }
-    rows[source.len()][target.len()]
-}
-
-/// The default settings of new clusters: a replica on every store, and a scheduler for splits.
-#[must_use]
-pub fn default_settings() -> Settings {
-    protocol::scene::default_settings()
 }
 
 /// The name of the setting for the number of replicas per region.
@@ -525,14 +496,8 @@ pub fn set_setting(settings: &mut Settings, name: &str, text: &str) -> Result<()
 /// intermediate state is valid: for example, a maximum is raised before its minimum.
 #[must_use]
 pub fn ordered_setting_changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
-    let differs = |spec: &SettingSpec| {
-        to.get(spec.name)
-            .filter(|to| from.get(spec.name) != Some(*to))
-    };
-    let mut remaining: Vec<_> = TABLE
-        .iter()
-        .filter_map(|spec| Some((spec, differs(spec)?)))
-        .collect();
+    let differing = TABLE.iter().filter(|spec| spec.get(&from) != spec.get(&to));
+    let mut remaining: Vec<_> = differing.map(|spec| (spec, spec.get(&to))).collect();
     let mut changes = Vec::new();
     while !remaining.is_empty() {
         let apply = |(spec, value): &(&SettingSpec, u64)| {
@@ -557,11 +522,9 @@ pub fn ordered_setting_changes(mut from: Settings, to: Settings) -> Vec<(&'stati
 pub fn url(cluster: &str, settings: Settings) -> String {
     let mut text = format!("?cluster={cluster}");
     for spec in TABLE {
-        match settings.get(spec.name) {
-            Some(value) if default_settings().get(spec.name) != Some(value) => {
-                text.push_str(&format!("&{}={}", spec.name, spec.format(value)));
-            }
-            _ => {}
+        let value = spec.get(&settings);
+        if value != spec.get(&default_settings()) {
+            text.push_str(&format!("&{}={}", spec.name, spec.format(value)));
         }
     }
     text

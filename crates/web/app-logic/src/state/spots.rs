@@ -17,7 +17,7 @@ pub type PartitionLine = (Point, Point);
 
 /// The cross product of the line's direction and the vector from its start to `at`. The sign
 /// indicates which side of the line `at` is on.
-fn side_of_line((from, to): PartitionLine, at: Point) -> f64 {
+pub(super) fn side_of_line((from, to): PartitionLine, at: Point) -> f64 {
     (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x)
 }
 

@@ -1,7 +1,8 @@
 //! Detects replicas that make no progress even though their stores are running and can reach the
 //! leader. This violates no invariant, but the replica may wait forever.
 
-use types::sorted::SortedMap;
+use std::collections::HashMap;
+
 use types::{
     frame::{Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
@@ -43,7 +44,7 @@ pub struct Stall {
 /// Tracks the lagging replicas of the shown region.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Stalls {
-    waiting: SortedMap<StoreId, Stall>,
+    waiting: HashMap<StoreId, Stall>,
 }
 
 impl Stalls {
@@ -82,7 +83,8 @@ impl Stalls {
     /// The replica that has been stalled longest, if it is past the reporting threshold.
     #[must_use]
     pub fn longest_stall(&self, now: VirtualTime) -> Option<&Stall> {
-        let longest = self.waiting.values().min_by_key(|stall| stall.since)?;
+        let stalls = self.waiting.values();
+        let longest = stalls.min_by_key(|stall| (stall.since, stall.store))?;
         (now.since(longest.since) >= STALL_THRESHOLD_US).then_some(longest)
     }
 }

@@ -4,8 +4,7 @@
 //! The history is built only from frames and the facts (state changes) that they report. It has a
 //! gap wherever facts were skipped.
 
-use std::collections::VecDeque;
-use types::sorted::SortedMap;
+use std::collections::{HashMap, VecDeque};
 
 use types::{
     action::Action,
@@ -13,6 +12,7 @@ use types::{
     frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, MessageFrame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
+    sorted::SortedMap,
     time::VirtualTime,
     view::{FactBody, RegionChange},
     workload::{LoadSample, SAMPLE_INTERVAL_US},
@@ -115,8 +115,8 @@ pub struct Trace {
 /// The history of all stores, built from the frames received so far.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Timeline {
-    roles: SortedMap<(RegionId, StoreId), Track<RegionRole>>,
-    processes: SortedMap<StoreId, Track<ProcessState>>,
+    roles: HashMap<(RegionId, StoreId), Track<RegionRole>>,
+    processes: HashMap<StoreId, Track<ProcessState>>,
     region: Option<RegionId>,
     /// Number of frames until the message history counts as complete again.
     missed: u32,
@@ -256,7 +256,7 @@ impl Timeline {
     /// Marks roles as unknown for a period whose facts were skipped. A store whose role and term
     /// are unchanged needs no gap, because it cannot return to a role within the same term.
     fn mark_role_gaps(&mut self, before: VirtualTime, frame: &Frame) {
-        for ((region, store), track) in self.roles.iter_mut() {
+        for ((region, store), track) in &mut self.roles {
             let now = frame.stores.iter().find(|now| now.id == *store);
             let now = now.filter(|_| *region == frame.region.id);
             let current = now.map(role_of);

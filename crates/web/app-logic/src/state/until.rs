@@ -34,13 +34,20 @@ impl State {
         ]
     }
 
+    /// The stop condition that the user chose. Defaults to receiving an append message.
+    #[must_use]
+    pub fn custom_until(&self) -> Until {
+        let default = UntilEvent::Received(MessageKind::Append).anywhere();
+        self.until.unwrap_or(default)
+    }
+
     /// The stop condition that the user chose, restricted to the shown region.
     #[must_use]
     pub fn chosen_stop_condition(&self) -> Until {
         let region = self.region().map(|region| region.id);
         Until {
             region,
-            ..self.until
+            ..self.custom_until()
         }
     }
 

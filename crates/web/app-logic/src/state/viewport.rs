@@ -67,9 +67,9 @@ impl Viewport {
         self.scale = Some(scale.clamp(SCALE_RANGE.0, DEFAULT_SCALE * 10.0));
     }
 
-    /// Unpins the right edge so that it follows the latest time. Keeps the scale.
-    pub fn follow_latest(&mut self) {
-        self.end = None;
+    /// Pins the right edge at `end`. Keeps the scale.
+    pub fn set_right_edge(&mut self, end: VirtualTime) {
+        self.end = Some(end);
     }
 
     /// Centers `at` on a timeline of `width` pixels unless it is already visible. Never scrolls

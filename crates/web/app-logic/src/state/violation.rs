@@ -14,7 +14,6 @@ use super::{
     State,
     feed::{Line, What},
     log::{Slot, slot},
-    small_sort,
 };
 
 /// Maximum number of events shown as causes of a violation.
@@ -123,7 +122,7 @@ impl State {
         let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
-        small_sort::sort_by_key(&mut reasons, |line| (line.latest_event_time(), line.number));
+        reasons.sort_unstable_by_key(|line| (line.latest_event_time(), line.number));
         reasons
     }
 

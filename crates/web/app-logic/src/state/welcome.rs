@@ -1,6 +1,6 @@
 //! The welcome card for first-time visitors, which suggests an action based on the cluster's state.
 
-use types::{frame::ProcessStatus, id::StoreId};
+use types::id::StoreId;
 
 use super::{Phase, State};
 
@@ -30,13 +30,7 @@ impl State {
     /// The action that the welcome card should suggest in the current state.
     #[must_use]
     pub fn suggested_first_step(&self) -> FirstStep {
-        let is_down = |store: &StoreId| {
-            let status = self.process_state(*store);
-            matches!(
-                status,
-                Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_))
-            )
-        };
+        let is_down = |store: &StoreId| self.is_down(*store);
         if self.phase == Phase::Open && !self.is_running() {
             return FirstStep::Play;
         }

@@ -1,7 +1,7 @@
 //! Handles runs that demonstrate an injected bug: alternative schedules and the `bug` URL
 //! parameter.
 
-use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor};
+use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult};
 use types::{frame::TimelineItem, id::StoreId};
 
 use super::Effect;
@@ -27,9 +27,8 @@ impl State {
         if self.past.is_none() || self.is_searching_schedule() {
             return Vec::new();
         }
-        let id = self.new_request(Purpose::Schedule);
         let job = ReplayJob::OtherSchedule { demo, invariant };
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Schedule, job)]
     }
 
     /// Replaces the shown run with the schedule that was found.
@@ -138,7 +137,7 @@ impl State {
 
 #[cfg(test)]
 mod tests {
-    use protocol::{FromConductor, Run};
+    use protocol::{FromConductor, Run, ToConductor};
     use symptoms::{Demo, Library};
     use types::{
         action::Action,

@@ -361,14 +361,7 @@ impl State {
                 self.notify(PageNotice::Misuse(misuse));
             }
             (_, Err(misuse)) => self.notify(PageNotice::Misuse(misuse)),
-            (
-                _,
-                Ok(
-                    ActionOutcome::Done
-                    | ActionOutcome::Submitted(_)
-                    | ActionOutcome::StoreAssigned(_),
-                ),
-            ) => {}
+            (_, Ok(_)) => {}
         }
     }
 
@@ -394,14 +387,8 @@ impl State {
                 Vec::new()
             }
             (_, result) => {
-                let is_running = |store| {
-                    matches!(
-                        self.process_state(store),
-                        Some(ProcessStatus::Up | ProcessStatus::Late)
-                    )
-                };
                 let is_transient = match &result {
-                    Err(QueryError::Unresponsive { store }) => is_running(*store),
+                    Err(QueryError::Unresponsive { store }) => self.is_up(*store),
                     _ => false,
                 };
                 let is_down = result.is_err() && !is_transient;

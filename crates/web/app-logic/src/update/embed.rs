@@ -323,20 +323,16 @@ impl State {
         };
         let region = frame.region.id;
         let mut effects = Vec::new();
-        let go = |id, to| {
-            let job = ReplayJob::Go { to, region };
-            Effect::send(ToConductor::Replay { id, job })
-        };
+        let go = |to| ReplayJob::Go { to, region };
         if let Some(at) = at {
-            effects.push(go(self.new_request(Purpose::Act), Goal::Time(at)));
+            effects.push(self.request_job(Purpose::Act, go(Goal::Time(at))));
         }
-        let id = self.new_request(Purpose::HostLink(host_request));
         let is_live = at.is_none() && self.past.is_none();
         let job = ReplayJob::Share { is_live };
-        effects.push(Effect::send(ToConductor::Replay { id, job }));
+        effects.push(self.request_job(Purpose::HostLink(host_request), job));
         if at.is_some() && self.past.is_some() {
             // Seek back to the shown moment, because later replay jobs assume that position.
-            effects.push(go(self.new_request(Purpose::Act), Goal::Event(frame.event)));
+            effects.push(self.request_job(Purpose::Act, go(Goal::Event(frame.event))));
         }
         effects
     }

@@ -8,7 +8,7 @@ use types::{
     id::StoreId,
     link::LinkPlan,
     scheduler::OperatorStep,
-    store::{AdminCommand, AdminRequest, ColumnFamily, Command, PeerMeta},
+    store::{AdminCommand, ColumnFamily, Command, PeerMeta},
 };
 
 use crate::{
@@ -162,7 +162,7 @@ impl State {
     ///
     /// Fails if there is no leader or no suitable follower.
     pub fn resolve_target_store(&self, target: Target) -> Result<StoreId, DisabledReason> {
-        let leader = self.leader().ok_or(DisabledReason::NoLeader)?.id;
+        let leader = self.region_leader()?;
         if target == Target::Leader {
             return Ok(leader);
         }
@@ -211,10 +211,7 @@ impl State {
         } else {
             vec![store]
         };
-        let bug = Some(demo.bug.clone());
-        let rules = stores
-            .iter()
-            .map(|store| Msg::Store(StoreMsg::InjectBug(*store, bug.clone())));
+        let rules = stores.iter().map(|store| rule_msg(*store, Some(&demo.bug)));
         let select = Msg::Store(StoreMsg::Select(Some(store)));
         effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
         self.overlay = None;
@@ -234,10 +231,7 @@ impl State {
         let Some(guide) = self.finder.guide.take() else {
             return Vec::new();
         };
-        let rules = guide
-            .stores
-            .into_iter()
-            .map(|store| Msg::Store(StoreMsg::InjectBug(store, None)));
+        let rules = guide.stores.iter().map(|store| rule_msg(*store, None));
         self.dispatch_all(rules.collect(), real_ms)
     }
 
@@ -308,13 +302,10 @@ impl State {
         stores: impl IntoIterator<Item = StoreId>,
         command: impl Fn(PeerMeta) -> AdminCommand,
     ) -> Result<Vec<Msg>, DisabledReason> {
-        let store = self.leader().ok_or(DisabledReason::NoLeader)?.id;
-        let region = self.region().ok_or(DisabledReason::NotOpen)?;
+        let (leader, region) = (self.region_leader()?, self.shown_region()?);
         let to_msg = |on: StoreId| {
             let command = command(region.peer_on(on).ok_or(DisabledReason::NoPeer)?);
-            let region = region.id;
-            let request = AdminRequest { region, command };
-            Ok(Msg::Act(Action::Admin { store, request }))
+            Ok(Msg::Act(commands::admin_action(leader, region.id, command)))
         };
         stores.into_iter().map(to_msg).collect()
     }
@@ -333,11 +324,7 @@ impl State {
     pub fn demo_step_msgs(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
         let guide = self.finder.guide.as_ref()?;
         let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
-        let leader = || {
-            self.leader()
-                .map(|leader| leader.id)
-                .ok_or(DisabledReason::NoLeader)
-        };
+        let leader = || self.region_leader();
         let single = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
         Some(match step {
             Step::Crash => single(commands::CRASH.on(store)),
@@ -380,6 +367,12 @@ impl State {
             Step::FreeDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: false })]),
         })
     }
+}
+
+/// Builds the message that injects `bug` into `store`, or removes the injected bug for `None`.
+fn rule_msg(store: StoreId, bug: Option<&str>) -> Msg {
+    let name = bug.map(str::to_owned);
+    Msg::Act(Action::Rule { store, name })
 }
 
 fn remove_peer_command(peer: PeerMeta) -> AdminCommand {

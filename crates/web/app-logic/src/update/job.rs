@@ -1,7 +1,7 @@
 //! Tracks and cancels the replay jobs that the user is waiting for. A job must not change the view
 //! after the user has navigated away.
 
-use protocol::{Goal, RequestId, ToConductor};
+use protocol::{Goal, ReplayJob, RequestId, ToConductor};
 
 use super::Effect;
 use crate::state::{
@@ -26,6 +26,12 @@ impl Purpose {
 }
 
 impl State {
+    /// Registers a request for `purpose`, and returns the effect that starts its replay job.
+    pub(super) fn request_job(&mut self, purpose: Purpose, job: ReplayJob) -> Effect {
+        let id = self.new_request(purpose);
+        Effect::send(ToConductor::Replay { id, job })
+    }
+
     /// The request id of the most recent replay job that the user is waiting for.
     #[must_use]
     pub fn pending_job(&self) -> Option<RequestId> {

@@ -15,9 +15,13 @@ use types::{id::StoreId, time::VirtualTime};
 use super::{Effect, FinderMsg, Msg, PageMsg};
 use crate::state::{
     PageNotice, State,
-    lab::{BUILD_COMMAND, ClientForm, Verb},
+    client::{ClientForm, CommandKind, Field},
+    lab::BUILD_COMMAND,
     page::Overlay,
 };
+
+/// Maximum number of keys that a scan from the TinyKV client form returns.
+const SCAN_LIMIT: u32 = 100;
 
 /// A user action in *Run your own Raft*.
 #[derive(Debug, Clone, PartialEq)]
@@ -43,12 +47,10 @@ pub enum LabMsg {
     TypeCommand(String),
     /// Submits the typed command to the user's servers.
     SendCommand,
-    /// Sets the key in the TinyKV client form.
-    Key(String),
-    Value(String),
-    Via(String),
+    /// Sets a field of the TinyKV client form.
+    Edit(Field, String),
     /// Submits the TinyKV client form.
-    Submit(Verb),
+    Submit(CommandKind),
 }
 
 impl From<Command> for Msg {
@@ -110,13 +112,15 @@ impl State {
                 return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
             }
             LabMsg::SaveOutput(on) => self.lab.saves_output = on,
-            LabMsg::TypeCommand(text) => return self.edit_or_send_command(Some(text)),
-            LabMsg::SendCommand => return self.edit_or_send_command(None),
-            LabMsg::Key(key) => self.lab.form.key = key,
-            LabMsg::Value(value) => self.lab.form.value = value,
-            LabMsg::Via(store) => self.lab.form.via = store,
-            LabMsg::Submit(verb) if self.can_act_on_own_servers() => {
-                return self.act(self.lab.form.action(verb));
+            LabMsg::TypeCommand(text) => {
+                if let Some(run) = &mut self.watched {
+                    run.command = text;
+                }
+            }
+            LabMsg::SendCommand => return self.send_command(),
+            LabMsg::Edit(field, text) => self.lab.form.edit(field, text),
+            LabMsg::Submit(kind) if self.can_act_on_own_servers() => {
+                return self.act(self.lab.form.action(kind));
             }
             LabMsg::Submit(_) => {}
         }
@@ -147,7 +151,9 @@ impl State {
                 FromLab::View(view) => self.on_lab_view(Rc::from(view)),
                 FromLab::Watch(watch, result) => {
                     (self.lab.run_number, self.lab.is_staged) = (watch.run, true);
-                    (self.lab.selected, self.lab.form) = (watch.server, ClientForm::default());
+                    self.lab.selected = watch.server;
+                    self.lab.form = ClientForm::default();
+                    self.lab.form.limit = SCAN_LIMIT.to_string();
                     effects.extend(self.open_watched_run(watch, *result, real_ms));
                 }
                 FromLab::Conductor(answer) => {

@@ -1,13 +1,12 @@
 //! Handles selecting and manipulating individual in-flight messages.
 
 use protocol::Run;
-use types::frame::MessageFrame;
 
 use super::Effect;
 use crate::{
     commands::Handling,
     motion::{MessageKey, key},
-    state::{State, page::Overlay, small_sort},
+    state::{State, page::Overlay},
 };
 
 /// A user action on in-flight messages.
@@ -50,22 +49,22 @@ impl State {
         }
     }
 
-    /// The message of the shown region that is due directly after or before the selected one.
+    /// The message of the shown region that is due directly after or before the selected one. Wraps
+    /// around at either end.
     fn adjacent_message(&self, next: bool) -> Option<MessageKey> {
         let frame = self.frame.as_ref()?;
-        let shown = frame.messages.iter();
-        let mut all: Vec<&MessageFrame> = shown
-            .filter(|message| message.region == frame.region.id)
-            .collect();
-        small_sort::sort_by_key(&mut all, |message| (message.due, key(message)));
-        let count = all.len();
-        let position = |selected| all.iter().position(|message| key(message) == selected);
-        let adjacent = match (self.selected_message().and_then(position), next) {
-            (None, true) => 0,
-            (None, false) => count.checked_sub(1)?,
-            (Some(at), true) => (at + 1) % count,
-            (Some(at), false) => (at + count - 1) % count,
+        let all = || {
+            let messages = frame.messages.iter();
+            let shown = messages.filter(|message| message.region == frame.region.id);
+            shown.map(|message| (message.due, key(message)))
         };
-        all.get(adjacent).map(|message| key(message))
+        let selected = all().find(|(_, key)| Some(*key) == self.selected_message());
+        let later = all().filter(|other| Some(*other) > selected);
+        let earlier = all().filter(|other| Some(*other) < selected);
+        let adjacent = match next {
+            true => later.min().or_else(|| all().min()),
+            false => earlier.max().or_else(|| all().max()),
+        };
+        adjacent.map(|(_, key)| key)
     }
 }

@@ -216,8 +216,7 @@ impl State {
         let Some(end) = self.past.as_ref().map(|past| past.live.now) else {
             return Vec::new();
         };
-        self.dock.viewport.follow_latest();
-        self.dock.viewport.pin_right_edge(end);
+        self.dock.viewport.set_right_edge(end);
         self.go_to(Goal::Time(end))
     }
 
@@ -329,8 +328,7 @@ impl State {
             true => ReplayJob::Share { is_live: false },
             false => ReplayJob::Branch { actions },
         };
-        let id = self.new_request(Purpose::Branch);
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Branch, job)]
     }
 
     /// Creates and opens a new cluster from copies of the stores' disks at the displayed time.
@@ -343,8 +341,7 @@ impl State {
             settings: Box::new(settings),
             is_live: self.past.is_none(),
         };
-        let id = self.new_request(Purpose::Branch);
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Branch, job)]
     }
 
     fn on_branch_created(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
@@ -399,12 +396,7 @@ impl State {
         self.opened_from = opened_from;
         self.scene = match &run {
             OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
-            OtherRun::Recording(_)
-            | OtherRun::Scenario(_)
-            | OtherRun::Trace { .. }
-            | OtherRun::Servers { .. }
-            | OtherRun::Bug { .. }
-            | OtherRun::Test { .. } => None,
+            _ => None,
         };
         self.shown_bug = match &run {
             OtherRun::Bug { demo, has_bug } => self.finder.expanded_cause().map(|cause| ShownBug {
@@ -417,12 +409,7 @@ impl State {
                 is_linked: self.setup.bug.take().is_some(),
                 proof: None,
             }),
-            OtherRun::Recording(_)
-            | OtherRun::Scene(_)
-            | OtherRun::Scenario(_)
-            | OtherRun::Trace { .. }
-            | OtherRun::Servers { .. }
-            | OtherRun::Test { .. } => None,
+            _ => None,
         };
         let id = self.new_request(Purpose::OpenRun);
         effects.push(Effect::send(ToConductor::Watch { id, run }));
@@ -437,9 +424,7 @@ impl State {
         if let Some(past) = &mut self.past {
             past.played_ms = None;
         }
-        let id = self.new_request(Purpose::Compare);
-        let job = ReplayJob::Compare { demo };
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Compare, ReplayJob::Compare { demo })]
     }
 
     fn toggle_bug(&mut self) -> Vec<Effect> {
@@ -463,8 +448,7 @@ impl State {
         actions: &[TimelineItem],
         real_ms: f64,
     ) -> Vec<Effect> {
-        let begin = frames.first().map(|first| first.now);
-        let Some(begin) = begin else {
+        let Some(begin) = frames.first().map(|first| first.now) else {
             return vec![Effect::send(ToConductor::EndWatch)];
         };
         let frame = self.frame.clone();
@@ -488,8 +472,7 @@ impl State {
         last.pace = pace;
         (self.selected, self.verdict) = (None, None);
         self.inspector.clear();
-        self.dock.viewport.follow_latest();
-        self.dock.viewport.pin_right_edge(last.now);
+        self.dock.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
         match self.has_scene() {
@@ -570,7 +553,14 @@ impl State {
         real_ms: f64,
     ) -> Vec<Effect> {
         self.job_at = None;
-        match self.queries.get(&id) {
+        if let Ok(ReplayResult {
+            answer: Some(answer),
+            ..
+        }) = result
+        {
+            return self.on_query_result(id, answer);
+        }
+        match self.queries.remove(&id) {
             Some(Purpose::Share) => self.on_link_created(result),
             Some(Purpose::Exercise) => self.on_exercise_saved(result),
             Some(Purpose::Compare) => match result.map(|result| result.compared) {
@@ -581,39 +571,19 @@ impl State {
                 Ok(_) => {}
                 Err(error) => self.notify(PageNotice::NoMoment(error)),
             },
-            Some(Purpose::Branch) => {
-                self.queries.remove(&id);
-                return self.on_branch_created(result);
-            }
-            Some(Purpose::OpenRun) => {
-                self.queries.remove(&id);
-                return self.on_run_opened(result, real_ms);
-            }
+            Some(Purpose::Branch) => return self.on_branch_created(result),
+            Some(Purpose::OpenRun) => return self.on_run_opened(result, real_ms),
             Some(Purpose::ReloadFrames) => {
                 if let Ok(result) = result {
                     self.on_frames_reloaded(result);
                 }
             }
-            Some(Purpose::Schedule) => {
-                self.queries.remove(&id);
-                return self.on_schedule_found(result, real_ms);
-            }
-            Some(Purpose::Scenario) => {
-                self.queries.remove(&id);
-                return self.on_scenario_exported(result);
-            }
+            Some(Purpose::Schedule) => return self.on_schedule_found(result, real_ms),
+            Some(Purpose::Scenario) => return self.on_scenario_exported(result),
             Some(Purpose::Why) => self.on_why_result(id, result.map(|result| result.happenings)),
-            Some(Purpose::Moment) => {
-                self.queries.remove(&id);
-                return self.on_seek_result(id, result, real_ms);
-            }
-            _ => {
-                if let Ok(Some(answer)) = result.map(|result| result.answer) {
-                    return self.on_query_result(id, answer);
-                }
-            }
+            Some(Purpose::Moment) => return self.on_seek_result(id, result, real_ms),
+            _ => {}
         }
-        self.queries.remove(&id);
         Vec::new()
     }
 

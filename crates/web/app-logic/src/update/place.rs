@@ -1,9 +1,7 @@
 //! Restores the view state after a reload, and saves an exercise's run so that it survives a
 //! reload.
 
-use protocol::{
-    Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, SCENES, ToConductor,
-};
+use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, SCENES};
 
 use super::Effect;
 use crate::state::{
@@ -172,11 +170,7 @@ impl State {
         }
         self.reload.request = Some(request);
         self.reload.is_reached = self.host.is_reached;
-        let (id, job) = (
-            self.new_request(Purpose::Exercise),
-            ReplayJob::Share { is_live: true },
-        );
-        Some(Effect::send(ToConductor::Replay { id, job }))
+        Some(self.request_job(Purpose::Exercise, ReplayJob::Share { is_live: true }))
     }
 
     /// Stores the recording that [`State::autosave_exercise`] requested.

@@ -2,7 +2,7 @@
 //! nothing is uploaded.
 
 use protocol::{
-    ReplayError, ReplayJob, ReplayResult, ToConductor,
+    ReplayError, ReplayJob, ReplayResult,
     link::{MAX_LENGTH, encode_fragment},
 };
 
@@ -26,18 +26,14 @@ impl State {
         }
         // Drop any pending link request, because it refers to a different moment.
         self.queries.retain(|_, purpose| *purpose != Purpose::Share);
-        let id = self.new_request(Purpose::Share);
         let is_live = self.past.is_none();
-        let job = ReplayJob::Share { is_live };
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Share, ReplayJob::Share { is_live })]
     }
 
     /// Exports the run, up to the shown moment, as a scenario file.
     pub(super) fn save_scenario(&mut self) -> Vec<Effect> {
-        let id = self.new_request(Purpose::Scenario);
         let is_live = self.past.is_none();
-        let job = ReplayJob::Write { is_live };
-        vec![Effect::send(ToConductor::Replay { id, job })]
+        vec![self.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
     }
 
     pub(super) fn on_scenario_exported(

@@ -18,9 +18,8 @@ pub enum StoreMsg {
     Select(Option<StoreId>),
     /// Crashes a running store, or starts one that is down.
     CrashOrStart(StoreId),
-    /// Injects the named bug into a store. `None` removes the injected bug.
-    InjectBug(StoreId, Option<String>),
-    /// Like `InjectBug`, for the store whose menu is open, or else the selected store.
+    /// Injects the named bug into the store whose menu is open, or else the selected store. `None`
+    /// removes the injected bug.
     InjectBugHere(Option<String>),
     /// Opens a tab of the inspector.
     Tab(Tab),
@@ -35,18 +34,10 @@ impl State {
         match msg {
             StoreMsg::Select(store) => self.select_store(store, real_ms),
             StoreMsg::CrashOrStart(store) => match self.process_state(store) {
-                Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => {
-                    self.act(Action::Start { store })
-                }
-                Some(
-                    ProcessStatus::Starting
-                    | ProcessStatus::Up
-                    | ProcessStatus::Late
-                    | ProcessStatus::Paused,
-                ) => self.act(Action::Crash { store }),
+                Some(_) if self.is_down(store) => self.act(Action::Start { store }),
+                Some(_) => self.act(Action::Crash { store }),
                 None => Vec::new(),
             },
-            StoreMsg::InjectBug(store, name) => self.act(Action::Rule { store, name }),
             StoreMsg::InjectBugHere(name) => {
                 let store = match self.overlay {
                     Some(Overlay::StoreMenu(store, ..)) => Some(store),

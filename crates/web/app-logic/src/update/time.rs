@@ -68,7 +68,7 @@ impl State {
                 self.go_to(self.seek_target(until, false))
             }
             TimeMsg::ChooseUntil(until) => {
-                self.until = until;
+                self.until = Some(until);
                 Vec::new()
             }
             TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use lab_protocol::Watch;
-use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId, ToConductor};
+use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId};
 use types::{
     action::Action,
     frame::Frame,
@@ -138,9 +138,7 @@ impl State {
         let run = self.watched.as_mut()?;
         (run.is_live, run.until, run.entry) = (true, None, 0);
         run.moments.retain(|moment| moment.at <= now);
-        let id = self.new_request(Purpose::ReloadFrames);
-        let job = ReplayJob::Frames;
-        Some(Effect::send(ToConductor::Replay { id, job }))
+        Some(self.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
     }
 
     /// Rebuilds the history from the frames that were reloaded after a user action, and shows the
@@ -191,7 +189,7 @@ impl State {
     }
 
     /// Submits the typed command to the latest leader. A numeric command is then incremented.
-    fn send_command(&mut self) -> Vec<Effect> {
+    pub(super) fn send_command(&mut self) -> Vec<Effect> {
         let Some(run) = self.watched.as_mut().filter(|run| !run.command.is_empty()) else {
             return Vec::new();
         };
@@ -204,16 +202,6 @@ impl State {
             run.command = number.saturating_add(1).to_string();
         }
         self.act(Action::Submit { command, via: None })
-    }
-
-    /// Updates the typed command, or submits it if `text` is `None`.
-    pub(super) fn edit_or_send_command(&mut self, text: Option<String>) -> Vec<Effect> {
-        match (text, &mut self.watched) {
-            (None, _) => return self.send_command(),
-            (Some(text), Some(run)) => run.command = text,
-            (Some(_), None) => {}
-        }
-        Vec::new()
     }
 
     /// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
@@ -245,8 +233,7 @@ impl State {
         let moment = self.shown_key_moment().and_then(|moment| moment.server);
         self.selected = moment.or(self.selected);
         if let Some(past) = &mut self.past {
-            self.dock.viewport.follow_latest();
-            self.dock.viewport.pin_right_edge(end.min(past.live.now));
+            self.dock.viewport.set_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
             self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
             if length < ZOOM_THRESHOLD_US {
@@ -274,7 +261,7 @@ const fn request_id_of(message: &FromConductor) -> Option<RequestId> {
 #[cfg(test)]
 mod tests {
     use lab_protocol::{FromLab, StageRequest, ToLab};
-    use protocol::OtherRun;
+    use protocol::{OtherRun, ToConductor};
     use types::action::ActionOutcome;
 
     use super::*;

@@ -35,22 +35,7 @@ impl State {
                 PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_) | PageMsg::Explain(_)
             ),
             Msg::Search(msg) => !matches!(msg, SearchMsg::Type(_) | SearchMsg::Choose(_)),
-            Msg::Run(_)
-            | Msg::RunOnSelected(_)
-            | Msg::Confirm(_)
-            | Msg::Act(_)
-            | Msg::Past(_)
-            | Msg::Region(_)
-            | Msg::Message(_)
-            | Msg::Client(_)
-            | Msg::Cluster(_)
-            | Msg::Dock(_)
-            | Msg::Finder(_)
-            | Msg::Lesson(_)
-            | Msg::CourseTest(_)
-            | Msg::OwnLog(_)
-            | Msg::Lab(_)
-            | Msg::Presenter(_) => true,
+            _ => true,
         }
     }
 }

@@ -5,11 +5,12 @@ use types::{
     id::RegionId,
     raft::MessageKind,
 };
-use web_sys::{Document, Element};
+use web_sys::Element;
 
 use crate::{
     animation::{DrawnMessage, MessagePath, set_attr},
     motion::key,
+    platform::browser,
     state::{angle, decimals::px, message::name, region::region_class},
 };
 
@@ -145,7 +146,8 @@ pub(super) fn css_classes(
 }
 
 /// Creates an SVG element in `layer`.
-pub(super) fn append_element(document: &Document, layer: &Element, name: &str) -> Option<Element> {
+pub(super) fn append_element(layer: &Element, name: &str) -> Option<Element> {
+    let document = browser::document();
     let element = document.create_element_ns(Some(SVG_NAMESPACE), name).ok()?;
     layer.append_child(&element).ok()?;
     Some(element)
@@ -154,14 +156,13 @@ pub(super) fn append_element(document: &Document, layer: &Element, name: &str) -
 /// Creates the SVG elements of a message in `layer`. If `lost` holds a reason, the message is drawn
 /// as lost.
 pub(super) fn draw_message(
-    document: &Document,
     layer: &Element,
     message: &MessageFrame,
     path: MessagePath,
     labels: &Labels,
     lost: Option<&str>,
 ) -> Option<DrawnMessage> {
-    let group = append_element(document, layer, "g")?;
+    let group = append_element(layer, "g")?;
     set_attr(
         &group,
         "class",

@@ -8,18 +8,22 @@
 
 mod message_shape;
 
-use types::sorted::SortedMap;
+use std::collections::HashMap;
+
 use types::{
     frame::{Frame, LOST_RETENTION_US, LossReason, LostMessage},
     id::{RegionId, StoreId},
     time::VirtualTime,
 };
-use web_sys::{Document, Element};
+use web_sys::Element;
 
 use crate::{
     i18n::{format::format_seconds, variants},
     motion::{Flight, MessageKey, Motion, Play, key, progress, snap_progress},
-    platform::animate::{Animation, Span, animate},
+    platform::{
+        animate::{Animation, Span, animate},
+        browser,
+    },
     state::{
         angle,
         decimals::{decimals, px},
@@ -100,14 +104,13 @@ struct Flash {
 type Keyframe = (f64, f64, f64);
 
 /// The interval of virtual time that is being animated, and the animations started for it.
-struct Scene<'a> {
-    document: &'a Document,
+struct Scene {
     play: Play,
     span: Span,
     playing: Vec<Animation>,
 }
 
-impl Scene<'_> {
+impl Scene {
     /// Animates a property of an element. Each stop is an offset (0 to 1) and the value there.
     fn play(
         &mut self,
@@ -152,11 +155,6 @@ impl Scene<'_> {
         let values = if is_solid { &both[..1] } else { &both[..] };
         self.playing.push(animate(element, values, &at, self.span));
     }
-
-    fn find_store_element(&self, name: &str, store: StoreId) -> Option<Element> {
-        let id = format!("{name}-{}", store.get());
-        self.document.get_element_by_id(&id)
-    }
 }
 
 /// Draws and animates messages, timers and the clock.
@@ -167,9 +165,9 @@ pub struct Painter {
     geometry: Option<Geometry>,
     reduced: bool,
     labels: message_shape::Labels,
-    dots: SortedMap<MessageKey, DrawnMessage>,
-    lost: SortedMap<MessageKey, DrawnMessage>,
-    flashes: SortedMap<(StoreId, StoreId), Flash>,
+    dots: HashMap<MessageKey, DrawnMessage>,
+    lost: HashMap<MessageKey, DrawnMessage>,
+    flashes: HashMap<(StoreId, StoreId), Flash>,
     /// The virtual time up to which sent messages have already triggered a flash.
     flashed: VirtualTime,
     /// Message losses up to this time are hidden, because they happened while a lesson step was
@@ -226,7 +224,7 @@ impl Painter {
 
     /// Starts the animations that lead from the virtual time shown at `real_ms` to the newest
     /// frame.
-    pub fn paint(&mut self, document: &Document, real_ms: f64) {
+    pub fn paint(&mut self, real_ms: f64) {
         let mut play = self.motion.remaining_interval(real_ms);
         if self.reduced {
             (play.from, play.ms) = (play.to, 0.0);
@@ -236,12 +234,11 @@ impl Painter {
             ms: play.ms,
         };
         let mut scene = Scene {
-            document,
             play,
             span,
             playing: Vec::new(),
         };
-        update_clock(document, play.from);
+        update_clock(play.from);
         animate_timeline(&mut scene);
         if let Some(frame) = self.motion.newest_frame().cloned() {
             self.paint_timers(&mut scene, &frame);
@@ -253,11 +250,12 @@ impl Painter {
         past.iter().for_each(Animation::cancel);
     }
 
-    fn paint_timers(&self, scene: &mut Scene<'_>, frame: &Frame) {
+    fn paint_timers(&self, scene: &mut Scene, frame: &Frame) {
+        let document = browser::document();
         for store in &frame.stores {
             let turns = self.motion.timer_keyframes(store, scene.play);
-            let parts =
-                ["arc-a", "arc-b", "head"].map(|name| scene.find_store_element(name, store.id));
+            let find = |name| document.get_element_by_id(&format!("{name}-{}", store.id.get()));
+            let parts = ["arc-a", "arc-b", "head"].map(find);
             let ([Some(first), Some(second), Some(head)], [(_, now), ..]) = (parts, &*turns) else {
                 continue;
             };
@@ -283,8 +281,8 @@ impl Painter {
         }
     }
 
-    fn paint_messages(&mut self, scene: &mut Scene<'_>, frame: &Frame) {
-        let layer = scene.document.get_element_by_id("messages");
+    fn paint_messages(&mut self, scene: &mut Scene, frame: &Frame) {
+        let layer = browser::document().get_element_by_id("messages");
         let (Some(layer), Some(geometry)) = (layer, self.geometry.clone()) else {
             return;
         };
@@ -295,7 +293,7 @@ impl Painter {
 
     fn paint_in_flight_messages(
         &mut self,
-        scene: &mut Scene<'_>,
+        scene: &mut Scene,
         layer: &Element,
         geometry: &Geometry,
         frame: &Frame,
@@ -311,14 +309,7 @@ impl Painter {
                     .link_ends(message.from, message.to, LANE_OFFSET)
                     .map(MessagePath::new);
                 let drawn = path.and_then(|path| {
-                    message_shape::draw_message(
-                        scene.document,
-                        layer,
-                        message,
-                        path,
-                        &self.labels,
-                        None,
-                    )
+                    message_shape::draw_message(layer, message, path, &self.labels, None)
                 });
                 self.dots.extend(drawn.map(|drawn| (id, drawn)));
             }
@@ -364,7 +355,7 @@ impl Painter {
 
     fn paint_lost_messages(
         &mut self,
-        scene: &mut Scene<'_>,
+        scene: &mut Scene,
         layer: &Element,
         geometry: &Geometry,
         frame: &Frame,
@@ -384,23 +375,13 @@ impl Painter {
         retain_drawn_messages(&mut self.lost, layer, is_present);
         for lost in lost {
             let (message, id) = (&lost.message, key(&lost.message));
-            let ends = geometry.link_ends(message.from, message.to, LANE_OFFSET);
-            let Some((path, ends)) = ends.map(|ends| (MessagePath::new(ends), ends)) else {
+            let Some(ends) = geometry.link_ends(message.from, message.to, LANE_OFFSET) else {
                 continue;
             };
             if !self.lost.contains_key(&id) {
-                let (document, reason) = (
-                    scene.document,
-                    Some(variants::loss_reason_name(lost.reason)),
-                );
-                let drawn = message_shape::draw_message(
-                    document,
-                    layer,
-                    message,
-                    path,
-                    &self.labels,
-                    reason,
-                );
+                let reason = Some(variants::loss_reason_name(lost.reason));
+                let path = MessagePath::new(ends);
+                let drawn = message_shape::draw_message(layer, message, path, &self.labels, reason);
                 self.lost.extend(drawn.map(|drawn| (id, drawn)));
             }
             let Some(drawn) = self.lost.get(&id) else {
@@ -427,7 +408,7 @@ impl Painter {
     }
 
     /// Flashes the paths of the messages that were sent since the last call.
-    fn paint_flashes(&mut self, scene: &mut Scene<'_>, layer: &Element, geometry: &Geometry) {
+    fn paint_flashes(&mut self, scene: &mut Scene, layer: &Element, geometry: &Geometry) {
         let since = self.flashed.min(scene.play.to);
         self.flashed = scene.play.to;
         let Span { begin_ms, ms } = scene.span;
@@ -440,7 +421,7 @@ impl Painter {
                 continue;
             };
             if !self.flashes.contains_key(&way)
-                && let Some(line) = message_shape::append_element(scene.document, layer, "path")
+                && let Some(line) = message_shape::append_element(layer, "path")
             {
                 set_attr(&line, "d", &ends.svg_path_data());
                 set_attr(&line, "transform", &ends.transform());
@@ -480,7 +461,7 @@ impl Flash {
         self.next_ms.is_none() && self.brightness(at_ms) < 0.75
     }
 
-    fn play(&mut self, scene: &mut Scene<'_>) {
+    fn play(&mut self, scene: &mut Scene) {
         let Span { begin_ms, ms } = scene.span;
         let mut stops = vec![(0.0, self.brightness(begin_ms))];
         if let Some(next_ms) = self.next_ms.take() {
@@ -498,7 +479,7 @@ impl Flash {
 
 /// Removes the drawn messages that `should_keep` rejects or that are no longer in `layer`.
 fn retain_drawn_messages(
-    drawn: &mut SortedMap<MessageKey, DrawnMessage>,
+    drawn: &mut HashMap<MessageKey, DrawnMessage>,
     layer: &Element,
     should_keep: impl Fn(&MessageKey) -> bool,
 ) {
@@ -538,7 +519,7 @@ fn loss_position(geometry: &Geometry, (a, b): (Point, Point), reason: LossReason
 }
 
 /// Moves a message along its path.
-fn animate_message(scene: &mut Scene<'_>, drawn: &DrawnMessage, stops: &[Keyframe]) {
+fn animate_message(scene: &mut Scene, drawn: &DrawnMessage, stops: &[Keyframe]) {
     let (path, clear) = (drawn.path, drawn.clear);
     let share = |at: f64| clear + at * (1.0 - 2.0 * clear);
     scene.animate_position(&drawn.pill, stops, |at| {
@@ -552,10 +533,10 @@ fn animate_message(scene: &mut Scene<'_>, drawn: &DrawnMessage, stops: &[Keyfram
     }
 }
 
-fn update_clock(document: &Document, shown: VirtualTime) {
+fn update_clock(shown: VirtualTime) {
     let text = format_seconds(shown.get());
     for id in ["clock", "lanes-now"] {
-        let Some(clock) = document.get_element_by_id(id) else {
+        let Some(clock) = browser::document().get_element_by_id(id) else {
             continue;
         };
         if clock.text_content().as_deref() != Some(&text) {
@@ -566,8 +547,8 @@ fn update_clock(document: &Document, shown: VirtualTime) {
 }
 
 /// Moves the background of the timeline so that the shown instant stays at its right edge.
-fn animate_timeline(scene: &mut Scene<'_>) {
-    let Some(background) = scene.document.get_element_by_id("lanes-ground") else {
+fn animate_timeline(scene: &mut Scene) {
+    let Some(background) = browser::document().get_element_by_id("lanes-ground") else {
         return;
     };
     // Use JavaScript's `parseFloat` to keep Rust's float parsing tables out of the binary.

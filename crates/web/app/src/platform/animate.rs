@@ -1,10 +1,10 @@
 //! Bindings for the Web Animations API, which `web-sys` exposes only behind a compiler flag.
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::{Array, Object};
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 
-use crate::state::decimals::px;
+use crate::{platform::browser::set_property, state::decimals::px};
 
 #[wasm_bindgen]
 extern "C" {
@@ -71,25 +71,14 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
     set_property(&keyframes, "offset", &offsets);
     let options = Object::new();
     let step_count = span.step_count() * DURATION_PADDING_FACTOR;
-    set_property(
-        &options,
-        "duration",
-        &(span.ms * DURATION_PADDING_FACTOR).into(),
-    );
-    set_property(
-        &options,
-        "easing",
-        &format!("steps({})", px(step_count)).into(),
-    );
+    let duration = span.ms * DURATION_PADDING_FACTOR;
+    let easing = format!("steps({})", px(step_count));
+    set_property(&options, "duration", &duration.into());
+    set_property(&options, "easing", &easing.into());
     set_property(&options, "fill", &"both".into());
     let animation = element
         .unchecked_ref::<Animated>()
         .animate(&keyframes, &options);
     animation.set_start_time(span.begin_ms);
     animation
-}
-
-fn set_property(object: &Object, name: &str, value: &JsValue) {
-    // Setting a property on a plain object cannot fail.
-    let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

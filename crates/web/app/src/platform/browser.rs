@@ -1,12 +1,11 @@
 //! Thin wrappers around browser APIs. Any of them may fail, and the page must keep working.
 
-use js_sys::{Array, Promise, Uint8Array};
+use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
 use protocol::OtherRun;
 use wasm_bindgen::{JsCast, closure::Closure, convert::FromWasmAbi, prelude::*};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
-    Blob, BlobPropertyBag, Document, Element, HtmlAnchorElement, Storage, Url, UrlSearchParams,
-    Window,
+    Blob, BlobPropertyBag, Document, HtmlAnchorElement, Storage, Url, UrlSearchParams, Window,
 };
 
 use crate::{
@@ -108,14 +107,23 @@ pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
+/// Reads a property of a JavaScript object. Returns `undefined` if it cannot be read.
+#[must_use]
+pub fn property(object: &JsValue, name: &str) -> JsValue {
+    Reflect::get(object, &JsValue::from_str(name)).unwrap_or(JsValue::UNDEFINED)
+}
+
+/// Sets a property of a JavaScript object. This cannot fail for a plain object.
+pub fn set_property(object: &Object, name: &str, value: &JsValue) {
+    let _ = Reflect::set(object, &JsValue::from_str(name), value);
+}
+
 /// The message of a JavaScript error.
 #[must_use]
 pub fn error_message(error: &JsValue) -> String {
-    let message = js_sys::Reflect::get(error, &JsValue::from_str("message"))
-        .ok()
-        .and_then(|message| message.as_string())
-        .filter(|message| !message.is_empty());
-    message
+    property(error, "message")
+        .as_string()
+        .filter(|message| !message.is_empty())
         .or_else(|| error.as_string())
         .unwrap_or_else(|| format!("{error:?}"))
 }
@@ -302,13 +310,8 @@ pub fn run_effect(effect: &Effect) {
             }
         }
         Effect::Picture(picture) => {
-            let title = document().title();
             // Best effort: if the browser blocks the script, no image is exported.
-            let _ = load_script("picture.js", |script| {
-                script.set_attribute("data-part", picture.part)?;
-                script.set_attribute("data-format", picture.format)?;
-                script.set_attribute("data-title", &title)
-            });
+            let _ = export_picture(picture.part, picture.format);
         }
         Effect::Save { name, bytes } => {
             // Best effort: the browser blocks this in an iframe without download permission.
@@ -338,18 +341,17 @@ pub fn run_effect(effect: &Effect) {
     }
 }
 
-/// Loads a script on demand. `prepare` passes arguments to it through the element's attributes.
-fn load_script(
-    file: &str,
-    prepare: impl FnOnce(&Element) -> Result<(), JsValue>,
-) -> Result<(), JsValue> {
+/// Runs `picture.js`, which reads its arguments from the attributes of its script element.
+fn export_picture(part: &str, format: &str) -> Result<(), JsValue> {
     let script = document().create_element("script")?;
-    script.set_attribute("src", &resolve_url(file)?)?;
-    prepare(&script)?;
-    document().document_element().map_or(Ok(()), |root| {
+    script.set_attribute("src", &resolve_url("picture.js")?)?;
+    script.set_attribute("data-part", part)?;
+    script.set_attribute("data-format", format)?;
+    script.set_attribute("data-title", &document().title())?;
+    if let Some(root) = document().document_element() {
         root.append_child(&script)?;
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 fn download_file(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
@@ -429,36 +431,34 @@ pub fn listen_for_drops(callback: Box<dyn Fn(Array)>) {
     });
 }
 
+/// Reads a whole file.
+pub(crate) async fn read_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
+    let buffer = JsFuture::from(file.array_buffer()).await?;
+    Ok(Uint8Array::new(&buffer).to_vec())
+}
+
 /// The first four bytes of a file, which identify its format.
 async fn read_magic_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
-    let start = file.slice_with_f64_and_f64(0.0, 4.0)?;
-    let start = JsFuture::from(start.array_buffer()).await?;
-    Ok(Uint8Array::new(&start).to_vec())
+    read_bytes(&file.slice_with_f64_and_f64(0.0, 4.0)?).await
 }
 
 /// Reads `file` as a recording. Returns `None` if it has another format or is too large. Never
 /// completes if the page redirects to the app version that made the recording.
 async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
-    if file.size() > MAX_RECORDING_BYTES {
-        return Ok(None);
-    }
-    if read_magic_bytes(file).await? != RECORDING_MAGIC {
+    if file.size() > MAX_RECORDING_BYTES || read_magic_bytes(file).await? != RECORDING_MAGIC {
         return Ok(None);
     }
     JsFuture::from(redirect_to_recording_version(file)).await?;
-    let bytes = JsFuture::from(file.array_buffer()).await?;
-    Ok(Some(Uint8Array::new(&bytes).to_vec()))
+    read_bytes(file).await.map(Some)
 }
 
 /// Fetches a recording from a URL, which may be cross-origin. On failure, `callback` receives the
 /// reason.
 pub fn fetch_recording(address: String, callback: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
     let fetched = async move {
-        let response = JsFuture::from(request(&resolve_url(&address)?)).await?;
-        let response: FetchResponse = response.unchecked_into();
-        if !response.ok() {
+        let Some(response) = fetch_response(&address).await? else {
             return Ok(None);
-        }
+        };
         let file = JsFuture::from(response.blob()).await?;
         read_recording(&file.unchecked_into()).await
     };
@@ -483,8 +483,7 @@ fn classify_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
         if read_magic_bytes(&first).await.is_ok_and(is_program) {
             return callback(Chosen::Program(files));
         }
-        let name = js_sys::Reflect::get(&first, &"name".into()).ok();
-        let name = name.and_then(|name| name.as_string());
+        let name = property(&first, "name").as_string();
         if name.is_some_and(|name| name.ends_with(".toml"))
             && let Ok(text) = JsFuture::from(first.text()).await
         {
@@ -497,7 +496,7 @@ fn classify_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
 /// Fetches a text file relative to the page. `callback` receives `None` on failure.
 pub fn fetch(file: impl Into<String>, callback: impl FnOnce(Option<String>) + 'static) {
     let file = file.into();
-    spawn_local(async move { callback(fetch_text(&file).await.ok().flatten()) });
+    spawn_local(async move { callback(fetch_text(&file).await) });
 }
 
 /// Fetches text files relative to the page. `callback` receives `None` if any of them fails.
@@ -505,20 +504,23 @@ pub fn fetch_all(files: Vec<String>, callback: impl FnOnce(Option<Vec<String>>) 
     let all = async move {
         let mut texts = Vec::new();
         for file in &files {
-            texts.push(fetch_text(file).await.ok()??);
+            texts.push(fetch_text(file).await?);
         }
         Some(texts)
     };
     spawn_local(async move { callback(all.await) });
 }
 
-async fn fetch_text(file: &str) -> Result<Option<String>, JsValue> {
-    let response = JsFuture::from(request(&resolve_url(file)?)).await?;
+async fn fetch_text(file: &str) -> Option<String> {
+    let response = fetch_response(file).await.ok()??;
+    JsFuture::from(response.text()).await.ok()?.as_string()
+}
+
+/// Fetches a URL relative to the page. Returns `None` if the response has an error status.
+async fn fetch_response(address: &str) -> Result<Option<FetchResponse>, JsValue> {
+    let response = JsFuture::from(request(&resolve_url(address)?)).await?;
     let response: FetchResponse = response.unchecked_into();
-    if !response.ok() {
-        return Ok(None);
-    }
-    Ok(JsFuture::from(response.text()).await?.as_string())
+    Ok(response.ok().then_some(response))
 }
 
 /// Calls `action` after `ms` real milliseconds.

@@ -22,11 +22,9 @@ pub fn install_listeners(explain: Callback<Option<Explanation>>) {
             explain.emit(current);
         }
     };
-    let on_pointer = Rc::new(on_pointer);
     // Touch needs no listener of its own, because a tap also fires pointer events.
     for name in ["pointerover", "focusin", "focusout"] {
-        let on_pointer = Rc::clone(&on_pointer);
-        browser::listen(name, move |event: Event| on_pointer(event));
+        browser::listen(name, on_pointer.clone());
     }
 }
 

@@ -1,13 +1,13 @@
 //! The page's side of the test hooks (`?hooks=1`), through which tests send messages to the
 //! conductor. Only tests load the module that converts the messages to JSON, `tests/src/hooks.rs`.
 
-use js_sys::{ArrayBuffer, Function, Object, Reflect};
+use js_sys::{ArrayBuffer, Function, Object};
 use port::memory;
 use protocol::{FromConductor, RequestId};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use yew::Callback;
 
-use crate::platform::browser;
+use crate::platform::browser::{self, property, set_property};
 
 /// The first request id used by hooks. The page uses lower ids.
 pub const FIRST_REQUEST_ID: RequestId = 0x8000_0000;
@@ -36,8 +36,7 @@ impl Hooks {
     pub fn intercept(&self, message: &FromConductor, bytes: &JsValue) -> bool {
         let id = match message {
             FromConductor::Frame(_) => {
-                let last = Reflect::get(&self.0, &JsValue::from_str("frame"));
-                if let Some(last) = last.ok().and_then(|last| last.dyn_into().ok()) {
+                if let Ok(last) = property(&self.0, "frame").dyn_into::<ArrayBuffer>() {
                     memory::free_buffer(&last);
                 }
                 set_property(&self.0, "frame", bytes);
@@ -48,17 +47,11 @@ impl Hooks {
             | FromConductor::Replay { id, .. } => *id,
             _ => return false,
         };
-        if id >= FIRST_REQUEST_ID {
-            let receive = Reflect::get(&self.0, &JsValue::from_str("receive"));
-            let receive = receive
-                .ok()
-                .and_then(|receive| receive.dyn_into::<Function>().ok());
-            let _ = receive.map(|receive| receive.call1(&JsValue::NULL, bytes));
+        if id >= FIRST_REQUEST_ID
+            && let Ok(receive) = property(&self.0, "receive").dyn_into::<Function>()
+        {
+            let _ = receive.call1(&JsValue::NULL, bytes);
         }
         id >= FIRST_REQUEST_ID
     }
-}
-
-fn set_property(object: &Object, name: &str, value: &JsValue) {
-    let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

@@ -2,10 +2,10 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use js_sys::{Array, ArrayBuffer, Function, Reflect};
+use js_sys::{Array, ArrayBuffer, Reflect};
 use port::{Client, memory};
 use protocol::{FromConductor, ToConductor};
-use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Worker;
 use yew::Callback;
 
@@ -19,17 +19,10 @@ const EARLY_WORKER_PROPERTY: &str = "conductor";
 const WORKER_SCRIPT: &str = "worker.js";
 /// Number of messages between garbage collections. Rendering a message allocates about 250 KB.
 const MESSAGES_PER_GC: u32 = 30;
-/// The event that makes the page send [`ToConductor::Visible`].
-const VISIBILITY_EVENT: &str = "visibilitychange";
-
-struct Running {
-    client: Rc<Client<ToConductor, FromConductor>>,
-    on_visibility_change: Function,
-}
 
 /// The connection to the conductor.
 pub struct Link {
-    running: Option<Running>,
+    client: Option<Client<ToConductor, FromConductor>>,
     events: Callback<Event>,
     hooks: Option<Hooks>,
     /// An optional subscriber to the raw bytes of every message.
@@ -45,7 +38,7 @@ impl Link {
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
         memory::collect_garbage_every(MESSAGES_PER_GC);
         Self {
-            running: None,
+            client: None,
             events,
             hooks,
             tap: Tap::default(),
@@ -57,7 +50,7 @@ impl Link {
         let early = take_early_worker(role);
         self.stop();
         match early.map_or_else(|| spawn(role), Ok) {
-            Ok(worker) => self.running = Some(self.listen(&worker)),
+            Ok(worker) => self.client = Some(self.listen(&worker)),
             Err(error) => self.events.emit(Event::NoWorker(error.to_string())),
         }
     }
@@ -66,11 +59,7 @@ impl Link {
     pub fn stop(&mut self) {
         // Also terminate the worker that `early.js` started, if it has not been taken yet.
         take_early_worker("");
-        if let Some(running) = self.running.take() {
-            let (page, on_visibility_change) = (browser::document(), &running.on_visibility_change);
-            let _ =
-                page.remove_event_listener_with_callback(VISIBILITY_EVENT, on_visibility_change);
-        }
+        self.client = None;
     }
 
     /// Passes the bytes of every message to `receiver` from now on.
@@ -86,22 +75,22 @@ impl Link {
 
     /// Sends a message if the worker is running.
     pub fn send(&self, message: &ToConductor) {
-        if let Some(running) = &self.running {
-            running.client.send(message);
+        if let Some(client) = &self.client {
+            client.send(message);
         }
     }
 
     /// Sends an encoded message if the worker is running.
     pub fn send_bytes(&self, message: &[u8]) {
-        if let Some(running) = &self.running {
-            running.client.send_encoded(message);
+        if let Some(client) = &self.client {
+            client.send_encoded(message);
         }
     }
 
-    fn listen(&self, worker: &Worker) -> Running {
+    fn listen(&self, worker: &Worker) -> Client<ToConductor, FromConductor> {
         let (events, hooks) = (self.events.clone(), self.hooks.clone());
         let tap = Rc::clone(&self.tap);
-        let client = Rc::new(Client::with_buffers(worker.clone(), move |received| {
+        let client = Client::with_buffers(worker.clone(), move |received| {
             let (message, buffer) = match received {
                 Ok(received) => received,
                 Err(port::Error::Unreadable(why)) => return events.emit(Event::Unreadable(why)),
@@ -116,23 +105,14 @@ impl Link {
                 None => memory::free_buffer(&buffer),
             }
             events.emit(Event::Conductor(Box::new(message)));
-        }));
-        let weak = Rc::downgrade(&client);
-        let on_visibility_change = Closure::<dyn Fn()>::new(move || {
-            if let Some(client) = weak.upgrade() {
-                client.send(&ToConductor::Visible(!browser::document().hidden()));
-            }
         });
-        let on_visibility_change: Function = on_visibility_change.into_js_value().unchecked_into();
-        let _ = browser::document()
-            .add_event_listener_with_callback(VISIBILITY_EVENT, &on_visibility_change);
-        for event in early_messages(worker) {
-            let _ = worker.dispatch_event(event.unchecked_ref());
+        // Dispatch the messages that `early.js` buffered before this listener was installed.
+        if let Ok(buffered) = browser::property(worker, "buffered").dyn_into::<Array>() {
+            for event in buffered.to_vec() {
+                let _ = worker.dispatch_event(event.unchecked_ref());
+            }
         }
-        Running {
-            client,
-            on_visibility_change,
-        }
+        client
     }
 }
 
@@ -143,23 +123,11 @@ fn take_early_worker(role: &str) -> Option<Worker> {
     let worker = Reflect::get(&browser::window(), &name).ok()?;
     let _ = Reflect::delete_property(&browser::window(), &name);
     let worker: Worker = worker.dyn_into().ok()?;
-    let started = Reflect::get(&worker, &JsValue::from_str("role")).ok();
-    if started.and_then(|started| started.as_string()).as_deref() == Some(role) {
+    if browser::property(&worker, "role").as_string().as_deref() == Some(role) {
         return Some(worker);
     }
     worker.terminate();
     None
-}
-
-/// The messages that `worker` sent before the page installed its listener.
-fn early_messages(worker: &Worker) -> Vec<JsValue> {
-    let buffered = Reflect::get(worker, &JsValue::from_str("buffered"));
-    let buffered = buffered
-        .ok()
-        .and_then(|buffered| buffered.dyn_into::<Array>().ok());
-    buffered
-        .map(|buffered| buffered.to_vec())
-        .unwrap_or_default()
 }
 
 /// Spawns a worker with this role from the shared worker script.

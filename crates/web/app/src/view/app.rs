@@ -244,12 +244,7 @@ impl Component for App {
                 }
                 false
             }
-            AppMsg::VisibilityChanged => {
-                // The browser may discard a hidden tab without a `pagehide` event.
-                place::save(self.state.view_state());
-                self.grant_frame_credit();
-                !browser::document().hidden()
-            }
+            AppMsg::VisibilityChanged => self.on_visibility_change(),
             AppMsg::Locale(lang, text) => {
                 self.is_loading_locale = false;
                 if let Some(text) = text.filter(|_| lang == self.state.appearance.lang) {
@@ -335,6 +330,16 @@ impl App {
             self.animate_to_frame(ctx);
         }
         true
+    }
+
+    /// Notifies the conductor that the page became visible or hidden. Returns whether to re-render.
+    fn on_visibility_change(&mut self) -> bool {
+        // The browser may discard a hidden tab without a `pagehide` event.
+        place::save(self.state.view_state());
+        self.grant_frame_credit();
+        let is_visible = !browser::document().hidden();
+        self.link.send(&ToConductor::Visible(is_visible));
+        is_visible
     }
 
     /// Animates the stage to the current frame after a seek. Long jumps are not animated.
@@ -608,11 +613,7 @@ impl App {
 
     /// Moves the focus into a dialog or menu that opened, and back after it closed.
     fn update_overlay_focus(&mut self) {
-        let is_gated = !matches!(
-            self.state.phase,
-            Phase::Booting | Phase::Opening | Phase::Open
-        );
-        let now = (self.state.overlay.clone(), is_gated);
+        let now = (self.state.overlay.clone(), self.state.phase.is_blocked());
         if now == self.last_overlay {
             return;
         }
@@ -669,14 +670,8 @@ impl App {
     fn update_root_attributes(&self) {
         browser::set_root_attribute("data-phase", self.state.phase.name());
         // CSS animations stop while virtual time is paused.
-        browser::set_root_attribute(
-            "data-time",
-            if self.state.is_running() {
-                "runs"
-            } else {
-                "stands"
-            },
-        );
+        let is_running = self.state.is_running();
+        browser::set_root_attribute("data-time", if is_running { "runs" } else { "stands" });
         let view = match self.state.presenter.on {
             true => "presenter",
             false if self.state.setup.own_raft => "own-raft",
@@ -710,7 +705,7 @@ impl App {
         if self.state.comparison.is_some() {
             return;
         }
-        self.painter.paint(&browser::document(), browser::now_ms());
+        self.painter.paint(browser::now_ms());
     }
 }
 
@@ -728,10 +723,7 @@ fn fetch_locale_file(
 }
 
 fn focused_element_kind(event: &KeyboardEvent) -> Focus {
-    let Some(element) = event
-        .target()
-        .and_then(|target| target.dyn_into::<HtmlElement>().ok())
-    else {
+    let Some(element) = event.target_dyn_into::<HtmlElement>() else {
         return Focus::Page;
     };
     match element.tag_name().as_str() {
@@ -744,7 +736,6 @@ fn focused_element_kind(event: &KeyboardEvent) -> Focus {
 
 /// Installs the page's permanent event listeners.
 fn install_listeners(ctx: &Context<App>) {
-    let window = browser::window();
     let key = ctx.link().callback(AppMsg::Key);
     let on_key_down = Closure::<dyn Fn(KeyboardEvent)>::new(move |event: KeyboardEvent| {
         if focus::handle_navigation_key(&event) {
@@ -753,32 +744,26 @@ fn install_listeners(ctx: &Context<App>) {
             key.emit(event);
         }
     });
+    // Unlike the other listeners, this one does not capture, so that elements handle keys first.
+    let on_key_down = on_key_down.into_js_value();
+    let _ =
+        browser::window().add_event_listener_with_callback("keydown", on_key_down.unchecked_ref());
     browser::listen("click", |event| focus::blur_clicked_button(&event));
     touch::listen_for_long_press();
     let page = ctx.link().callback(AppMsg::Page);
-    explain::install_listeners(
-        page.reform(|about| PageEvent::Msg(Msg::Page(PageMsg::Explain(about)))),
-    );
-    let send = ctx.link().callback(|msg| AppMsg::Page(PageEvent::Msg(msg)));
+    let send = page.reform(PageEvent::Msg);
+    explain::install_listeners(send.reform(|about| Msg::Page(PageMsg::Explain(about))));
     browser::listen_for_files(chosen_files_handler(&send));
-    let size = ctx.link().callback(|()| AppMsg::Measure);
-    let on_size = Closure::<dyn Fn()>::new(move || size.emit(()));
-    let seen = ctx.link().callback(|()| AppMsg::VisibilityChanged);
-    browser::listen("visibilitychange", move |_: web_sys::Event| seen.emit(()));
-    let page = ctx.link().callback(AppMsg::Page);
-    let hidden = page.clone();
-    let on_hide = Closure::<dyn Fn()>::new(move || hidden.emit(PageEvent::Hidden));
-    let on_show = Closure::<dyn Fn(PageTransitionEvent)>::new(move |event: PageTransitionEvent| {
+    let forward = |name: &str, msg: fn() -> AppMsg| {
+        let link = ctx.link().clone();
+        browser::listen(name, move |_: web_sys::Event| link.send_message(msg()));
+    };
+    forward("resize", || AppMsg::Measure);
+    forward("visibilitychange", || AppMsg::VisibilityChanged);
+    forward("pagehide", || AppMsg::Page(PageEvent::Hidden));
+    browser::listen("pageshow", move |event: PageTransitionEvent| {
         if event.persisted() {
             page.emit(PageEvent::Restored);
         }
     });
-    for (name, function) in [
-        ("keydown", on_key_down.into_js_value()),
-        ("resize", on_size.into_js_value()),
-        ("pagehide", on_hide.into_js_value()),
-        ("pageshow", on_show.into_js_value()),
-    ] {
-        let _ = window.add_event_listener_with_callback(name, function.unchecked_ref());
-    }
 }

@@ -61,6 +61,23 @@ pub fn labeled_button(
     render_button(cx, false, names, (label, None), msg)
 }
 
+/// A full-width button with a title and a description. `keys` holds their locale keys.
+pub fn row_button(
+    cx: ViewContext<'_>,
+    id: &'static str,
+    icon_name: &'static str,
+    keys: (&str, &str),
+    msg: Msg,
+) -> Html {
+    html! {
+        <button type="button" class="wl-row" data-testid={id} onclick={cx.on(msg)}>
+            { icon(icon_name) }
+            <span><b>{ cx.t(keys.0) }</b>{ cx.t(keys.1) }</span>
+            { icon("chevron") }
+        </button>
+    }
+}
+
 fn render_button(
     cx: ViewContext<'_>,
     disabled: bool,

@@ -1,4 +1,5 @@
-//! A group of radio buttons side by side. `platform::focus` moves between them with the arrow keys.
+//! Checkboxes, and groups of radio buttons side by side. `platform::focus` moves between radio
+//! buttons with the arrow keys.
 
 use yew::prelude::*;
 
@@ -43,5 +44,21 @@ pub fn render_radio_group(
         <div class={classes!("seg", class)} role="radiogroup" aria-label={label}>
             { for all.into_iter().enumerate().map(button) }
         </div>
+    }
+}
+
+/// Renders a checkbox labeled with the text for `key`.
+pub fn render_checkbox<M: Into<Msg> + 'static>(
+    cx: ViewContext<'_>,
+    id: &'static str,
+    key: &str,
+    checked: bool,
+    msg: fn(bool) -> M,
+) -> Html {
+    html! {
+        <label class="tick">
+            <input type="checkbox" data-testid={id} {checked} onchange={cx.on_toggle(msg)} />
+            { cx.t(key) }
+        </label>
     }
 }

@@ -36,14 +36,6 @@ pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     }
 }
 
-/// Renders a menu entry for each command, in the given order.
-pub fn menu_entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
-    commands
-        .iter()
-        .map(|command| menu_entry(cx, *command))
-        .collect()
-}
-
 /// Renders a menu entry for each command that needs no target store.
 pub fn global_menu_entries(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
     let entry = |def: &&'static Definition| menu_entry(cx, def.command());

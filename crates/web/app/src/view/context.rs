@@ -1,6 +1,6 @@
 //! The rendering context: state, localized text, and a callback for user actions.
 
-use wasm_bindgen::JsCast;
+use types::id::StoreId;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -45,8 +45,7 @@ impl ViewContext<'_> {
         self.locale.translate(sentence)
     }
 
-    /// The label for whoever performed an action: "You", or a neutral name in recordings and
-    /// lessons.
+    /// The name shown next to a user action: "You", or a neutral name in recordings and lessons.
     #[must_use]
     pub fn actor_name(&self) -> String {
         let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
@@ -71,8 +70,7 @@ impl ViewContext<'_> {
         make: impl Fn(String) -> M + 'static,
     ) -> Callback<InputEvent> {
         self.send.reform(move |event: InputEvent| {
-            let field: Option<HtmlInputElement> =
-                event.target().and_then(|target| target.dyn_into().ok());
+            let field = event.target_dyn_into::<HtmlInputElement>();
             make(field.map(|field| field.value()).unwrap_or_default()).into()
         })
     }
@@ -82,12 +80,11 @@ impl ViewContext<'_> {
     #[must_use]
     pub fn on_change<M: Into<Msg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
         self.send.reform(move |event: Event| {
-            let target = event.target();
-            let list = target.as_ref().and_then(|target| target.dyn_ref());
-            let field = target.as_ref().and_then(|target| target.dyn_ref());
-            let text = list
-                .map(HtmlSelectElement::value)
-                .or_else(|| field.map(HtmlInputElement::value));
+            let field = event.target_dyn_into::<HtmlInputElement>();
+            let text = match event.target_dyn_into::<HtmlSelectElement>() {
+                Some(list) => Some(list.value()),
+                None => field.map(|field| field.value()),
+            };
             make(text.unwrap_or_default()).into()
         })
     }
@@ -138,6 +135,19 @@ pub fn term_class(term: types::raft::Term) -> &'static str {
 /// Renders a term number as a pill in the term's color.
 pub fn term_pill(term: types::raft::Term) -> Html {
     html! { <span class={classes!("tpill", term_class(term))}>{ term.get() }</span> }
+}
+
+/// The names of `stores`, separated by spaces.
+#[must_use]
+pub fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
+    let names: Vec<String> = stores.map(|store| store.to_string()).collect();
+    names.join(" ")
+}
+
+/// A store's id as an attribute value, or an empty string for `None`.
+#[must_use]
+pub fn store_id_attr(store: Option<StoreId>) -> String {
+    store.map_or_else(String::new, |store| store.get().to_string())
 }
 
 /// Converts a boolean to the string value of an ARIA or `data-*` attribute.

@@ -26,10 +26,7 @@ pub fn render_test_panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest
     let go = |to: Option<usize>, id: &'static str, key: &str| {
         let to = to.and_then(|step| begins.get(step));
         let msg = PastMsg::GoTo(Goal::Time(to.copied().unwrap_or_default()));
-        html! {
-            <button type="button" class="btn" data-testid={id} disabled={to.is_none()}
-                onclick={cx.on(msg)}>{ cx.t(key) }</button>
-        }
+        button_with_disabled(cx, to.is_none(), "btn", id, "", key, msg)
     };
     let step = |(nth, step): (usize, &CourseStep)| {
         let begin = begins.get(nth).copied();
@@ -103,7 +100,7 @@ fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("course-bug") }</h3>
-            <p><b>{ cx.locale.translate(&injected_bugs::title(&bug.name)) }</b></p>
+            <p><b>{ cx.format(&injected_bugs::title(&bug.name)) }</b></p>
             <p>{ render_code_spans(&injected_bugs::symptom(cx.locale, &bug.name)) }</p>
             { button_with_disabled(cx, open.run.is_none(), "btn primary", "course-switch", "play",
                 key, Msg::CourseTest(other)) }

@@ -13,11 +13,7 @@ use crate::{
 
 /// Renders the glossary term `key`, which shows its explanation on hover, focus or touch.
 pub fn glossary_term(cx: ViewContext<'_>, key: &'static str) -> Html {
-    glossary_term_with_label(key, cx.t(key))
-}
-
-/// Like `glossary_term`, with a custom label.
-pub fn glossary_term_with_label(key: &'static str, text: String) -> Html {
+    let text = cx.t(key);
     html! {
         <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ text }</span>
     }
@@ -49,10 +45,8 @@ fn explanation_and_source(cx: ViewContext<'_>, topic: &Topic) -> Option<(String,
         }
         Topic::Entry(store, index) => {
             let info = cx.state.explain_entry(*store, *index)?;
-            Some((
-                describe_entry(cx, &info),
-                paper_section(info.status).map(str::to_owned),
-            ))
+            let source = paper_section(info.status).to_owned();
+            Some((describe_entry(cx, &info), Some(source)))
         }
     }
 }
@@ -117,16 +111,16 @@ pub fn describe_entry(cx: ViewContext<'_>, info: &EntryExplanation) -> String {
 }
 
 /// The section of the Raft paper that explains a commit status.
-const fn paper_section(standing: CommitStatus) -> Option<&'static str> {
-    match standing {
+const fn paper_section(status: CommitStatus) -> &'static str {
+    match status {
         CommitStatus::EarlierTerm(..) | CommitStatus::EarlierTermNoQuorum(..) => {
-            Some("Raft §5.4.2, figure 8")
+            "Raft §5.4.2, figure 8"
         }
-        CommitStatus::Contradicted(..) => Some("Raft §5.3, figure 7"),
+        CommitStatus::Contradicted(..) => "Raft §5.3, figure 7",
         CommitStatus::NoLeader
         | CommitStatus::Committed
         | CommitStatus::CommittedElsewhere
         | CommitStatus::AwaitingDisks
-        | CommitStatus::AwaitingReplies(_) => Some("Raft §5.3"),
+        | CommitStatus::AwaitingReplies(_) => "Raft §5.3",
     }
 }

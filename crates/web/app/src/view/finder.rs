@@ -310,18 +310,13 @@ fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
 /// Renders a button that plays a course test that fails with the bug. It is used for causes that
 /// have no demo steps.
 fn render_test_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
-    let has_bug = true;
-    let play = |nth| cx.on(Msg::CourseTest(PlayTest { nth, has_bug }));
     let course = cx.state.finder.shown_course();
     let test = course.and_then(|course| cx.state.find_test_for_bug(&cause.bug, course));
-    let Some(click) = test.map(play) else {
-        return Html::default();
-    };
     html! {
-        <button type="button" class="btn" data-testid="finder-test"
-            disabled={cx.state.phase != Phase::Open} onclick={click}>
-            { icon("play") }{ cx.t("finder-watch") }
-        </button>
+        if let Some(nth) = test {
+            { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "finder-test", "play",
+                "finder-watch", Msg::CourseTest(PlayTest { nth, has_bug: true })) }
+        }
     }
 }
 

@@ -48,7 +48,7 @@ fn render_bug_group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str
     let option = |name: &&'static str| {
         html! {
             <option value={*name} title={injected_bugs::symptom(cx.locale, name)}>
-                { cx.locale.translate(&injected_bugs::title(name)) }
+                { cx.format(&injected_bugs::title(name)) }
             </option>
         }
     };
@@ -74,7 +74,7 @@ pub fn render_bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class="p-rule" data-testid="bug-mark" data-rule={name.clone()}
             title={format!("{text}. {}", injected_bugs::symptom(cx.locale, name))}>
-            { icon("bolt") }<span>{ cx.locale.translate(&injected_bugs::title(name)) }</span>
+            { icon("bolt") }<span>{ cx.format(&injected_bugs::title(name)) }</span>
         </span>
     }
 }

@@ -4,7 +4,7 @@ use protocol::lesson::{Chapter, Entry, LessonView, Path, Press, StepState};
 use yew::prelude::*;
 
 use super::{
-    button::button,
+    button::{button, button_with_disabled},
     context::{ViewContext, bool_attr},
     course,
     finder::render_code_spans,
@@ -37,7 +37,7 @@ pub fn render_lesson_panel(cx: ViewContext<'_>) -> Html {
             <div class="ls-head">
                 { button(cx, "ls-all", "lessons-open", "lesson", "lessons-title",
                     Msg::Lesson(LessonMsg::List)) }
-                <a class="ib sm" data-testid="lesson-leave" href={lesson_url(cx, None)}
+                <a class="ib sm" data-testid="lesson-leave" href={cx.state.setup.lesson_url(None)}
                     title={leave.clone()} aria-label={leave}>{ icon("x") }</a>
             </div>
             { body }
@@ -45,8 +45,11 @@ pub fn render_lesson_panel(cx: ViewContext<'_>) -> Html {
     }
 }
 
+fn press(press: Press) -> Msg {
+    Msg::Lesson(LessonMsg::Press(press))
+}
+
 fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
-    let press = |press| cx.on(Msg::Lesson(LessonMsg::Press(press)));
     let is_preparing = view.state == StepState::Preparing;
     let is_last = view.step + 1 == view.steps;
     let prediction = view.prediction.as_ref().filter(|_| view.answers.is_empty());
@@ -77,11 +80,8 @@ fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
                 }
             </div>
             <div class="ls-foot">
-                <button type="button" class="btn" data-testid="lesson-back"
-                    disabled={view.step == 0}
-                    onclick={press(Press::Go(view.step.saturating_sub(1)))}>
-                    { cx.t("lesson-back") }
-                </button>
+                { button_with_disabled(cx, view.step == 0, "btn", "lesson-back", "", "lesson-back",
+                    press(Press::Go(view.step.saturating_sub(1)))) }
                 <span class="spacer"></span>
                 if !is_last { { render_next_button(cx, view) } }
             </div>
@@ -109,7 +109,7 @@ fn render_progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
         html! {
             <button type="button" {class} aria-label={label.clone()} title={label}
                 aria-current={(step == view.step).then_some("step")}
-                onclick={cx.on(Msg::Lesson(LessonMsg::Press(Press::Go(step))))}></button>
+                onclick={cx.on(press(Press::Go(step)))}></button>
         }
     };
     html! {
@@ -139,7 +139,7 @@ fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
             <label class={classes!(on.then_some("on"))}>
                 <input type="radio" name="lesson-answer" data-testid="lesson-answer"
                     data-answer={nth.to_string()} checked={on}
-                    onchange={cx.on(Msg::Lesson(LessonMsg::Press(Press::Answer(nth))))} />
+                    onchange={cx.on(press(Press::Answer(nth)))} />
                 <span>{ render_code_spans(cx.state.text(&answer.text)) }</span>
             </label>
         }
@@ -185,18 +185,15 @@ fn render_step_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     else {
         return Html::default();
     };
-    let press = |press| cx.on(Msg::Lesson(LessonMsg::Press(press)));
     html! {
         <>
-            <button type="button" class="btn primary" data-testid="lesson-do"
-                disabled={is_scripted} onclick={press(Press::DoIt)}>
-                { cx.t("lesson-do") }
-            </button>
+            { button_with_disabled(cx, is_scripted, "btn primary", "lesson-do", "", "lesson-do",
+                press(Press::DoIt)) }
             if is_late {
                 <p class="ls-late" role="status">
                     { cx.t("lesson-late") }{ " " }
-                    <button type="button" class="btn sm" data-testid="lesson-again"
-                        onclick={press(Press::Go(view.step))}>{ cx.t("lesson-again") }</button>
+                    { button(cx, "btn sm", "lesson-again", "", "lesson-again",
+                        press(Press::Go(view.step))) }
                 </p>
             }
         </>
@@ -208,11 +205,9 @@ fn render_next_button(cx: ViewContext<'_>, view: &LessonView) -> Html {
         StepState::Open { .. } => ("btn", "lesson-skip"),
         StepState::Preparing | StepState::Reading => ("btn primary", "lesson-next"),
     };
-    html! {
-        <button type="button" {class} data-testid="lesson-next"
-            disabled={view.state == StepState::Preparing}
-            onclick={cx.on(Msg::Lesson(LessonMsg::Press(Press::Next)))}>{ cx.t(label) }</button>
-    }
+    let disabled = view.state == StepState::Preparing;
+    let next = press(Press::Next);
+    button_with_disabled(cx, disabled, class, "lesson-next", "", label, next)
 }
 
 /// Renders the end of a lesson: further reading, an exercise, and a link to the next lesson.
@@ -223,7 +218,8 @@ fn render_lesson_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
             { render_paragraphs(cx.state.text(&view.lesson.alone)) }
             <p class="mut">{ render_code_spans(cx.state.text(&view.lesson.paper)) }</p>
             if let Some((id, title)) = cx.state.next_lesson() {
-                <a class="btn primary" data-testid="lesson-after" href={lesson_url(cx, Some(id))}>
+                <a class="btn primary" data-testid="lesson-after"
+                    href={cx.state.setup.lesson_url(Some(id))}>
                     { cx.tr("lesson-after", [("title", cx.state.text(title).to_owned().into())]) }
                 </a>
             }
@@ -240,7 +236,7 @@ pub fn render_lesson_list(cx: ViewContext<'_>) -> Html {
                 { for index.chapters.iter().map(|one| render_chapter(cx, one)) }
                 <h2>{ cx.t("own-raft-title") }</h2>
                 <ul><li>
-                    <a href={format!("{}&own_raft=lesson", lesson_url(cx, None))}>
+                    <a href={format!("{}&own_raft=lesson", cx.state.setup.lesson_url(None))}>
                         <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
                         <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
                     </a>
@@ -268,7 +264,7 @@ fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
         let is_open = cx.state.setup.lesson.as_deref() == Some(lesson.id.as_str());
         html! {
             <li>
-                <a href={lesson_url(cx, Some(&lesson.id))}
+                <a href={cx.state.setup.lesson_url(Some(&lesson.id))}
                     data-testid={format!("lesson-{}", lesson.id)}
                     aria-current={is_open.then_some("page")}>
                     <b>
@@ -294,14 +290,10 @@ fn render_learning_path(cx: ViewContext<'_>, path: &Path) -> Html {
     let first = path.lessons.first();
     html! {
         <li>
-            <a href={lesson_url(cx, first.map(String::as_str))}>
+            <a href={cx.state.setup.lesson_url(first.map(String::as_str))}>
                 <b>{ cx.state.text(&path.who) }</b>
                 <span>{ cx.tr("lessons-count", [("count", path.lessons.len().into())]) }</span>
             </a>
         </li>
     }
-}
-
-fn lesson_url(cx: ViewContext<'_>, lesson: Option<&str>) -> String {
-    cx.state.setup.lesson_url(lesson)
 }

@@ -114,8 +114,7 @@ fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
                 { command_buttons::tool_button(cx, commands::PARTITION.command(), is_partitioning) }
                 { topbar::step_button(cx) }
                 { topbar::play_button(cx) }
-                { icon_button(cx, "ib", "settings-open", "settings", cx.t("settings-title"),
-                    Msg::Open(Overlay::Settings)) }
+                { topbar::settings_button(cx) }
                 { topbar::speed_cycle_button(cx) }
             </div>
         </footer>

@@ -12,7 +12,7 @@ use crate::{
     state::{Phase, page::Overlay},
     update::{LabMsg, Msg, OwnLogMsg, PastMsg, SearchMsg},
     view::{
-        button::{button, button_with_disabled},
+        button::{button, button_with_disabled, row_button},
         context::ViewContext,
         finder::render_code_spans,
         icons::icon,
@@ -22,14 +22,8 @@ use crate::{
 
 /// Renders the button that opens the log dialog.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
-    html! {
-        <button type="button" class="wl-row" data-testid="own-log-open"
-            onclick={cx.on(Msg::Open(Overlay::OwnLog))}>
-            { icon("file") }
-            <span><b>{ cx.t("own-log-title") }</b>{ cx.t("own-log-more") }</span>
-            { icon("chevron") }
-        </button>
-    }
+    let keys = ("own-log-title", "own-log-more");
+    row_button(cx, "own-log-open", "file", keys, Msg::Open(Overlay::OwnLog))
 }
 
 /// The handler for files that the user selected or dropped.
@@ -98,14 +92,14 @@ fn render_report(cx: ViewContext<'_>, report: &Report) -> Html {
         Verdict::NoData => "nothing",
     };
     let mut facts = report.files.clone();
-    facts.extend(report.facts.iter().map(|fact| cx.locale.translate(fact)));
+    facts.extend(report.facts.iter().map(|fact| cx.format(fact)));
     html! {
         <article data-testid="own-log-report" data-verdict={verdict}>
-            <div role="status"><h2>{ cx.locale.translate(&report.headline) }</h2></div>
+            <div role="status"><h2>{ cx.format(&report.headline) }</h2></div>
             <p class="mut">{ facts.join(" · ") }</p>
             if let Some(kit) = &report.kit {
                 <p class="ol-open">
-                    { cx.locale.translate(kit) }
+                    { cx.format(kit) }
                     { button(cx, "btn primary", "own-log-own-raft", "play", "own-raft-title",
                         Msg::Run(commands::OWN_RAFT.command())) }
                 </p>
@@ -128,21 +122,21 @@ fn render_run_button(cx: ViewContext<'_>, report: &Report) -> Html {
     let Some(run) = report.run.clone() else {
         return Html::default();
     };
-    html! {
-        <button type="button" class={classes!("btn", report.kit.is_none().then_some("primary"))}
-            data-testid="own-log-run" onclick={cx.on(LabMsg::OpenLog(run))}>
-            { icon("play") }{ cx.t("own-log-run") }
-        </button>
-    }
+    let class = match report.kit {
+        Some(_) => "btn",
+        None => "btn primary",
+    };
+    let open = LabMsg::OpenLog(run);
+    button(cx, class, "own-log-run", "play", "own-log-run", open)
 }
 
 fn render_violation_evidence(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
     let rule = verdicts::invariant_key(proof.invariant);
     let number = proof.invariant.number();
-    let cause = cx.locale.translate(&proof.cause);
+    let cause = cx.format(&proof.cause);
     html! {
         <section class="ol-proof" data-testid="own-log-proof" data-rule={format!("R{number}")}>
-            <h3>{ cx.locale.translate(&proof.what) }</h3>
+            <h3>{ cx.format(&proof.what) }</h3>
             <p>{ format!("R{number} {}", cx.t(rule)) }</p>
             { for (1..).zip(&proof.quotes).map(render_quote) }
             <p>{ render_code_spans(&cause) }</p>
@@ -169,10 +163,10 @@ fn render_quote((nth, quote): (u8, &Quote)) -> Html {
 }
 
 fn render_section(cx: ViewContext<'_>, section: &Section) -> Html {
-    let line = |line| html! { <li>{ render_code_spans(&cx.locale.translate(line)) }</li> };
+    let line = |line| html! { <li>{ render_code_spans(&cx.format(line)) }</li> };
     html! {
         <section>
-            <h3>{ cx.locale.translate(&section.title) }</h3>
+            <h3>{ cx.format(&section.title) }</h3>
             <ul>{ for section.lines.iter().map(line) }</ul>
         </section>
     }

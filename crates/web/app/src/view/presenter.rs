@@ -9,10 +9,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{Message, facts, variants},
-    state::{
-        feed::{Line, What},
-        small_sort,
-    },
+    state::feed::{Line, What},
     view::{
         context::{ViewContext, bool_attr},
         dock::{lanes, log},
@@ -133,7 +130,7 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         (*of == term && chosen == leader && fact.store.to_string() != leader).then_some(fact.store)
     };
     let mut voters: Vec<_> = cx.state.feed.lines.iter().filter_map(vote).collect();
-    small_sort::sort_by_key(&mut voters, |voter| *voter);
+    voters.sort_unstable();
     voters.dedup();
     let last = voters.pop()?.to_string();
     if voters.is_empty() {

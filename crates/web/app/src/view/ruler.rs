@@ -23,7 +23,7 @@ use crate::{
     update::{Msg, RegionMsg},
     view::{
         command_buttons,
-        context::{ViewContext, bool_attr},
+        context::{ViewContext, bool_attr, join_store_names, store_id_attr},
         icons::{icon, role_icon},
         overlay::{menu, region},
     },
@@ -140,7 +140,7 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
     );
     let color = cx.state.region_class(region.id);
     let learners = item.learners.iter().filter_map(|peer| region.peer(*peer));
-    let learners: Vec<String> = learners.map(|peer| peer.store.to_string()).collect();
+    let learners = join_store_names(learners.map(|peer| peer.store));
     html! {
         <div class={classes!("ru-seg", color, selected.then_some("is-sel"))}
             style={format!("flex-grow:{}", decimals(relative_width(frame, item), 2))}
@@ -150,8 +150,8 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
             data-region={region.id.get().to_string()} data-start={display_bytes(&region.start)}
             data-end={display_bytes(&region.end)} data-epoch={region.epoch.to_string()}
             data-size={item.size.map(|size| size.to_string())}
-            data-learners={learners.join(" ")}
-            data-leader={leader.map(|leader| leader.get().to_string()).unwrap_or_default()}
+            data-learners={learners.clone()}
+            data-leader={store_id_attr(leader)}
             onclick={cx.on(RegionMsg::Show(region.id))}>
             <span class="heard">{ name }</span>
             <div class="ru-in" aria-hidden="true">
@@ -172,7 +172,7 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
                     }
                     if !learners.is_empty() {
                         <span class="ru-learn" title={cx.t("role-learner")}>
-                            { icon("r-learner") }{ learners.join(" ") }
+                            { icon("r-learner") }{ learners.clone() }
                         </span>
                     }
                     <span class="ru-ep">{ region.epoch.to_string() }</span>
@@ -257,12 +257,8 @@ const MAX_REGION_BARS: usize = 16;
 /// Renders a chip for each region that has a peer on `store`, or nothing if there is only one
 /// region. A crowded stage uses bars instead, which are taller for regions that the store leads.
 pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    let Some(frame) = cx
-        .state
-        .frame
-        .as_ref()
-        .filter(|frame| frame.regions.len() > 1)
-    else {
+    let frame = cx.state.frame.as_ref();
+    let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
         return Html::default();
     };
     let here = cx.state.regions_on(store);

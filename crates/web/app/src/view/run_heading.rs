@@ -148,7 +148,5 @@ pub fn back_button(cx: ViewContext<'_>, to: &Overlay) -> Html {
         Overlay::OwnLog => "own-log-back",
         _ => "guess-back",
     };
-    html! {
-        { button(cx, "btn sm", "bug-back", "", key, Msg::Open(to.clone())) }
-    }
+    button(cx, "btn sm", "bug-back", "", key, Msg::Open(to.clone()))
 }

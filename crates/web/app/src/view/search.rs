@@ -1,16 +1,17 @@
 //! The search dialog, which lists matching commands, scenes, lessons, course tests and symptoms.
 //! Pasted test output is forwarded to the symptom finder.
 
+use std::collections::HashSet;
+
 use protocol::{OtherRun, SCENES, course::CourseTest, lesson::Entry};
 use symptoms::{Found, Outcome};
-use types::sorted::SortedSet;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::{
     commands::Command,
     platform::browser,
-    state::{page::Overlay, search::match_score, small_sort},
+    state::{page::Overlay, search::match_score},
     update::{LessonMsg, Msg, PastMsg, PlayTest, SearchMsg},
     view::{
         context::{ViewContext, bool_attr},
@@ -58,31 +59,33 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 
 /// Renders the search dialog.
 pub fn render_dialog(cx: ViewContext<'_>) -> Html {
-    let (commands, lessons, symptoms) =
-        (search_commands(cx), search_lessons(cx), search_symptoms(cx));
     let (scenes, tests) = match cx.state.setup.embed {
         // Scenes and course tests open another run, which an embed cannot do.
         true => Default::default(),
         false => (search_scenes(cx), search_course_tests(cx)),
     };
-    let before_lessons = commands.len() + scenes.len();
-    let before_tests = before_lessons + lessons.len();
-    let before = before_tests + tests.len();
-    let count = before + symptoms.len();
+    let groups = [
+        (cx.t("search-commands"), search_commands(cx)),
+        (cx.t("scenes-title"), scenes),
+        (cx.t("lessons-title"), search_lessons(cx)),
+        (cx.t("course-title"), tests),
+        (cx.t("finder-title"), search_symptoms(cx)),
+    ];
+    let all: Vec<&Hit> = groups.iter().flat_map(|(_, hits)| hits).collect();
+    let count = all.len();
     let at = cx.state.forms.search.at.min(count.saturating_sub(1));
-    let all = commands
-        .iter()
-        .chain(&scenes)
-        .chain(&lessons)
-        .chain(&tests)
-        .chain(&symptoms);
     // While the query is empty, Enter does nothing unless the user has selected a result with the
     // arrow keys.
     let is_chosen = at > 0 || !cx.state.forms.search.text.trim().is_empty();
-    let chosen = all.clone().nth(at).filter(|_| is_chosen);
+    let chosen = all.get(at).filter(|_| is_chosen);
     let chosen = chosen.and_then(|hit| hit.msg.clone());
     let is_waiting = cx.state.finder.is_query_pending();
     let is_empty = count == 0 && !cx.state.forms.search.text.trim().is_empty() && !is_waiting;
+    let (mut lists, mut first) = (Vec::new(), 0);
+    for (title, hits) in groups {
+        lists.push(render_group(cx, title, &hits, first, at));
+        first += hits.len();
+    }
     html! {
         <section class="dialog cmdk" role="dialog" aria-modal="true" data-testid="search"
             data-dialog="search" aria-label={cx.t("search-title")}>
@@ -99,11 +102,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
                 <kbd>{ "Esc" }</kbd>
             </div>
             <div class="ck-list" id="search-list" role="listbox" aria-label={cx.t("search-title")}>
-                { render_group(cx, cx.t("search-commands"), &commands, 0, at) }
-                { render_group(cx, cx.t("scenes-title"), &scenes, commands.len(), at) }
-                { render_group(cx, cx.t("lessons-title"), &lessons, before_lessons, at) }
-                { render_group(cx, cx.t("course-title"), &tests, before_tests, at) }
-                { render_group(cx, cx.t("finder-title"), &symptoms, before, at) }
+                { for lists }
             </div>
             if is_empty { <p class="ck-none" role="status">{ cx.t("search-none") }</p> }
             <div class="dg-foot">
@@ -153,11 +152,14 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
 fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.forms.search.text.trim();
     let mut stores = cx.state.stores();
-    small_sort::sort_by_key(&mut stores, |store| Some(*store) != cx.state.selected);
+    if let Some(at) = stores.iter().position(|id| Some(*id) == cx.state.selected) {
+        let selected = stores.remove(at);
+        stores.insert(0, selected);
+    }
     if query.is_empty() {
         stores.truncate(1);
     }
-    let hit = |command: Command| {
+    let hit = |(nth, command): (usize, Command)| {
         let view = cx.state.command(command);
         if view.id == "search" || query.is_empty() && !DEFAULT_COMMANDS.contains(&view.id) {
             return None;
@@ -168,7 +170,7 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         // Shortcuts act on the selected store, so do not show them for other stores.
         let has_key = store.is_none() || store == cx.state.selected;
         let misses = match_score(query, &format!("{text} {about} {}", view.id))?;
-        let rank = (view.availability.is_err(), misses);
+        let rank = (view.availability.is_err(), misses, nth);
         let (msg, more) = match view.availability {
             Ok(_) => (Some(Msg::Run(command)), about),
             Err(why) => {
@@ -193,10 +195,10 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         Some((rank, hit))
     };
     let all = cx.state.commands(&stores).into_iter();
-    let mut hits: Vec<_> = all.filter_map(hit).collect();
-    small_sort::sort_by_key(&mut hits, |(rank, _)| *rank);
+    let mut hits: Vec<_> = all.enumerate().filter_map(hit).collect();
+    hits.sort_unstable_by_key(|(rank, _)| *rank);
     // List each command only once, unless the query contains a digit and so may name a store.
-    let mut named = SortedSet::new();
+    let mut named = HashSet::new();
     let names_store = query.contains(|ch: char| ch.is_ascii_digit());
     hits.retain(|(_, hit)| named.insert(hit.id.clone()) || names_store);
     hits.into_iter()

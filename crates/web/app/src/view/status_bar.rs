@@ -21,7 +21,7 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     );
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
-            { render_operation_counts(cx) }
+            { render_operation_counts(cx, frame) }
             { render_workload_operation_count(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
@@ -54,13 +54,8 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_operation_counts(cx: ViewContext<'_>) -> Html {
-    let operations = cx
-        .state
-        .frame
-        .as_ref()
-        .map(|frame| frame.operations.as_slice())
-        .unwrap_or_default();
+fn render_operation_counts(cx: ViewContext<'_>, frame: &Frame) -> Html {
+    let operations = &frame.operations;
     let count = |name: &str| {
         let is = |state: &OperationState| variants::operation_state_name(state) == name;
         operations.iter().filter(|one| is(&one.state)).count()

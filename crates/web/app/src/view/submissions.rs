@@ -3,7 +3,7 @@
 //!
 //! The text fields are uncontrolled, so the form stays mounted while the report is shown.
 
-use js_sys::{Array, Uint8Array};
+use js_sys::Array;
 use port::Client;
 use protocol::submissions::{File, Job, Report, Response, Row, Status, Task};
 use wasm_bindgen::prelude::*;
@@ -26,12 +26,6 @@ extern "C" {
 
     #[wasm_bindgen(method)]
     fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
-
-    #[wasm_bindgen(extends = Blob)]
-    type NamedBlob;
-
-    #[wasm_bindgen(method, getter)]
-    fn name(this: &NamedBlob) -> String;
 }
 
 /// The URL's query string without the `view` parameter, or `None` if the URL selects another route.
@@ -435,14 +429,14 @@ fn input_value(id: &str) -> String {
 /// its extension is `toml` or `raftrec`, and as a list of submissions otherwise.
 fn read_files(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
     for file in Array::from(files).iter() {
-        let (file, link): (NamedBlob, _) = (file.unchecked_into(), link.clone());
+        let (file, link): (Blob, _) = (file.unchecked_into(), link.clone());
         spawn_local(async move {
-            let name = file.name();
+            let name = browser::property(&file, "name").as_string();
+            let name = name.unwrap_or_default();
             let extension = name.rsplit('.').next().unwrap_or_default();
             let is = |known| extension.eq_ignore_ascii_case(known);
             let is_exercise = is_exercise || is("toml") || is("raftrec");
-            let buffer = JsFuture::from(file.array_buffer()).await;
-            link.send_message(match buffer.map(|it| Uint8Array::new(&it).to_vec()) {
+            link.send_message(match browser::read_bytes(&file).await {
                 Ok(bytes) if is_exercise => Msg::Exercise(File { name, bytes }),
                 Ok(bytes) => Msg::List(bytes),
                 Err(error) => Msg::Response(Err(browser::error_message(&error))),

@@ -8,7 +8,7 @@ use crate::{
         format::{format_measured_speed, format_speed},
         variants,
     },
-    state::{Phase, appearance::Theme, page::Overlay, setup::DEFAULT_CLUSTER, small_sort},
+    state::{Phase, appearance::Theme, page::Overlay, setup::DEFAULT_CLUSTER},
     update::{Msg, PageMsg, PastMsg, TimeMsg},
     view::{
         button::{button_with_disabled, icon_button},
@@ -65,9 +65,8 @@ fn render_run_until_button(cx: ViewContext<'_>) -> Html {
 /// Renders the button that opens the settings dialog.
 pub fn settings_button(cx: ViewContext<'_>) -> Html {
     let text = cx.t("settings-title");
-    html! {
-        { icon_button(cx, "ib", "settings-open", "settings", text, Msg::Open(Overlay::Settings)) }
-    }
+    let open = Msg::Open(Overlay::Settings);
+    icon_button(cx, "ib", "settings-open", "settings", text, open)
 }
 
 /// Renders the button that opens the cluster menu. It shows the product name, followed by the
@@ -140,14 +139,13 @@ pub fn step_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Renders buttons for the `offered` speeds, in thousandths of real time, and for the current
-/// speed.
+/// Renders buttons for the `offered` speeds, in thousandths of real time and in ascending order,
+/// and for the current speed.
 pub fn speed_buttons(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     let now = cx.state.speed();
     let mut all = offered.to_vec();
     if !all.contains(&now) {
-        all.push(now);
-        small_sort::sort_by_key(&mut all, |speed| *speed);
+        all.insert(offered.partition_point(|speed| *speed < now), now);
     }
     let choice = |permille: &u32| Choice {
         id: format!("speed-{permille}"),
@@ -230,7 +228,7 @@ pub fn theme_button(cx: ViewContext<'_>) -> Html {
     let text = format!("{}: {}", cx.t("theme-label"), cx.t(key));
     html! {
         <button type="button" class="ib" data-testid="theme-toggle"
-            data-theme-choice={theme.name()} title={text.clone()} aria-label={text}
+            title={text.clone()} aria-label={text}
             onclick={cx.on(PageMsg::NextTheme)}>{ icon(icon_name) }</button>
     }
 }

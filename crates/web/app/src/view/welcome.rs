@@ -7,7 +7,7 @@ use crate::{
     commands,
     state::{page::Overlay, welcome::FirstStep},
     update::{LessonMsg, Msg, PageMsg, PastMsg, TimeMsg},
-    view::{context::ViewContext, icons::icon, lab, own_log},
+    view::{button::row_button, context::ViewContext, icons::icon, lab, own_log},
 };
 
 /// Renders the welcome card, or returns `None` if it is not shown.
@@ -26,23 +26,12 @@ pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
                 <h2>{ cx.t("welcome-title") }</h2>
                 <p>{ cx.tr("welcome-text", [("stores", stores.into())]) }</p>
                 { render_suggested_action(cx, stores) }
-                <button type="button" class="wl-row" data-testid="welcome-finder"
-                    onclick={cx.on(Msg::Open(Overlay::Finder))}>
-                    { icon("warn") }
-                    <span>
-                        <b>{ cx.t("finder-title") }</b>
-                        { cx.t("welcome-finder-more") }
-                    </span>
-                    { icon("chevron") }
-                </button>
+                { row_button(cx, "welcome-finder", "warn", ("finder-title", "welcome-finder-more"),
+                    Msg::Open(Overlay::Finder)) }
                 { lab::open_button(cx) }
                 { render_scene_list(cx) }
-                <button type="button" class="wl-row" data-testid="welcome-lessons"
-                    onclick={cx.on(Msg::Lesson(LessonMsg::List))}>
-                    { icon("lesson") }
-                    <span><b>{ cx.t("lessons-title") }</b>{ cx.t("welcome-lessons-more") }</span>
-                    { icon("chevron") }
-                </button>
+                { row_button(cx, "welcome-lessons", "lesson",
+                    ("lessons-title", "welcome-lessons-more"), Msg::Lesson(LessonMsg::List)) }
                 { own_log::open_button(cx) }
             </div>
         </aside>

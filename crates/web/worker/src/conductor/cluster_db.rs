@@ -11,7 +11,7 @@ use types::sorted::SortedMap;
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::{
-    disk::{self, Database, DiskError, Durability},
+    disk::{self, Database, DiskError, read_result_array},
     js,
 };
 
@@ -113,9 +113,9 @@ impl ClusterDb {
         let request = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(key)))
-            .map_err(|error| to_save_error(&error))?;
+            .map_err(|error| to_read_error(&error))?;
         transaction.wait_for_commit().await?;
-        request.result().map_err(|error| to_save_error(&error))
+        request.result().map_err(|error| to_read_error(&error))
     }
 
     /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
@@ -137,7 +137,7 @@ impl ClusterDb {
         saved: &SavedCluster,
         chunks: &VecDeque<Chunk>,
     ) -> Result<(), DiskError> {
-        let transaction = self.database().begin_write(&TABLES, Durability::Relaxed)?;
+        let transaction = self.database().begin_write(&TABLES)?;
         let row = encode_cluster_row(saved);
         let last = transaction
             .table(CLUSTER_TABLE)?
@@ -202,7 +202,7 @@ impl ClusterDb {
         row: Option<(&str, &JsValue)>,
         chunks: &[Chunk],
     ) -> Result<(), DiskError> {
-        let transaction = self.database().begin_write(&TABLES, Durability::Relaxed)?;
+        let transaction = self.database().begin_write(&TABLES)?;
         transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
@@ -225,16 +225,11 @@ impl ClusterDb {
         let transaction = self.database().begin_read(&[RECORDING_TABLE])?;
         let table = transaction.table(RECORDING_TABLE)?;
         let keys = table.get_all_keys(None, None);
-        let keys = keys.map_err(|error| to_save_error(&error))?;
+        let keys = keys.map_err(|error| to_read_error(&error))?;
         let values = table.get_all(None, None);
-        let values = values.map_err(|error| to_save_error(&error))?;
+        let values = values.map_err(|error| to_read_error(&error))?;
         transaction.wait_for_commit().await?;
-        let array = |result: Result<JsValue, idb::Error>| -> Result<Array, DiskError> {
-            Ok(result
-                .map_err(|error| to_save_error(&error))?
-                .unchecked_into())
-        };
-        let (keys, values) = (array(keys.result())?, array(values.result())?);
+        let (keys, values) = (read_result_array(&keys)?, read_result_array(&values)?);
         let mut chunks = SortedMap::new();
         for (key, value) in keys.iter().zip(values.iter()) {
             let found = decode_chunk_key(&key).zip(value.dyn_ref::<Uint8Array>());
@@ -286,6 +281,10 @@ fn decode_chunk_key(key: &JsValue) -> Option<(u32, u32)> {
 fn decode_bytes_field(row: &JsValue) -> Option<Vec<u8>> {
     let bytes = js_sys::Reflect::get(row, &JsValue::from_str("bytes")).ok()?;
     Some(bytes.dyn_ref::<Uint8Array>()?.to_vec())
+}
+
+fn to_read_error(error: &idb::Error) -> DiskError {
+    disk::to_disk_error("read the cluster", error)
 }
 
 fn to_save_error(error: &idb::Error) -> DiskError {

@@ -181,7 +181,7 @@ impl Live {
 
     /// Starts the stores that should be up. No events run until [`Live::drive`] is called.
     pub(super) fn start_stores(&mut self) {
-        let effects = self.conductor.take_initial_effects();
+        let effects = self.conductor.take_effects();
         self.apply_effects(effects);
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate_spares();

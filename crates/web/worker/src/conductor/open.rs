@@ -16,7 +16,7 @@ use web_sys::{BroadcastChannel, MessageEvent};
 
 use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live};
 use crate::{
-    disk::{Disk, DiskError, Durability},
+    disk::{Disk, DiskError},
     locks::{self, Lock, LockMode},
     stored_clusters::{
         Leftovers, claim_unused_name, find_leftovers, is_name_taken, lock_disk, wipe_all_disks,
@@ -459,7 +459,7 @@ async fn load_into_memory(cluster: &ClusterName, store: StoreId) -> Result<Memor
     let name = locks::store_storage_name(cluster, store);
     let image = async {
         let _lock = lock_disk(&name).await?;
-        let disk = Disk::open(&name, Durability::Relaxed).await?;
+        let disk = Disk::open(&name).await?;
         disk.load().await
     };
     match image.await {

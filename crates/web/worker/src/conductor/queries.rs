@@ -11,7 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::{PAGE, live::Live, open::ClusterHandle};
 use crate::{
-    disk::{Disk, DiskError, Durability},
+    disk::{Disk, DiskError},
     locks,
     stored_clusters::{self, list_stores},
     wire::{Question, ToStore},
@@ -347,7 +347,7 @@ async fn load_disk_image(
     store: StoreId,
 ) -> Result<DiskImage, DiskError> {
     let name = locks::store_storage_name(&handle.cluster, store);
-    let disk = Disk::open(&name, Durability::Relaxed).await?;
+    let disk = Disk::open(&name).await?;
     disk.load().await
 }
 

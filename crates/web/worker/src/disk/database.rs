@@ -14,22 +14,13 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
-use super::{DiskError, Durability, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
+use super::{DiskError, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 use crate::js::{self, DurableDatabase, ListingFactory};
 
 /// An open connection; dropping it closes it.
 #[derive(Debug)]
 pub struct Database {
     inner: IdbDatabase,
-}
-
-/// The result of listing the databases.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Existing {
-    /// The names of all databases.
-    Names(Vec<String>),
-    /// The browser cannot list databases.
-    Unknown,
 }
 
 impl Drop for Database {
@@ -52,16 +43,6 @@ impl Database {
         tables: &[&str],
     ) -> Result<Self, DiskError> {
         Self::open_at_version(name, version, tables, Some(&[])).await
-    }
-
-    /// Like [`Database::open_or_create`], but never creates a missing database.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::NoDatabase`] if it is missing, and otherwise the same errors as
-    /// `open_or_create`.
-    pub async fn upgrade(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
-        Self::open_at_version(name, version, tables, None).await
     }
 
     /// Opens a database at schema `version`. If the database is missing, creates it with the
@@ -109,7 +90,7 @@ impl Database {
             }),
             Err(_) if missing.get() => Err(DiskError::NoDatabase),
             Err(error) if is_version_error(&error) => Err(DiskError::Newer {
-                found: Self::open(name).await?.version()?,
+                found: Self::open(name).await?.version(),
                 known: version,
             }),
             Err(error) => Err(to_disk_error("open", &error)),
@@ -154,31 +135,21 @@ impl Database {
             .map_err(|error| to_disk_error("delete", &error))
     }
 
-    /// Lists the existing databases.
-    pub async fn list_names() -> Existing {
-        let listing = async {
-            let factory: JsValue = idb_factory().ok()?.into();
-            let list = factory
-                .unchecked_into::<ListingFactory>()
-                .databases()
-                .ok()?;
-            let list: Array = JsFuture::from(list).await.ok()?.dyn_into().ok()?;
-            let name = |entry| js_sys::Reflect::get(&entry, &JsValue::from_str("name"));
-            let names = list
-                .iter()
-                .filter_map(|entry| name(entry).ok()?.as_string());
-            Some(names.collect())
-        };
-        listing.await.map_or(Existing::Unknown, Existing::Names)
+    /// Returns the names of all databases, or `None` if the browser cannot list them.
+    pub async fn list_names() -> Option<Vec<String>> {
+        let factory: JsValue = idb_factory().ok()?.into();
+        let list = factory.unchecked_into::<ListingFactory>().databases();
+        let list: Array = JsFuture::from(list.ok()?).await.ok()?.dyn_into().ok()?;
+        let name = |entry| js_sys::Reflect::get(&entry, &JsValue::from_str("name"));
+        let names = list
+            .iter()
+            .filter_map(|entry| name(entry).ok()?.as_string());
+        Some(names.collect())
     }
 
-    fn version(&self) -> Result<u32, DiskError> {
-        let version = self.inner.version();
-        if version.fract() == 0.0 && (1.0..=f64::from(u32::MAX)).contains(&version) {
-            Ok(version as u32)
-        } else {
-            Ok(u32::MAX)
-        }
+    /// Returns the schema version, saturated to `u32::MAX`.
+    fn version(&self) -> u32 {
+        self.inner.version() as u32
     }
 
     fn table_names(&self) -> Vec<String> {
@@ -186,17 +157,14 @@ impl Database {
         (0..names.length()).filter_map(|at| names.get(at)).collect()
     }
 
-    /// Opens a read-write transaction over `tables`.
+    /// Opens a read-write transaction over `tables`. It has relaxed durability: a committed write
+    /// survives a crash of the worker, the tab or the browser, but not necessarily a power failure.
     ///
     /// # Errors
     ///
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
-    pub fn begin_write(
-        &self,
-        tables: &[&str],
-        durability: Durability,
-    ) -> Result<Transaction, DiskError> {
-        let options = js::new_object(&[("durability", JsValue::from_str(durability.name()))]);
+    pub fn begin_write(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
+        let options = js::new_object(&[("durability", JsValue::from_str("relaxed"))]);
         self.begin_transaction(tables, "readwrite", &options)
     }
 
@@ -256,10 +224,7 @@ impl Transaction {
         &self,
         requests: impl FnOnce() -> Result<(), DiskError>,
     ) -> Result<(), DiskError> {
-        requests().inspect_err(|_| {
-            // This fails only if the transaction has already ended.
-            let _ = self.inner.abort();
-        })
+        requests().inspect_err(|_| self.abort())
     }
 
     /// Commits immediately. This is faster than auto-commit, which waits until the result of each
@@ -271,6 +236,7 @@ impl Transaction {
 
     /// Aborts the transaction and undoes its changes.
     pub fn abort(&self) {
+        // This fails only if the transaction has already ended.
         let _ = self.inner.abort();
     }
 
@@ -308,7 +274,6 @@ impl Transaction {
 #[derive(Debug)]
 pub struct Disk {
     database: Database,
-    durability: Durability,
 }
 
 const TABLES: [&str; Table::ALL.len()] = {
@@ -337,7 +302,7 @@ impl Disk {
     pub async fn open_or_create(name: &str) -> Result<Self, DiskError> {
         let first = [initial_row()];
         let database = Database::open_at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
-        Self::from_database(database, Durability::default())
+        Self::from_database(database)
     }
 
     /// Like [`Disk::open_or_create`], but never creates a missing database.
@@ -347,8 +312,8 @@ impl Disk {
     /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
     /// opened.
     pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
-        let database = Database::upgrade(name, DISK_VERSION, &TABLES).await?;
-        Self::from_database(database, Durability::default())
+        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, None).await?;
+        Self::from_database(database)
     }
 
     /// Opens the database without creating or upgrading it.
@@ -357,12 +322,12 @@ impl Disk {
     ///
     /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
     /// opened.
-    pub async fn open(name: &str, durability: Durability) -> Result<Self, DiskError> {
-        Self::from_database(Database::open(name).await?, durability)
+    pub async fn open(name: &str) -> Result<Self, DiskError> {
+        Self::from_database(Database::open(name).await?)
     }
 
-    fn from_database(database: Database, durability: Durability) -> Result<Self, DiskError> {
-        let found = database.version()?;
+    fn from_database(database: Database) -> Result<Self, DiskError> {
+        let found = database.version();
         if found > DISK_VERSION {
             let known = DISK_VERSION;
             return Err(DiskError::Newer { found, known });
@@ -372,10 +337,7 @@ impl Disk {
         if let Some(table) = Table::ALL.into_iter().find(missing) {
             return Err(DiskError::NoTable { table });
         }
-        Ok(Self {
-            database,
-            durability,
-        })
+        Ok(Self { database })
     }
 
     /// Reads all rows in one transaction. A new disk yields an empty image.
@@ -426,7 +388,7 @@ impl Disk {
         let mut tables: Vec<&str> = write.ops.iter().map(|op| target_table(op).name()).collect();
         sort::ascending(&mut tables);
         tables.dedup();
-        let transaction = self.database.begin_write(&tables, self.durability)?;
+        let transaction = self.database.begin_write(&tables)?;
         transaction.issue_requests(|| {
             let mut ops = write.ops.iter();
             ops.try_for_each(|op| issue_row_op(&transaction, op))
@@ -449,7 +411,7 @@ impl Disk {
     }
 
     async fn replace_all(&self, row: Option<&Row>) -> Result<(), DiskError> {
-        let transaction = self.database.begin_write(&TABLES, self.durability)?;
+        let transaction = self.database.begin_write(&TABLES)?;
         transaction.issue_requests(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
@@ -468,9 +430,7 @@ impl Disk {
     ///
     /// Returns [`DiskError::Refused`] if the write fails.
     pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
-        let transaction = self
-            .database
-            .begin_write(&[Table::Meta.name()], self.durability)?;
+        let transaction = self.database.begin_write(&[Table::Meta.name()])?;
         let value = js::new_object(&[("count", JsValue::from(count))]);
         let key = JsValue::from_str(MARKER_ROW_KEY);
         transaction.issue_requests(|| {
@@ -531,7 +491,7 @@ fn abort_upgrade(event: &idb::event::VersionChangeEvent) {
 }
 
 /// Returns the result of a read request. Its transaction must have ended.
-fn read_result_array(request: &impl Request) -> Result<Array, DiskError> {
+pub(crate) fn read_result_array(request: &impl Request) -> Result<Array, DiskError> {
     let result = request
         .result()
         .map_err(|error| to_disk_error("read", &error))?;

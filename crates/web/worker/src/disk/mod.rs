@@ -7,39 +7,16 @@
 mod database;
 mod rows;
 
-pub(crate) use database::to_disk_error;
-pub use database::{Database, Disk, Existing};
-pub use rows::{MARKER_ROW_KEY, key_from_js, key_to_js, row_from_js, value_to_js};
+pub use database::{Database, Disk};
+pub(crate) use database::{read_result_array, to_disk_error};
+pub use rows::{MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 
-use serde::{Deserialize, Serialize};
 use types::{
     disk::{DISK_VERSION, Table},
     io::Stop,
 };
 
 use crate::locks::LockError;
-
-/// The durability level of a transaction, which determines the failures that a committed write
-/// survives.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub enum Durability {
-    /// Survives a crash of the worker, the tab or the browser.
-    #[default]
-    Relaxed,
-    /// Also survives a power failure.
-    Strict,
-}
-
-impl Durability {
-    /// Returns the value of IndexedDB's `durability` option.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Relaxed => "relaxed",
-            Self::Strict => "strict",
-        }
-    }
-}
 
 /// An error from a disk operation.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -63,7 +63,7 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
 /// # Errors
 ///
 /// Returns a message if the key is invalid for `table`.
-pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
+fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
     let found = match table {
         Table::Meta => match key.as_string().as_deref() {
             Some(IDENT_KEY) => RowKey::StoreIdent,

@@ -7,7 +7,7 @@ mod reproduce;
 mod settle;
 mod steps;
 
-use std::{collections::BTreeMap, fmt};
+use std::collections::BTreeMap;
 
 use invariants::{Checker, Counts, Observation, Violation};
 use raft::{CORRECT, Rules};
@@ -21,7 +21,10 @@ use types::{
 };
 
 use super::{GroupNode, state_lines::StateLines};
-use crate::{FaultKind, soak::SoakMetrics};
+use crate::{
+    FaultKind,
+    soak::{SoakMetrics, first_line},
+};
 use cluster::{
     HostEvent, Observed,
     checker_adapter::check_events,
@@ -29,10 +32,10 @@ use cluster::{
     rng::Rng,
     sim::{ScriptStep, Simulation},
 };
-use plan::TrialPlan;
+use plan::{MAX_DURATION_MS, TrialPlan};
 use steps::{StepEffects, Transferee};
 
-pub use reproduce::{FixedTrial, format_steps, record_failing_trial, run_again, shrink_trial};
+pub use reproduce::{record_failing_trial, run_again, shrink_trial};
 
 /// The parameters of a trial, which fully determine its outcome.
 #[derive(Debug, Clone, Copy)]
@@ -80,6 +83,7 @@ pub struct Outcome {
 
 /// A failed trial. Its `Display` output is a single line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("seed {seed}, preset {}, event {event}: {reason}", .preset.name())]
 pub struct Failure {
     pub seed: u64,
     pub preset: Preset,
@@ -89,13 +93,16 @@ pub struct Failure {
     pub reason: Reason,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Reason {
     /// An invariant was violated, such as R17 (liveness).
+    #[error("{0}")]
     Violation(Box<Violation>),
     /// A store stopped because of an inconsistent disk or a panic.
+    #[error("{store} stopped: {}", first_line(.stop))]
     Stopped { store: StoreId, stop: Stop },
     /// A peer received a message that no correct peer would send.
+    #[error("{store} received an illegal message: {message}")]
     Impossible {
         /// The store that received the message.
         store: StoreId,
@@ -104,37 +111,6 @@ pub enum Reason {
         /// The error that the receiver reported.
         message: String,
     },
-}
-
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (seed, preset, event) = (self.seed, self.preset.name(), self.event);
-        write!(
-            f,
-            "seed {seed}, preset {preset}, event {event}: {}",
-            self.reason
-        )
-    }
-}
-
-impl fmt::Display for Reason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Violation(violation) => write!(f, "{violation}"),
-            Self::Stopped { store, stop } => {
-                // A panic message may span several lines.
-                let text = stop.to_string();
-                write!(
-                    f,
-                    "{store} stopped: {}",
-                    text.lines().next().unwrap_or_default()
-                )
-            }
-            Self::Impossible { store, message, .. } => {
-                write!(f, "{store} received an illegal message: {message}")
-            }
-        }
-    }
 }
 
 impl Trial {
@@ -278,7 +254,7 @@ impl TrialRun {
     /// Runs faults, operator steps and client commands until enough messages have been delivered.
     fn run_faults(&mut self) -> Result<(), Reason> {
         let (mut step_at, mut submit_at) = (VirtualTime::ZERO, VirtualTime::ZERO);
-        let end = VirtualTime::new(self.plan.max_duration_ms * US_PER_MS);
+        let end = VirtualTime::new(MAX_DURATION_MS * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
             self.advance_and_record_pause(next)?;

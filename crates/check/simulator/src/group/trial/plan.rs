@@ -26,7 +26,7 @@ use cluster::{
 const FAULT_PHASE_MS: u64 = 60_000;
 /// Upper bound on the virtual time before healing. It exceeds `FAULT_PHASE_MS` because a group that
 /// spends a long time without a quorum needs more time to exchange enough messages.
-const MAX_DURATION_MS: u64 = 10 * FAULT_PHASE_MS;
+pub(super) const MAX_DURATION_MS: u64 = 10 * FAULT_PHASE_MS;
 
 /// The random choices of a trial, generated from its seed.
 pub(super) struct TrialPlan {
@@ -39,7 +39,6 @@ pub(super) struct TrialPlan {
     /// Fraction of commands that are writes, in thousandths. With few writes, a briefly partitioned
     /// store stays up to date.
     pub(super) write_permille: u64,
-    pub(super) max_duration_ms: u64,
 }
 
 /// A step of the simulated operator.
@@ -132,7 +131,6 @@ impl TrialPlan {
             step_pause_ms: (10, step_pause),
             submit_pause_ms: (1, submit_pause),
             write_permille,
-            max_duration_ms: MAX_DURATION_MS,
         }
     }
 }

@@ -3,19 +3,10 @@
 use std::ptr;
 
 use raft::CORRECT;
-use types::settings::Settings;
 
 use super::{Failure, Outcome, Reason, Trial, TrialRun, plan::TrialPlan};
 use crate::shrink::{Reproduction, Shrunk, list_steps, shrink};
 use cluster::sim::ScriptStep;
-
-/// A trial with a fixed list of faults instead of random ones.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FixedTrial {
-    pub run: Reproduction,
-    /// Whether the group is healed at the end and must converge.
-    pub settles: bool,
-}
 
 impl TrialRun {
     /// Returns all faults so far, including the scripted ones, as one list.
@@ -55,15 +46,10 @@ impl TrialRun {
 
 /// Runs `trial` and returns its recorded steps and its failure, or `None` if it passes.
 #[must_use]
-pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
+pub fn record_failing_trial(trial: &Trial) -> Option<(Reproduction, Failure)> {
     let mut trial_run = TrialRun::new(trial);
     let reason = trial_run.run_all_phases().err()?;
-    let fixed = FixedTrial {
-        run: trial_run.to_reproduction(),
-        settles: trial_run.healed_at.is_some(),
-    };
-    let failure = trial_run.failure(reason);
-    Some((fixed, failure))
+    Some((trial_run.to_reproduction(), trial_run.failure(reason)))
 }
 
 /// Runs a trial with a fixed list of faults.
@@ -71,21 +57,17 @@ pub fn record_failing_trial(trial: &Trial) -> Option<(FixedTrial, Failure)> {
 /// # Errors
 ///
 /// Returns the first [`Failure`].
-pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> {
+pub fn run_again(trial: &Trial, run: &Reproduction) -> Result<Outcome, Failure> {
     let mut plan = TrialPlan::generate(trial);
     plan.config.script.clear();
-    let settings = plan.config.cluster.settings;
-    plan.config.cluster.settings = Settings {
-        seed: fixed.run.seed,
-        stores: fixed.run.stores,
-        ..settings
-    };
+    let settings = &mut plan.config.cluster.settings;
+    (settings.seed, settings.stores) = (run.seed, run.stores);
     let voters = plan.setup.first_voters;
-    plan.setup.first_voters = voters.map(|voters| voters.min(fixed.run.stores));
+    plan.setup.first_voters = voters.map(|voters| voters.min(run.stores));
     let mut trial_run = TrialRun::with_plan(trial, plan);
-    let result = trial_run.run_steps(&fixed.run).and_then(|()| {
+    let result = trial_run.run_steps(run).and_then(|()| {
         trial_run.record_fault_phase_end();
-        if fixed.settles {
+        if run.rest_us.is_none() {
             trial_run.heal_and_converge()?;
         }
         Ok(trial_run.outcome())
@@ -96,40 +78,28 @@ pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> 
 /// Shrinks a trial that violates an invariant, using at most `budget` runs. If the trial has an
 /// injected bug, the result must pass without the bug. Returns `None` if no such trial is found.
 #[must_use]
-pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, Failure)> {
-    let (fixed, failure) = record_failing_trial(trial)?;
+pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(Shrunk, Failure)> {
+    let (run, failure) = record_failing_trial(trial)?;
     let Reason::Violation(violation) = &failure.reason else {
         return None;
     };
-    let (invariant, settles) = (violation.invariant, fixed.settles);
+    let invariant = violation.invariant;
     let is_correct = ptr::eq(trial.rules, &CORRECT);
     let correct = Trial {
         rules: &CORRECT,
         ..*trial
     };
     let fails = |run: &Reproduction| {
-        let fixed = FixedTrial {
-            run: run.clone(),
-            settles,
-        };
-        let failure = run_again(trial, &fixed).err()?;
+        let failure = run_again(trial, run).err()?;
         match failure.reason {
             Reason::Violation(found) if found.invariant == invariant => {
                 // A run that also fails with the correct rules does not demonstrate the injected
                 // bug.
-                let passes = is_correct || run_again(&correct, &fixed).is_ok();
+                let passes = is_correct || run_again(&correct, run).is_ok();
                 passes.then_some(failure.event.seq)
             }
             _ => None,
         }
     };
-    let shrunk = shrink(fixed.run, budget, fails)?;
-    let run = shrunk.run.clone();
-    Some((FixedTrial { run, settles }, shrunk, failure))
-}
-
-/// Formats each step as one line.
-#[must_use]
-pub fn format_steps(run: &Reproduction) -> Vec<String> {
-    run.steps.iter().map(ToString::to_string).collect()
+    Some((shrink(run, budget, fails)?, failure))
 }

@@ -142,7 +142,7 @@ impl SoakRun {
     pub(super) fn scheduler_memberships(&self) -> Vec<Membership> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
-        let regions = scheduler.map(|scheduler| scheduler.view().regions);
+        let regions = scheduler.map(|scheduler| scheduler.cluster().map().iter_in_key_order());
         let regions = regions.into_iter().flatten().map(|known| {
             let peers = known.region.peers.iter().map(|peer| peer.id);
             let voters = peers.filter(|peer| !known.learners.contains(peer));
@@ -151,7 +151,7 @@ impl SoakRun {
                     learners: known.learners.clone(),
                     ..ConfState::from_voters(voters.collect())
                 },
-                region: known.region,
+                region: known.region.clone(),
             }
         });
         regions.collect()

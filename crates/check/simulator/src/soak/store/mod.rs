@@ -22,11 +22,11 @@ use types::{action::Action, id::StoreId, io::Stop, scheduler::OperatorEnd, time:
 
 use super::{
     Activity, ExpectedUnavailable, InjectedBug, Profile, RareEvent, SeedReport, SoakMetrics,
-    history::ClientHistory,
+    history::count_outcomes,
 };
 use crate::FaultKind;
 use cluster::{
-    HostEvent, Observed, RuleRegistries, Server,
+    HostEvent, Observed, Server,
     checker_adapter::{check_events, new_checker},
     decode_key,
     sim::{ScriptStep, Simulation},
@@ -51,19 +51,14 @@ const MAX_TRACE_OPERATIONS: usize = 30;
 
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
 pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report: &mut SeedReport) {
-    let mut soak_run = SoakRun::with_bug(Plan::for_seed(seed, profile, bug), bug);
+    let mut soak_run = SoakRun::new(Plan::for_seed(seed, profile, bug), bug);
     let end = soak_run.run_fault_and_healing_phases();
     soak_run.fill_report(report);
-    let failed = match end {
-        Ok(End::Converged) => soak_run.check_history(report),
-        Ok(End::Unavailable(expected_unavailable)) => {
-            report.excused.push(expected_unavailable);
-            soak_run.check_history(report)
-        }
-        Err(reason) => Err(reason),
-    };
-    if let Err(reason) = failed {
-        report.add_failure(soak_run.failure(seed, &reason));
+    if let Ok(End::Unavailable(expected_unavailable)) = end {
+        report.excused.push(expected_unavailable);
+    }
+    if let Err(reason) = end.and_then(|_| soak_run.check_history(report)) {
+        report.failures.push(soak_run.failure(seed, &reason));
     }
 }
 
@@ -72,7 +67,7 @@ pub(crate) fn run_and_state_hashes(seed: u64) -> (u64, u64) {
     let mut plan = Plan::generate(seed, Profile::MultiRaft);
     // WebAssembly cannot catch panics.
     plan.config.host.catch_panics = false;
-    let mut soak_run = SoakRun::new(plan);
+    let mut soak_run = SoakRun::new(plan, None);
     if let Err(reason) = soak_run.run_faults() {
         panic!("{}", soak_run.failure(seed, &reason));
     }
@@ -95,7 +90,7 @@ struct SoakRun {
     sim: Simulation<Server>,
     checker: Checker,
     metrics: SoakMetrics,
-    client_history: ClientHistory,
+    client_history: cluster::History,
     message_faults: MessageFaults,
     operator: Operator,
     /// Number of times each kind of fault took effect during the fault phase, or `None` until that
@@ -115,12 +110,9 @@ struct SoakRun {
 }
 
 impl SoakRun {
-    fn new(plan: Plan) -> Self {
-        Self::with_rule_registries(plan, RuleRegistries::default())
-    }
-
-    /// Creates a run with these rule registries. No injected bug is active yet.
-    fn with_rule_registries(plan: Plan, rule_registries: RuleRegistries) -> Self {
+    /// Creates a run with `bug` active, or with the correct rules if it is `None`.
+    fn new(plan: Plan, bug: Option<InjectedBug>) -> Self {
+        let rule_registries = bug.map(|bug| bug.rule_registries).unwrap_or_default();
         let mut sim = Simulation::<Server>::with_setup(plan.config.clone(), rule_registries);
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
@@ -129,27 +121,21 @@ impl SoakRun {
         let seed = plan.config.host.seed;
         let message_faults = MessageFaults::new(seed, plan.message_faults.clone());
         let operator = Operator::new(seed, plan.region_commands.clone());
-        Self {
+        let mut soak_run = Self {
             message_faults,
             operator,
             plan,
             sim,
             checker,
             metrics,
-            client_history: ClientHistory::default(),
+            client_history: cluster::History::default(),
             effective_faults: None,
             corrupt_starts: 0,
             returned_stores: 0,
             written_values: 0,
             chosen_steps: Vec::new(),
             stops_at: u64::MAX,
-        }
-    }
-
-    /// Creates a run with `bug` active, or with the correct rules if it is `None`.
-    fn with_bug(plan: Plan, bug: Option<InjectedBug>) -> Self {
-        let mut soak_run =
-            Self::with_rule_registries(plan, bug.map(|it| it.rule_registries).unwrap_or_default());
+        };
         if let Some(bug) = bug {
             soak_run.inject_bug(&bug);
         }
@@ -222,7 +208,7 @@ impl SoakRun {
     fn run_and_check(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
         self.run_fault_and_healing_phases()?;
         let history = self.sim.conductor_mut().take_history();
-        self.client_history.add(history);
+        self.client_history.extend(history);
         self.check_history(report)
     }
 
@@ -271,8 +257,8 @@ impl SoakRun {
     fn fill_report(&mut self, report: &mut SeedReport) {
         let (now, event) = (self.now(), self.sim.conductor().event());
         let history = self.sim.conductor_mut().take_history();
-        self.client_history.add(history);
-        let outcomes = self.client_history.outcomes();
+        self.client_history.extend(history);
+        let outcomes = count_outcomes(&self.client_history);
         report.events += event.seq;
         let activity = Activity {
             virtual_us: now.get(),
@@ -341,7 +327,7 @@ impl SoakRun {
     fn count_finished_operators(&self) -> u64 {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
-        let ended = scheduler.map(|scheduler| scheduler.view().ended);
+        let ended = scheduler.map(|scheduler| scheduler.operators().ended());
         let ended = ended.into_iter().flatten();
         let finished = ended.filter(|ended| ended.end == Some(OperatorEnd::Finished));
         u64::try_from(finished.count()).expect("count fits in u64")
@@ -362,8 +348,9 @@ impl SoakRun {
             what: format!("invalid history: {error}"),
             trace: Vec::new(),
         };
-        let operations = self.client_history.operations();
-        let operations = operations.map_err(|error| invalid(error.to_string()))?;
+        let converted = self.client_history.convert();
+        let converted = converted.map_err(|error| invalid(error.to_string()))?;
+        let operations = converted.operations;
         let history = History::new(operations).map_err(|error| invalid(error.to_string()))?;
         match check(&history, LINEARIZABILITY_BUDGET).verdict {
             Verdict::Linearizable { .. } => Ok(()),

@@ -1,7 +1,6 @@
 //! A simulated administrator for multi-region clusters. It splits, moves and compacts regions,
 //! transfers leadership, sends snapshots, and makes joint membership changes.
 
-use raft::{Instrumented, RawNode};
 use types::{
     action::Action,
     id::{RegionId, StoreId},
@@ -85,17 +84,13 @@ pub(super) struct RegionLeader {
 impl SoakRun {
     /// Returns the store and region of every peer in the leader role, including stale leaders.
     pub(super) fn region_leaders(&self) -> Vec<RegionLeader> {
-        let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
         let mut leaders = Vec::new();
         for (store, _) in self.sim.conductor().running_stores() {
-            let node = self.sim.node(store).and_then(|node| node.store());
-            for (region, _) in node
-                .into_iter()
-                .flat_map(raftstore::Store::groups)
-                .filter(|(_, raft)| leads(raft))
-            {
-                let region = region.clone();
-                leaders.push(RegionLeader { store, region });
+            for (region, raft) in self.peers_on_store(store) {
+                if raft.role() == Role::Leader {
+                    let region = region.clone();
+                    leaders.push(RegionLeader { store, region });
+                }
             }
         }
         leaders

@@ -150,13 +150,9 @@ impl Plan {
     ) -> Self {
         let mut plan = Self::generate(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {
-            plan.set_dialect(raft.preset);
+            plan.config.cluster.settings.preset = raft.preset;
         }
         plan
-    }
-
-    pub(super) fn set_dialect(&mut self, preset: Preset) {
-        self.config.cluster.settings.preset = preset;
     }
 }
 

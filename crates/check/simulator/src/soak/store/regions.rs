@@ -4,7 +4,7 @@
 //! new write. No removed peer may remain on its store. The scheduler must have a record of every
 //! region, every key must be readable, and the disks must pass the audit.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use invariants::{ConvergenceInput, ReportedPeer};
@@ -14,7 +14,7 @@ use types::{
     action::Action,
     id::{RegionId, StoreId},
     raft::Role,
-    store::{Command, Region},
+    store::Region,
     time::VirtualTime,
 };
 
@@ -225,10 +225,9 @@ impl SoakRun {
                 "there is no scheduler",
             ));
         };
-        let view = scheduler.view();
+        let cluster = scheduler.cluster();
         for (id, latest) in available_regions(latest) {
-            let known = view.regions.iter().find(|known| known.region.id == *id);
-            let Some(known) = known else {
+            let Some(known) = cluster.map().get(*id) else {
                 return Err(stuck_reason(
                     Some(*id),
                     StuckCause::Scheduler,
@@ -236,7 +235,7 @@ impl SoakRun {
                 ));
             };
             let is_newest = latest.region.epoch == known.region.epoch;
-            if !known.is_heard || known.leader.is_none() || !is_newest {
+            if !cluster.has_heartbeat_from(*id) || known.leader.is_none() || !is_newest {
                 let what = format!("the scheduler's view is stale: {known:?}");
                 return Err(stuck_reason(Some(*id), StuckCause::Scheduler, what));
             }
@@ -244,8 +243,8 @@ impl SoakRun {
         let is_excused = latest
             .values()
             .any(|latest| latest.expected_unavailable.is_some());
-        if view.regions.len() > latest.len() && !is_excused {
-            let (known, all) = (view.regions.len(), latest.len());
+        if cluster.map().len() > latest.len() && !is_excused {
+            let (known, all) = (cluster.map().len(), latest.len());
             let what = format!("the scheduler has {known} of {all} regions");
             return Err(stuck_reason(None, StuckCause::Scheduler, what));
         }
@@ -262,21 +261,9 @@ impl SoakRun {
             else {
                 continue;
             };
-            let end = self.convergence_deadline();
-            let mut tried = BTreeSet::new();
-            while !self.has_completed_operation(*region, &tried) {
-                if self.now() >= end {
-                    return Err(stuck_reason(
-                        Some(*region),
-                        StuckCause::Read,
-                        format!("no response to a read of {key:?}"),
-                    ));
-                }
-                if !self.has_pending_operation(*region, &tried) {
-                    let key = key.clone();
-                    tried.insert(self.submit_as_verifier(*region, Command::get(key)));
-                }
-                self.advance_one_poll()?;
+            if !self.read_key(*region, &key, self.convergence_deadline())? {
+                let what = format!("no response to a read of {key:?}");
+                return Err(stuck_reason(Some(*region), StuckCause::Read, what));
             }
         }
         Ok(())

@@ -135,22 +135,33 @@ impl SoakRun {
         let end = self.convergence_deadline_from(end);
         let region = self.sim.conductor().region().id;
         for key in self.client_keys() {
-            let mut tried = BTreeSet::new();
-            while !self.has_completed_operation(region, &tried) {
-                if self.now() >= end {
-                    let reason = self.check_converged(LogIndex::new(MAX_SAFE));
-                    return self.fail_unless_quorum_lost(
-                        reason.expect_err("no log reaches the maximum index"),
-                    );
-                }
-                if !self.has_pending_operation(region, &tried) {
-                    let key = key.clone();
-                    tried.insert(self.submit_as_verifier(region, Command::get(key)));
-                }
-                self.advance_one_poll()?;
+            if !self.read_key(region, &key, end)? {
+                let reason = self.check_converged(LogIndex::new(MAX_SAFE));
+                let reason = reason.expect_err("no log reaches the maximum index");
+                return self.fail_unless_quorum_lost(reason);
             }
         }
         Ok(End::Converged)
+    }
+
+    /// Retries a read of `key` until it succeeds. Returns `false` if it has not succeeded by `end`.
+    pub(super) fn read_key(
+        &mut self,
+        region: RegionId,
+        key: &Bytes,
+        end: VirtualTime,
+    ) -> Result<bool, Reason> {
+        let mut tried = BTreeSet::new();
+        while !self.has_completed_operation(region, &tried) {
+            if self.now() >= end {
+                return Ok(false);
+            }
+            if !self.has_pending_operation(region, &tried) {
+                tried.insert(self.submit_as_verifier(region, Command::get(key.clone())));
+            }
+            self.advance_one_poll()?;
+        }
+        Ok(true)
     }
 
     /// The keys that clients use.

@@ -30,7 +30,7 @@ pub(in super::super) fn shrink(
     budget: u32,
 ) -> Option<ShrunkFailure> {
     let plan = Plan::for_seed(seed, profile, bug);
-    let mut soak_run = SoakRun::with_bug(plan.clone(), bug);
+    let mut soak_run = SoakRun::new(plan.clone(), bug);
     let reason = soak_run.run_and_check(&mut SeedReport::new(seed)).err()?;
     let before = soak_run.failure(seed, &reason);
     let events = soak_run.moment().event.seq;
@@ -57,7 +57,7 @@ pub(in super::super) fn run_again(
     run: &Reproduction,
     bug: Option<InjectedBug>,
 ) -> Result<(), Failure> {
-    let mut soak_run = SoakRun::with_bug(plan.with_faults(run), bug);
+    let mut soak_run = SoakRun::new(plan.with_faults(run), bug);
     let result = soak_run.run_and_check(&mut SeedReport::new(seed));
     result.map_err(|reason| soak_run.failure(seed, &reason))
 }
@@ -106,7 +106,7 @@ impl ClusterSearch {
         self.tries += 1;
         let plan = self.plan.with_faults(run);
         let mut report = SeedReport::new(run.seed);
-        let mut soak_run = SoakRun::with_bug(plan.clone(), self.bug);
+        let mut soak_run = SoakRun::new(plan.clone(), self.bug);
         soak_run.stops_at = self.events + 1;
         let reason = soak_run.run_and_check(&mut report).err()?;
         let events = soak_run.moment().event.seq;
@@ -114,11 +114,7 @@ impl ClusterSearch {
             return None;
         }
         // A run that also fails with the correct rules does not demonstrate the injected bug.
-        let passes_without_bug = |_| {
-            SoakRun::with_bug(plan, None)
-                .run_and_check(&mut report)
-                .is_ok()
-        };
+        let passes_without_bug = |_| SoakRun::new(plan, None).run_and_check(&mut report).is_ok();
         if !self.bug.is_none_or(passes_without_bug) {
             return None;
         }

@@ -11,7 +11,7 @@ use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
         history::{tests::verification_read, verification_client},
-        tests::{REGISTRIES, bug_from_test_registry},
+        tests::bug_from_test_registry,
     },
     membership::{LatestRegion, Membership, Unavailable},
     *,
@@ -34,7 +34,7 @@ fn healed_run(seed: u64) -> SoakRun {
         .retain(|(_, script_step)| keeps_disk(script_step));
     plan.lost_disks.clear();
     plan.core = (1..=stores).map(StoreId::new).collect();
-    let mut soak_run = SoakRun::new(plan);
+    let mut soak_run = SoakRun::new(plan, None);
     let until = soak_run.plan.until;
     soak_run.advance_to(until).expect("invariant violated");
     soak_run.heal();
@@ -158,8 +158,8 @@ fn replaying_recorded_steps_gives_same_run_hash() {
                     soak_run.to_reproduction(),
                 )
             };
-            let (hash, run) = run_hash(SoakRun::new(plan.clone()));
-            let again = SoakRun::new(plan.with_faults(&run));
+            let (hash, run) = run_hash(SoakRun::new(plan.clone(), None));
+            let again = SoakRun::new(plan.with_faults(&run), None);
             assert_eq!(run_hash(again).0, hash, "{profile} {seed}");
         }
     }
@@ -172,7 +172,7 @@ fn history_check_detects_wrong_response() {
     let mut report = SeedReport::new(1);
     soak_run.fill_report(&mut report);
     let key = bytes::Bytes::from_static(b"k000");
-    soak_run.client_history.add(verification_read(
+    soak_run.client_history.extend(verification_read(
         key,
         Some("never written"),
         soak_run.now(),
@@ -194,8 +194,7 @@ fn history_check_detects_wrong_response() {
 fn injected_bug_stays_active_after_restart() {
     for (name, is_store_bug) in [("drops_votes", true), ("accepts_stale", false)] {
         let plan = Plan::generate(1, Profile::MultiRaft);
-        let mut soak_run = SoakRun::with_rule_registries(plan, REGISTRIES);
-        soak_run.inject_bug(&bug_from_test_registry(name));
+        let mut soak_run = SoakRun::new(plan, Some(bug_from_test_registry(name)));
         for store in [StoreId::new(1), StoreId::SCHEDULER] {
             soak_run.advance_one_poll().expect("invariant violated");
             soak_run.act(Action::Crash { store });
@@ -209,8 +208,8 @@ fn injected_bug_stays_active_after_restart() {
         }
         let scheduler = soak_run.sim.node(StoreId::SCHEDULER);
         let scheduler = scheduler.and_then(|node| node.scheduler());
-        let rules = scheduler.expect("scheduler is not running").view().rules;
-        assert_eq!(rules, wanted(!is_store_bug));
+        let rules = scheduler.expect("scheduler is not running").injected_bug();
+        assert_eq!(rules.map(str::to_owned), wanted(!is_store_bug));
     }
 }
 
@@ -218,7 +217,7 @@ fn injected_bug_stays_active_after_restart() {
 fn stuck_region_trace_lists_each_peer() {
     let mut plan = Plan::generate(3, Profile::MultiRaft);
     plan.config.cluster.settings.sessions = types::settings::Override::On;
-    let mut soak_run = SoakRun::new(plan);
+    let mut soak_run = SoakRun::new(plan, None);
     soak_run.heal();
     soak_run.advance_one_poll().expect("invariant violated");
     let (name, value) = ("loss_permille".to_owned(), 1_000);
@@ -260,7 +259,7 @@ fn region_availability(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<Expected
 /// whose loss would destroy the quorum of some regions but not all.
 fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
     let mut plan = Plan::generate(5, Profile::MultiRaft);
-    plan.set_dialect(Preset::TinyKv);
+    plan.config.cluster.settings.preset = Preset::TinyKv;
     plan.config.script.clear();
     plan.message_faults.clear();
     plan.region_commands.clear();
@@ -270,7 +269,7 @@ fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
     (settings.stores, settings.replicas) = (7, 3);
     (settings.balance_region, settings.repair) = (true, false);
     plan.core = (1..=7).map(StoreId::new).collect();
-    let mut soak_run = SoakRun::new(plan);
+    let mut soak_run = SoakRun::new(plan, None);
     soak_run.run_faults().expect("invariant violated");
     soak_run.heal();
     assert_eq!(soak_run.wait_for_all_regions(), Ok(End::Converged));

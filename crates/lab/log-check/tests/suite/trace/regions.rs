@@ -188,7 +188,7 @@ fn detects_reapply_after_restart() {
     assert_eq!(trace.explanation().0, title);
     let mut violation = trace.violation().expect("expected a violation");
     let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
-    violation.resolve_locations(&[("raft.go".to_owned(), source)]);
+    violation.resolve_locations(&[("raft.go".to_owned(), source)].into());
     assert_eq!(
         violation.location().map(|code| &*code.function),
         Some("newRaft")
@@ -597,7 +597,7 @@ fn unpersisted_vote_blames_save_ready_state() {
     ));
     let mut violation = trace.violation().expect("expected a violation");
     let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
-    violation.resolve_locations(&[("peer_storage.go".to_owned(), source)]);
+    violation.resolve_locations(&[("peer_storage.go".to_owned(), source)].into());
     assert_eq!(violation.location().map(|code| code.line), Some(2));
     assert!(en(&violation.advice()).contains("`Ready`"));
 }

@@ -562,7 +562,7 @@ fn resolves_function_names_from_sources() {
     trace.wait(10).request_vote(4, 3, true);
     let mut violation = trace.violation().expect("expected a violation");
     let source = "func (rf *Raft) reset() {\n".to_owned() + &"\n".repeat(300);
-    violation.resolve_locations(&[("raft.go".to_owned(), source)]);
+    violation.resolve_locations(&[("raft.go".to_owned(), source)].into());
     let line = violation.location().expect("expected a blamed line");
     assert_eq!((line.line, line.function.as_str()), (241, "reset"));
     assert_eq!(line.callers, Vec::<String>::new());

@@ -87,7 +87,7 @@ fn rejected_append_blames_code_that_built_request() {
         .outcome()
         .standstill
         .expect("expected a stall");
-    stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())]);
+    stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())].into());
     let line = stall
         .location()
         .map(|code| (code.line, code.function.as_str()));

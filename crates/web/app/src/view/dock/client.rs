@@ -11,7 +11,7 @@ use crate::{
     },
     update::ClientMsg,
     view::{
-        context::{ViewContext, bool_attr},
+        context::{ViewContext, bool_attr, store_id_attr},
         select::Select,
     },
 };
@@ -53,7 +53,11 @@ pub fn render_client_form(cx: ViewContext<'_>) -> Html {
                     "client-limit-hint") }
                 { render_command_button(cx, CommandKind::Scan, "client-scan") }
             </div>
-            { render_error(cx) }
+            if let Some(misuse) = &draft.error {
+                <p class="cl-error" role="alert" data-testid="client-error">
+                    { cx.format(&variants::describe_misuse(misuse)) }
+                </p>
+            }
         </form>
     }
 }
@@ -89,7 +93,6 @@ fn render_command_button(cx: ViewContext<'_>, kind: CommandKind, key: &'static s
 }
 
 fn render_store_select(cx: ViewContext<'_>) -> Html {
-    let value = cx.state.client.via.map(|store| store.get().to_string());
     let option = |store: types::id::StoreId| {
         html! {
             <option value={store.get().to_string()}>
@@ -99,7 +102,7 @@ fn render_store_select(cx: ViewContext<'_>) -> Html {
     };
     html! {
         <Select id="client-via" class="in via" label={cx.t("client-via")}
-            value={value.unwrap_or_default()}
+            value={store_id_attr(cx.state.client.via)}
             onchange={cx.on_change(|text| ClientMsg::Edit(Field::Via, text))}>
             <option value="">{ cx.t("client-via-leader") }</option>
             { for cx.state.stores().into_iter().map(option) }
@@ -115,16 +118,5 @@ fn render_cf_select(cx: ViewContext<'_>) -> Html {
             onchange={cx.on_change(|text| ClientMsg::Edit(Field::Family, text))}>
             { for ColumnFamily::ALL.into_iter().map(option) }
         </Select>
-    }
-}
-
-fn render_error(cx: ViewContext<'_>) -> Html {
-    let Some(misuse) = &cx.state.client.error else {
-        return Html::default();
-    };
-    html! {
-        <p class="cl-error" role="alert" data-testid="client-error"
-            data-misuse={variants::misuse_name(misuse)}>
-            { cx.format(&variants::describe_misuse(misuse)) }</p>
     }
 }

@@ -14,7 +14,7 @@ use crate::{
     update::{DockMsg, Msg, PastMsg},
     view::{
         button::button,
-        context::{ViewContext, term_class},
+        context::{ViewContext, store_id_attr, term_class},
         select::Select,
         why,
     },
@@ -48,12 +48,11 @@ pub fn render_filters(cx: ViewContext<'_>) -> Html {
         };
         html! { <option value={kind.name()}>{ cx.t(key) }</option> }
     };
-    let chosen = filter.store.map(|store| store.get().to_string());
     html! {
         <>
             <span class="dk-sub grow"></span>
             <Select id="feed-store" class="in fd-by" label={cx.t("feed-by-store")}
-                value={chosen.unwrap_or_default()} onchange={by_store}>
+                value={store_id_attr(filter.store)} onchange={by_store}>
                 <option value="">{ cx.t("feed-all-stores") }</option>
                 { for cx.state.stores().into_iter().map(store) }
             </Select>

@@ -18,15 +18,14 @@ use crate::{
     platform::measure,
     state::{
         decimals::{decimals, px},
-        small_sort,
         timeline::{ProcessState, RegionRole, Trace, Track},
         viewport::{ViewportChange, tick_interval},
     },
     update::{DockMsg, Msg, PastMsg},
     view::{
+        button::icon_button,
         context::{ViewContext, bool_attr, term_class},
         dock::{load, log, marks},
-        icons::icon,
     },
 };
 
@@ -113,13 +112,8 @@ impl<'a> View<'a> {
 /// Renders the scroll and zoom buttons, and a note if some messages are missing from the timeline.
 pub fn render_controls(cx: ViewContext<'_>) -> Html {
     let button = |id: &'static str, icon_name: &'static str, key: &str, change: ViewportChange| {
-        let text = cx.t(key);
-        html! {
-            <button type="button" class="ib sm" data-testid={id} title={text.clone()}
-                aria-label={text} onclick={cx.on(DockMsg::Viewport(change))}>
-                { icon(icon_name) }
-            </button>
-        }
+        let msg = DockMsg::Viewport(change);
+        icon_button(cx, "ib sm", id, icon_name, cx.t(key), msg)
     };
     let zoom = |by| ViewportChange::Zoom(by, 0.0);
     let note = (!cx.state.timeline.has_all_messages()).then(|| cx.t("timeline-too-fast"));
@@ -262,10 +256,7 @@ fn on_wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
         }
         let part = down.clamp(-150.0, 150.0);
         let by = (900.0 - part) / (900.0 + part);
-        Msg::Dock(DockMsg::Viewport(ViewportChange::Zoom(
-            by,
-            distance_to_right_edge(&event),
-        )))
+        DockMsg::Viewport(ViewportChange::Zoom(by, distance_to_right_edge(&event))).into()
     })
 }
 
@@ -308,15 +299,12 @@ fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
         }
         let lanes = measure::area_by_id("lanes");
         let top = lanes.map_or(0.0, |lanes| lanes.corner.y);
-        send.emit(
-            if measure::pointer_position(&event).y - top < HEADER_HEIGHT {
-                Msg::Past(PastMsg::GoTo(Goal::Time(instant(&event))))
-            } else {
-                Msg::Dock(DockMsg::Viewport(ViewportChange::Back(f64::from(
-                    event.movement_x(),
-                ))))
-            },
-        );
+        if measure::pointer_position(&event).y - top < HEADER_HEIGHT {
+            send.emit(PastMsg::GoTo(Goal::Time(instant(&event))).into());
+        } else {
+            let change = ViewportChange::Back(f64::from(event.movement_x()));
+            send.emit(DockMsg::Viewport(change).into());
+        }
     })
 }
 
@@ -482,7 +470,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
             }
         }
     }
-    small_sort::sort_by_key(&mut bands, |band| (band.term, band.store));
+    bands.sort_unstable_by_key(|band| (band.term, band.store));
     bands
 }
 

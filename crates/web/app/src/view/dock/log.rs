@@ -1,7 +1,8 @@
 //! The log matrix: one row per store, showing which Raft log entries match, are missing or
 //! conflict.
 
-use types::sorted::SortedMap;
+use std::collections::HashMap;
+
 use types::{
     frame::{Frame, LoggedOperation, StoreFrame, WhyTopic},
     id::StoreId,
@@ -43,11 +44,11 @@ struct Window {
     /// The width of a column, in pixels.
     column: f64,
     /// The values written through the client form, keyed by the position of their log entries.
-    values: SortedMap<LogPosition, String>,
+    values: HashMap<LogPosition, String>,
     lane: f64,
     /// The distance of a cell from the top of its row, and its height, in pixels.
     cell: (f64, f64),
-    terms: SortedMap<u64, Term>,
+    terms: HashMap<u64, Term>,
     /// The store that violated an invariant and the index of the offending entry, if any.
     broken: Option<(Option<StoreId>, u64)>,
 }
@@ -79,7 +80,7 @@ impl Window {
             true => (WIDE_CELL_WIDTH, wide_columns),
             false => (CELL_WIDTH, columns),
         };
-        let terms: SortedMap<u64, Term> = cx
+        let terms: HashMap<u64, Term> = cx
             .state
             .leader()
             .map(|leader| leader.entries.iter())
@@ -125,7 +126,7 @@ impl Window {
 }
 
 /// The values written through the client form in the shown region, truncated to fit a cell.
-fn client_values(frame: &Frame) -> SortedMap<LogPosition, String> {
+fn client_values(frame: &Frame) -> HashMap<LogPosition, String> {
     let value_of = |logged: &LoggedOperation| {
         let mut operations = frame.operations.iter();
         let operation = operations.find(|operation| operation.id == logged.operation)?;
@@ -166,7 +167,7 @@ const fn char_width(c: char) -> u32 {
 
 fn violation_cell(
     cx: ViewContext<'_>,
-    terms: &SortedMap<u64, Term>,
+    terms: &HashMap<u64, Term>,
 ) -> Option<(Option<StoreId>, u64)> {
     let (index, violation) = (cx.state.violated_index()?, cx.state.visible_violation()?);
     if violation.invariant != Invariant::LogMatching {
@@ -296,7 +297,7 @@ pub fn render_row_label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
-    let kinds: SortedMap<u64, EntryKind> = stores
+    let kinds: HashMap<u64, EntryKind> = stores
         .iter()
         .flat_map(|store| &store.entries)
         .map(|entry| (entry.index.get(), entry.kind))

@@ -44,7 +44,7 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
     let fold = cx.t(if folded { "dock-open" } else { "dock-fold" });
     html! {
         <section id="dock" class={classes!("dock", folded.then_some("is-folded"))}
-            data-testid="dock" data-folded={bool_attr(folded)} aria-label={cx.t("dock-label")}
+            data-testid="dock" aria-label={cx.t("dock-label")}
             style={format!("--lanes:{lanes};--lane:{}px;--load:{}px", px(log::row_height(cx)),
                 px(load::graphs_height(cx)))}>
             <div class="dk-panel">
@@ -68,13 +68,12 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_tabs(cx: ViewContext<'_>) -> Html {
+    let shown = match cx.state.dock.panel {
+        panel @ (Panel::Client | Panel::Events) => panel,
+        Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => Panel::Timeline,
+    };
     let tab = |panel: Panel, id: &'static str, text: String| {
-        let on = match cx.state.dock.panel {
-            Panel::Client | Panel::Events => cx.state.dock.panel == panel,
-            Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => {
-                panel == Panel::Timeline
-            }
-        };
+        let on = panel == shown;
         html! {
             <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
                 onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>

@@ -24,12 +24,8 @@ const MAX_SCAN_CHARS: usize = 4_000;
 
 /// Renders the client's operations, newest first.
 pub fn render_operations(cx: ViewContext<'_>) -> Html {
-    let operations = cx
-        .state
-        .frame
-        .as_ref()
-        .map(|frame| frame.operations.as_slice())
-        .unwrap_or_default();
+    let frame = cx.state.frame.as_ref();
+    let operations = frame.map_or(&[][..], |frame| frame.operations.as_slice());
     if operations.is_empty() {
         return html! { <p class="empty ops-empty">{ cx.t("operations-empty") }</p> };
     }
@@ -42,18 +38,10 @@ pub fn render_operations(cx: ViewContext<'_>) -> Html {
 
 fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
     let state = variants::operation_state_name(&op.state);
-    let optional = |store: Option<types::id::StoreId>| {
-        store
-            .map(|store| store.get().to_string())
-            .unwrap_or_default()
-    };
     let command = variants::command_text(&op.command);
     html! {
         <li class={classes!("op", format!("is-{state}"))} key={op.id.get()}
-            data-testid="operation" data-op={op.id.get().to_string()}
-            data-kind={command_name(&op.command)} data-state={state}
-            data-via={optional(op.via)} data-asked={optional(op.asked)}
-            data-sendings={op.sendings.to_string()}>
+            data-testid="operation" data-kind={command_name(&op.command)} data-state={state}>
             <i class="op-dot" aria-hidden="true"></i>
             <code title={command.clone()}>{ truncate(&command, 64) }</code>
             <span class="op-state">{ cx.t(variants::operation_state_key(&op.state)) }</span>
@@ -105,6 +93,9 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
             }
             CommandResult::Get { value: None } => (cx.t("operation-nothing-there"), false),
             CommandResult::Get { value: Some(value) } => (display_bytes(value), true),
+            CommandResult::Scan { pairs } if pairs.is_empty() => {
+                (cx.t("operation-nothing-there"), false)
+            }
             CommandResult::Scan { pairs } => {
                 let text: Vec<String> = pairs
                     .iter()
@@ -112,10 +103,7 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
                         format!("{} = {}", display_bytes(key), display_bytes(value))
                     })
                     .collect();
-                let found = !text.is_empty();
-                let none = || cx.t("operation-nothing-there");
-                let all = || truncate(&text.join(", "), MAX_SCAN_CHARS);
-                (if found { all() } else { none() }, found)
+                (truncate(&text.join(", "), MAX_SCAN_CHARS), true)
             }
         },
         OperationState::Failed { error, .. } => {
@@ -124,11 +112,10 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
         OperationState::Unknown { .. } => (cx.t("operation-unknown-explained"), false),
         OperationState::NeverSent { .. } => (cx.t("operation-never-sent-explained"), false),
     };
-    let is_value = matches!(op.state, OperationState::Done { .. }) && found;
     html! {
-        <span class={if is_value { "op-result is-value" } else { "op-result" }}
+        <span class={if found { "op-result is-value" } else { "op-result" }}
             data-testid="operation-result" data-found={bool_attr(found)} title={text.clone()}>
-            if let Some(part) = find_duplicate_append(&text).filter(|_| is_value) {
+            if let Some(part) = find_duplicate_append(&text).filter(|_| found) {
                 <mark>{ cx.tr("operation-twice", [("part", part.to_owned().into())]) }</mark>{ " " }
             }
             { text }

@@ -4,7 +4,7 @@ use types::view::StoreView;
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{MAX_SHOWN_BYTES, display_bytes, display_key, hex, truncate},
+    i18n::format::{display_bytes, display_key, truncate},
     view::{
         context::ViewContext,
         inspector::{
@@ -38,9 +38,7 @@ pub fn render_data_tab(cx: ViewContext<'_>, view: &StoreView) -> Html {
         let (cf, key, value) = &peer.data[at];
         let name = display_key(*cf, key);
         html! {
-            <div class="vl-row kv-row" role="row" data-testid="pair" data-family={cf.name()}
-                data-key-hex={hex(key)}
-                data-value-hex={hex(&value[..value.len().min(MAX_SHOWN_BYTES)])}>
+            <div class="vl-row kv-row" role="row" data-testid="pair">
                 <code role="cell" title={name.clone()}>{ truncate(&name, 32) }</code>
                 <code role="cell" title={truncate(&display_bytes(value), 400)}>
                     { truncate(&display_bytes(value), 40) }

@@ -26,14 +26,7 @@ impl Field {
     /// A field that shows its value as text.
     #[must_use]
     pub fn plain(id: &'static str, key: &'static str, value: &impl ToString) -> Self {
-        let value = value.to_string();
-        Self {
-            id,
-            key,
-            shown: html! { { value.clone() } },
-            value,
-            topic: None,
-        }
+        Self::with_html(id, key, value, html! { { value.to_string() } })
     }
 
     /// A field with a short note after its value.
@@ -44,14 +37,8 @@ impl Field {
         value: &impl ToString,
         note: &str,
     ) -> Self {
-        let value = value.to_string();
-        Self {
-            id,
-            key,
-            shown: html! { <>{ value.clone() }<small>{ format!(" {note}") }</small></> },
-            value,
-            topic: None,
-        }
+        let shown = html! { <>{ value.to_string() }<small>{ format!(" {note}") }</small></> };
+        Self::with_html(id, key, value, shown)
     }
 
     /// A field that displays custom HTML. `value` is used only in the `data-value` attribute.

@@ -2,8 +2,7 @@
 
 use std::ops::Range;
 
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::{
@@ -37,10 +36,8 @@ pub fn render_virtual_list(
 ) -> Html {
     let range = visible_range(count, cx.state.inspector.scroll);
     let scrolled = cx.send.reform(|event: Event| {
-        let list: Option<HtmlElement> = event.target().and_then(|target| target.dyn_into().ok());
-        Msg::Store(StoreMsg::Scroll(
-            list.map_or(0.0, |list| f64::from(list.scroll_top())),
-        ))
+        let pixels = event.target_unchecked_into::<Element>().scroll_top();
+        Msg::Store(StoreMsg::Scroll(pixels.into()))
     });
     // Give each list its own Yew key, so that switching lists recreates the element and resets its
     // scroll position.

@@ -16,7 +16,7 @@ use crate::{
     state::{client::command_name, is_alive},
     update::PastMsg,
     view::{
-        context::{ViewContext, bool_attr, term_pill},
+        context::{ViewContext, term_pill},
         icons::icon,
         inspector::{
             list::{column_header, render_virtual_list},
@@ -81,10 +81,7 @@ fn render_entry(
     };
     html! {
         <div class={classes!("vl-row", "lg-row", (!committed).then_some("unc"))} role="row"
-            key={entry.index.get()} data-testid="entry" data-index={entry.index.to_string()}
-            data-term={entry.term.get().to_string()}
-            data-kind={variants::entry_kind_name(entry.kind)}
-            data-command={verb.unwrap_or_default()} data-committed={bool_attr(committed)}>
+            key={entry.index.get()} data-testid="entry">
             <span class="n" role="cell">{ entry.index.get() }</span>
             <span role="cell">{ term_pill(entry.term) }</span>
             <span class="lg-text" role="cell" title={text.clone()}>

@@ -18,13 +18,14 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::variants,
-    state::{inspector::Tab, is_alive, store_state::is_learner},
+    state::{inspector::Tab, is_alive},
     update::{Msg, PastMsg, StoreMsg},
     view::{
         button::button,
         command_buttons,
         context::{ViewContext, bool_attr},
-        icons::{icon, role_icon},
+        icons::icon,
+        stage::store_card::{role_label, store_icon},
     },
 };
 
@@ -43,7 +44,11 @@ pub fn render_inspector(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("inspector-label")}>
             <div class="in-head">
                 <h2 class="in-who">{ id.to_string() }</h2>
-                { render_peer_id(cx, store) }
+                if let Some(peer) = store.and_then(|store| store.peer) {
+                    <span class="in-peer">
+                        { cx.tr("inspector-peer", [("peer", peer.get().to_string().into())]) }
+                    </span>
+                }
                 <span class="spacer"></span>
                 if let Some(store) = store {
                     { render_role(cx, store) }{ render_crash_or_start_button(cx, store) }
@@ -57,30 +62,16 @@ pub fn render_inspector(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_peer_id(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
-    match store.and_then(|store| store.peer) {
-        Some(peer) => html! {
-            <span class="in-peer">
-                { cx.tr("inspector-peer", [("peer", peer.get().to_string().into())]) }
-            </span>
-        },
-        None => Html::default(),
-    }
-}
-
 fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class="in-role">
             <button type="button" class="why-ask" data-testid="why-ask"
                 title={cx.t("why-label")} onclick={cx.on(PastMsg::Why)}>{ cx.t("why-ask") }</button>
-            if is_alive(&store.life) && store.peer.is_none() {
-                { cx.t("role-none") }
-            } else if is_alive(&store.life) && is_learner(store) {
-                { icon("r-learner") }{ cx.t("role-learner") }
-            } else if is_alive(&store.life) {
-                { role_icon(store.role) }{ cx.t(variants::role_key(store.role)) }
+            if is_alive(&store.life) {
+                if store.peer.is_some() { { store_icon(store) } }
+                { role_label(cx, Some(store)) }
             } else {
-                <span class="bad-t">{ cx.t(variants::process_state_key(&store.life)) }</span>
+                <span class="bad-t">{ role_label(cx, Some(store)) }</span>
             }
         </span>
     }
@@ -114,17 +105,17 @@ fn render_crash_or_start_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html
 fn render_tabs(cx: ViewContext<'_>) -> Html {
     let open = cx.state.inspector.tab;
     let tab = |tab: Tab| {
-        let (id, text) = match tab {
-            Tab::Store => ("tab-store", cx.t("tab-store")),
-            Tab::Raft => ("tab-raft", cx.t("tab-raft")),
-            Tab::Log => ("tab-log", cx.t("tab-log")),
-            Tab::Storage => ("tab-storage", cx.t("tab-storage")),
-            Tab::Data => ("tab-data", cx.t("tab-data")),
+        let id = match tab {
+            Tab::Store => "tab-store",
+            Tab::Raft => "tab-raft",
+            Tab::Log => "tab-log",
+            Tab::Storage => "tab-storage",
+            Tab::Data => "tab-data",
         };
         html! {
             <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(tab == open)}
                 tabindex={if tab == open { "0" } else { "-1" }}
-                onclick={cx.on(StoreMsg::Tab(tab))}>{ text }</button>
+                onclick={cx.on(StoreMsg::Tab(tab))}>{ cx.t(id) }</button>
         }
     };
     html! {

@@ -11,9 +11,9 @@ use yew::prelude::*;
 
 use crate::{
     i18n::variants,
-    state::{is_alive, small_sort, store_state},
+    state::{is_alive, store_state},
     view::{
-        context::{ViewContext, bool_attr, term_pill},
+        context::{ViewContext, join_store_names, store_id_attr, term_pill},
         explanation,
         inspector::{
             fields::{Field, render_fields, render_heading},
@@ -52,48 +52,28 @@ fn store_of_peer(region: &Region, peer: Option<PeerId>) -> Option<StoreId> {
     region.peer(peer?).map(|peer| peer.store)
 }
 
-fn render_store_name(region: &Region, peer: Option<PeerId>, none: String) -> Html {
-    match store_of_peer(region, peer) {
-        Some(store) => html! { { store.to_string() } },
-        None => html! { <small>{ none }</small> },
-    }
-}
-
-fn store_id_attr(store: Option<StoreId>) -> String {
-    store
-        .map(|store| store.get().to_string())
-        .unwrap_or_default()
-}
-
 fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let store = frame.id;
     let region = &peer.region;
     let hard = peer.hard_state;
     let of_ticks = |ticks: u32| cx.tr("field-of-ticks", [("ticks", ticks.to_string().into())]);
-    let timer = match peer.role {
-        Role::Leader => Field::with_note(
-            "heartbeat",
-            "field-heartbeat",
-            &peer.heartbeat.0,
-            &of_ticks(peer.heartbeat.1),
-        ),
-        Role::Follower | Role::PreCandidate | Role::Candidate => Field::with_note(
-            "election",
-            "field-election",
-            &peer.election.0,
-            &of_ticks(peer.election.1),
-        ),
+    let (id, key, (elapsed, timeout)) = match peer.role {
+        Role::Leader => ("heartbeat", "field-heartbeat", peer.heartbeat),
+        _ => ("election", "field-election", peer.election),
+    };
+    let timer = Field::with_note(id, key, &elapsed, &of_ticks(timeout));
+    let store_field = |id, key, peer: Option<PeerId>| {
+        let store = store_of_peer(region, peer);
+        let shown = match store {
+            Some(store) => html! { { store.to_string() } },
+            None => html! { <small>{ cx.t("nobody") }</small> },
+        };
+        Field::with_html(id, key, &store_id_attr(store), shown)
     };
     let mut all = vec![
         Field::with_html("term", "field-term", &hard.term.get(), term_pill(hard.term))
             .with_why_topic(WhyTopic::Vote(store)),
-        Field::with_html(
-            "vote",
-            "field-vote",
-            &store_id_attr(store_of_peer(region, hard.vote)),
-            render_store_name(region, hard.vote, cx.t("nobody")),
-        )
-        .with_why_topic(WhyTopic::Vote(store)),
+        store_field("vote", "field-vote", hard.vote).with_why_topic(WhyTopic::Vote(store)),
         Field::with_html(
             "role",
             "field-role",
@@ -101,12 +81,7 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
             html! { { cx.t(variants::role_key(peer.role)) } },
         )
         .with_why_topic(WhyTopic::Role(store)),
-        Field::with_html(
-            "leader",
-            "field-leader",
-            &store_id_attr(store_of_peer(region, peer.leader)),
-            render_store_name(region, peer.leader, cx.t("nobody")),
-        ),
+        store_field("leader", "field-leader", peer.leader),
         Field::plain("commit", "field-commit", &hard.commit)
             .with_why_topic(WhyTopic::Entry(store, hard.commit)),
         Field::with_note(
@@ -129,15 +104,11 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
 /// The fields for the region's key range, epoch and members, from this peer's local state.
 fn region_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
-    let stores: Vec<String> = region
-        .peers
-        .iter()
-        .map(|peer| peer.store.to_string())
-        .collect();
+    let stores = join_store_names(region.peers.iter().map(|peer| peer.store));
     vec![
         Field::plain("range", "field-range", &format_key_range(cx, region)),
         Field::plain("epoch", "field-epoch", &region.epoch),
-        Field::plain("stores", "field-on-stores", &stores.join(" ")),
+        Field::plain("stores", "field-on-stores", &stores),
     ]
 }
 
@@ -192,7 +163,7 @@ fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &
     };
     let others = peer.progress.iter().filter(|known| known.peer != peer.peer);
     let mut all: Vec<&ProgressView> = others.chain([&own]).collect();
-    small_sort::sort_by_key(&mut all, |known| known.peer);
+    all.sort_unstable_by_key(|known| known.peer);
     let row = |known: &ProgressView| {
         let store = store_of_peer(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;
@@ -207,8 +178,7 @@ fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
-                data-peer-store={store_id_attr(store)} data-match={known.matched.to_string()}
-                data-next={known.next.to_string()}>
+                data-match={known.matched.to_string()}>
                 <td><b>{ store.map(|store| store.to_string()) }</b></td>
                 <td><span class={class}>{ text }</span></td>
                 <td class="n">{ known.matched.get() }</td>
@@ -285,9 +255,7 @@ fn render_votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Htm
             None => ("pst lost", "vote-silent"),
         };
         html! {
-            <tr class={own.then_some("self")} data-testid="vote"
-                data-voter={voter.get().to_string()}
-                data-granted={vote.map(bool_attr).unwrap_or_default()}>
+            <tr class={own.then_some("self")} data-testid="vote">
                 <td><b>{ voter.to_string() }</b></td>
                 <td><span class={class}>{ cx.t(key) }</span></td>
             </tr>

@@ -120,24 +120,13 @@ fn render_hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         return Html::default();
     };
     let own = hashes.stores.iter().find(|hash| hash.store == store.id);
+    let hash = |id, key, hash: u64| Field::plain(id, key, &format!("{hash:016x}"));
     let mut list = Vec::new();
-    if let Some(own) = own {
-        list.push(Field::plain(
-            "state-hash",
-            "field-state-hash",
-            &format!("{:016x}", own.state),
-        ));
-    }
-    list.push(Field::plain(
-        "conductor-hash",
-        "field-conductor-hash",
-        &format!("{:016x}", hashes.conductor),
-    ));
-    list.push(Field::plain(
-        "run-hash",
-        "field-run-hash",
-        &format!("{:016x}", hashes.run),
-    ));
+    list.extend(own.map(|own| hash("state-hash", "field-state-hash", own.state)));
+    list.extend([
+        hash("conductor-hash", "field-conductor-hash", hashes.conductor),
+        hash("run-hash", "field-run-hash", hashes.run),
+    ]);
     list.push(Field::with_html(
         "event",
         "field-event",

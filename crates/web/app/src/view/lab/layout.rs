@@ -11,7 +11,7 @@ use crate::{
     state::{decimals::px, page::Tool},
     update::{LabMsg, Msg, PastMsg},
     view::{
-        button::icon_button,
+        button::{icon_button, row_button},
         command_buttons,
         context::{ViewContext, bool_attr},
         dock::{lanes, log},
@@ -37,14 +37,9 @@ static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
 
 /// Renders the button that opens *Run your own Raft*.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
-    html! {
-        <button type="button" class="wl-row" data-testid="own-raft-open"
-            onclick={cx.on(Msg::Run(commands::OWN_RAFT.command()))}>
-            { icon("play") }
-            <span><b>{ cx.t("own-raft-title") }</b>{ cx.t("own-raft-more") }</span>
-            { icon("chevron") }
-        </button>
-    }
+    let keys = ("own-raft-title", "own-raft-more");
+    let open = Msg::Run(commands::OWN_RAFT.command());
+    row_button(cx, "own-raft-open", "play", keys, open)
 }
 
 /// Renders the *Run your own Raft* route.
@@ -86,21 +81,16 @@ pub fn render_lab_view(cx: ViewContext<'_>) -> Html {
 
 /// Renders the controls for injecting faults into the user's servers and sending commands to them.
 fn render_server_controls(cx: ViewContext<'_>) -> Html {
-    let Some(run) = cx
-        .state
-        .watched
-        .as_ref()
-        .filter(|_| cx.state.can_act_on_own_servers())
-    else {
+    let run = cx.state.watched.as_ref();
+    let Some(run) = run.filter(|_| cx.state.can_act_on_own_servers()) else {
         return Html::default();
     };
     let has_regions = cx.state.scheduler_status().is_some();
     let on_server = |store| {
-        let commands = &SERVER_COMMANDS[..if has_regions {
-            SERVER_COMMANDS.len()
-        } else {
-            3
-        }];
+        let commands = match has_regions {
+            true => &SERVER_COMMANDS[..],
+            false => &SERVER_COMMANDS[..3],
+        };
         let button =
             |one: &&'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
         html! { <div><b>{ store.to_string() }</b>{ for commands.iter().map(button) }</div> }

@@ -15,7 +15,7 @@ use crate::{
         format::{abbreviated_hex, display_bytes, hex, truncate},
         variants::command_text,
     },
-    state::lab::Verb,
+    state::client::{CommandKind, Field},
     update::LabMsg,
     view::{
         button::button,
@@ -46,34 +46,35 @@ pub(super) fn render_client_panel(cx: ViewContext<'_>, client: &Client) -> Html 
 
 fn render_form(cx: ViewContext<'_>, client: &Client) -> Html {
     let form = &cx.state.lab.form;
-    let input = |id: &'static str, key: &str, text: &str, msg: fn(String) -> LabMsg| {
+    let input = |id: &'static str, key: &str, text: &str, field: Field| {
         html! {
             <input type="text" class="in" data-testid={id} placeholder={cx.t(key)}
                 aria-label={cx.t(key)} value={text.to_owned()} spellcheck="false"
                 autocapitalize="off" maxlength={client.max_input_len.to_string()}
-                oninput={cx.on_input(msg)} />
+                oninput={cx.on_input(move |text| LabMsg::Edit(field, text))} />
         }
     };
-    let submit = |id, key, verb| button(cx, "btn", id, "", key, LabMsg::Submit(verb));
+    let submit = |id, key, kind| button(cx, "btn", id, "", key, LabMsg::Submit(kind));
     let option = |store: &u32| {
         let label = cx.tr("stores-via-store", [("store", format!("S{store}").into())]);
         html! { <option value={store.to_string()}>{ label }</option> }
     };
     html! {
-        <form autocomplete="off" onsubmit={cx.on_submit(LabMsg::Submit(Verb::Put))}>
+        <form autocomplete="off" onsubmit={cx.on_submit(LabMsg::Submit(CommandKind::Put))}>
             <div class="cl-row">
-                { input("own-key", "stores-key", &form.key, LabMsg::Key) }
-                { input("own-value", "stores-value", &form.value, LabMsg::Value) }
+                { input("own-key", "stores-key", &form.key, Field::Key) }
+                { input("own-value", "stores-value", &form.value, Field::Value) }
                 <button type="submit" class="btn primary" data-testid="own-put">
                     { cx.t("stores-put") }
                 </button>
             </div>
             <div class="cl-row">
-                { submit("own-get", "stores-get", Verb::Get) }
-                { submit("own-delete", "stores-delete", Verb::Delete) }
-                { submit("own-scan", "stores-scan", Verb::Scan) }
+                { submit("own-get", "stores-get", CommandKind::Get) }
+                { submit("own-delete", "stores-delete", CommandKind::Delete) }
+                { submit("own-scan", "stores-scan", CommandKind::Scan) }
                 <Select id="own-via" class="in via" label={cx.t("stores-via")}
-                    value={form.via.clone()} onchange={cx.on_change(LabMsg::Via)}>
+                    value={form.via.map(|via| via.get().to_string()).unwrap_or_default()}
+                    onchange={cx.on_change(|text| LabMsg::Edit(Field::Via, text))}>
                     <option value="">{ cx.t("stores-via-leader") }</option>
                     { render_each(&client.stores, &option) }
                 </Select>

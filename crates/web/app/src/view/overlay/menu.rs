@@ -6,16 +6,17 @@ use yew::prelude::*;
 
 use crate::{
     commands::{self, Definition, StoreCommand},
-    i18n::variants,
-    state::{decimals::px, is_alive, store_state::is_learner},
+    state::{decimals::px, is_alive},
     update::Msg,
     view::{
         command_buttons,
         context::{ViewContext, bool_attr, term_pill},
-        icons::{icon, role_icon},
+        icons::icon,
         injected_bugs,
         overlay::region,
-        own_log, welcome,
+        own_log,
+        stage::store_card::{role_label, store_icon},
+        welcome,
     },
 };
 
@@ -83,19 +84,11 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
 }
 
 fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    if is_alive(&store.life) && store.peer.is_none() {
-        html! { <span class="mut">{ cx.t("role-none") }</span> }
-    } else if is_alive(&store.life) && is_learner(store) {
-        html! {
-            <span>{ icon("r-learner") }{ cx.t("role-learner") }{ term_pill(store.term) }</span>
-        }
-    } else if is_alive(&store.life) {
-        html! {
-            <span>{ role_icon(store.role) }{ cx.t(variants::role_key(store.role)) }
-                { term_pill(store.term) }</span>
-        }
-    } else {
-        html! { <span class="bad-t">{ cx.t(variants::process_state_key(&store.life)) }</span> }
+    let label = role_label(cx, Some(store));
+    match store.peer {
+        _ if !is_alive(&store.life) => html! { <span class="bad-t">{ label }</span> },
+        None => html! { <span class="mut">{ label }</span> },
+        Some(_) => html! { <span>{ store_icon(store) }{ label }{ term_pill(store.term) }</span> },
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{
     update::{ClusterMsg, Msg},
     view::{
         button::button,
-        choices::{Choice, render_radio_group},
+        choices::{Choice, render_checkbox, render_radio_group},
         context::{ViewContext, bool_attr},
         icons::icon,
         overlay::{dialog, setting},
@@ -68,13 +68,8 @@ fn render_keep_cluster_checkbox(cx: ViewContext<'_>) -> Html {
         true => "dialog-keep",
         false => "dialog-separate",
     };
-    html! {
-        <label class="tick">
-            <input type="checkbox" data-testid="keep-cluster" checked={cx.state.forms.keeps_cluster}
-                onchange={cx.on_toggle(ClusterMsg::KeepCurrent)} />
-            { cx.t(key) }
-        </label>
-    }
+    let keeps = cx.state.forms.keeps_cluster;
+    render_checkbox(cx, "keep-cluster", key, keeps, ClusterMsg::KeepCurrent)
 }
 
 /// The field for the new cluster's name, which also appears in its URL.

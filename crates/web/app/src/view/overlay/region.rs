@@ -76,12 +76,13 @@ pub fn store_menu_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     };
     let id = store.id;
     let is_member = region.peer_on(id).is_some();
+    let commands = command_buttons::peer_commands(region, id).into_iter();
     html! {
         <>
             <p class={classes!("mn-part", cx.state.region_class(region.id))}>
                 { cx.tr("region-here", [("region", region.id.to_string().into())]) }
             </p>
-            { command_buttons::menu_entries(cx, &command_buttons::peer_commands(region, id)) }
+            { for commands.map(|command| command_buttons::menu_entry(cx, command)) }
             if is_member { { render_move_peer_dropdown(cx, id) } }
         </>
     }

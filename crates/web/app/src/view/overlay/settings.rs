@@ -8,7 +8,7 @@ use crate::{
     state::appearance::{Lang, Theme},
     update::{Msg, PageMsg},
     view::{
-        choices::{Choice, render_radio_group},
+        choices::{Choice, render_checkbox, render_radio_group},
         command_buttons,
         context::ViewContext,
         overlay::{dialog, setting},
@@ -58,24 +58,18 @@ fn render_appearance(cx: ViewContext<'_>) -> Html {
         theme(Theme::Light, "theme-light"),
         theme(Theme::Dark, "theme-dark"),
     ];
-    let tick = |id: &'static str, on: bool, text: String, msg: fn(bool) -> PageMsg| {
-        html! {
-            <label class="tick">
-                <input type="checkbox" data-testid={id} checked={on} onchange={cx.on_toggle(msg)} />
-                { text }
-            </label>
-        }
-    };
     html! {
         <div class="dg-looks">
             <span>{ cx.t("language-label") }</span>
             { render_radio_group(cx, "lang", cx.t("language-label"), false, langs) }
             <span>{ cx.t("theme-label") }</span>
             { render_radio_group(cx, "theme", cx.t("theme-label"), false, themes) }
-            { tick("details", cx.state.details, cx.t("command-details"), PageMsg::Details) }
-            { tick("projector", cx.state.appearance.projector, cx.t("settings-projector"),
+            { render_checkbox(cx, "details", "command-details", cx.state.details,
+                PageMsg::Details) }
+            { render_checkbox(cx, "projector", "settings-projector", cx.state.appearance.projector,
                 PageMsg::Projector) }
-            { tick("letters", cx.state.appearance.letters, cx.t("key-letters"), PageMsg::Letters) }
+            { render_checkbox(cx, "letters", "key-letters", cx.state.appearance.letters,
+                PageMsg::Letters) }
         </div>
     }
 }

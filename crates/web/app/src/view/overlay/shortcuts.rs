@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::{
     update::PageMsg,
-    view::{context::ViewContext, overlay::dialog, stage},
+    view::{choices::render_checkbox, context::ViewContext, overlay::dialog, stage},
 };
 
 /// The keys listed in the dialog in addition to the command shortcuts.
@@ -37,11 +37,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let letters = cx.state.appearance.letters;
     let content = html! {
         <div class="dg-body">
-            <label class="tick">
-                <input type="checkbox" data-testid="letters" checked={letters}
-                    onchange={cx.on_toggle(PageMsg::Letters)} />
-                { cx.t("key-letters") }
-            </label>
+            { render_checkbox(cx, "letters", "key-letters", letters, PageMsg::Letters) }
             <dl class="keys">{ for commands.chain(others) }</dl>
             <p class="mut">{ cx.t("key-mouse") }</p>
             <a class="docs-link" href="docs/" target="_blank">{ cx.t("docs-link") }</a>

@@ -8,7 +8,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    commands::{self, Command, Definition},
+    commands,
     i18n::variants,
     update::TimeMsg,
     view::{command_buttons, context::ViewContext, icons::icon, select::Select},
@@ -16,15 +16,11 @@ use crate::{
 
 /// Renders the menu: common events, and a row for a custom one.
 pub fn render_menu(cx: ViewContext<'_>) -> Html {
-    let entries = |commands: &[&'static Definition]| {
-        let commands: Vec<Command> = commands.iter().map(|one| one.command()).collect();
-        command_buttons::menu_entries(cx, &commands)
-    };
     html! {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("until-menu")}>
-            { entries(commands::RUN_UNTIL) }
+            { command_buttons::global_menu_entries(cx, commands::RUN_UNTIL) }
             <hr />
-            { entries(commands::SEEK_BACK_TO) }
+            { command_buttons::global_menu_entries(cx, commands::SEEK_BACK_TO) }
             <hr />
             { render_custom_event(cx) }
         </div>
@@ -33,7 +29,7 @@ pub fn render_menu(cx: ViewContext<'_>) -> Html {
 
 /// The row for a custom event: a store, an event type, and a message kind or number.
 fn render_custom_event(cx: ViewContext<'_>) -> Html {
-    let until = cx.state.until;
+    let until = cx.state.custom_until();
     let events = cx.state.selectable_stop_events();
     let is_chosen = |(_, event): &&(&str, UntilEvent)| {
         std::mem::discriminant(event) == std::mem::discriminant(&until.event)
@@ -133,11 +129,7 @@ fn render_select(
     options: impl IntoIterator<Item = (String, String)>,
     choose: impl Fn(String) -> Until + 'static,
 ) -> Html {
-    let option = |(value, description): (String, String)| {
-        html! {
-            <option {value}>{ description }</option>
-        }
-    };
+    let option = |(value, text): (String, String)| html! { <option {value}>{ text }</option> };
     html! {
         <Select {id} {value} label={cx.t(label)}
             onchange={cx.on_change(move |text| TimeMsg::ChooseUntil(choose(text)))}>

@@ -50,12 +50,8 @@ fn render_timer_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
         (ProcessStatus::Crashed | ProcessStatus::Stopped(_), _) => html! {
             <circle r="43" class="d-dead" />
         },
-        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, Role::Leader) => {
-            html! { <circle r="43" class="d-hb" /> }
-        }
-        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, _)
-            if store.timer.is_some() =>
-        {
+        (_, Role::Leader) => html! { <circle r="43" class="d-hb" /> },
+        _ if store.timer.is_some() => {
             html! {
                 <>
                     <circle r="43" class="d-track" />
@@ -72,9 +68,7 @@ fn render_timer_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
                 </>
             }
         }
-        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, _) => html! {
-            <circle r="43" class="d-track" />
-        },
+        _ => html! { <circle r="43" class="d-track" /> },
     }
 }
 

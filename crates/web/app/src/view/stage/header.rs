@@ -21,7 +21,7 @@ use crate::{
     update::{Msg, NetworkMsg},
     view::{
         command_buttons,
-        context::{ViewContext, bool_attr},
+        context::{ViewContext, bool_attr, join_store_names},
         explanation,
         icons::{icon, role_icon},
         ruler::format_key_range,
@@ -188,7 +188,7 @@ pub fn render_island_labels(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 
 fn render_island_label(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
     let quorum = cx.state.has_quorum(&island.stores);
-    let names: Vec<String> = island.stores.iter().map(ToString::to_string).collect();
+    let names = join_store_names(island.stores.iter().copied());
     let numbers: Vec<String> = island
         .stores
         .iter()
@@ -198,16 +198,12 @@ fn render_island_label(cx: ViewContext<'_>, at: usize, island: &Island) -> Html 
         Some(letter) if !cx.state.is_stage_small() => {
             cx.tr("island-name", [("letter", letter.to_string().into())])
         }
-        _ => names.join(" "),
+        _ => names.clone(),
     };
-    let class = if quorum {
-        "isl-label good"
-    } else {
-        "isl-label bad"
-    };
+    let class = classes!("isl-label", if quorum { "good" } else { "bad" });
     html! {
         <div class={class} data-testid="island" data-stores={numbers.join(" ")}
-            data-quorum={bool_attr(quorum)} title={names.join(" ")}
+            data-quorum={bool_attr(quorum)} title={names}
             style={format!("left:{}px;top:{}px;max-width:{}px", px(island.x + island.width / 2.0),
                 px(island.y), px(island.width))}>
             // On a small stage, put the quorum status first, so that the store names are truncated
@@ -221,40 +217,23 @@ fn render_island_label(cx: ViewContext<'_>, at: usize, island: &Island) -> Html 
 
 pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     let quorum = cx.state.has_quorum(stores);
+    let key = |with: &'static str, without| if quorum { with } else { without };
     if cx.state.is_stage_small() {
-        return cx.t(if quorum {
-            "fate-quorum-short"
-        } else {
-            "fate-no-quorum-short"
-        });
+        return cx.t(key("fate-quorum-short", "fate-no-quorum-short"));
     }
     if let Some([(old, of_old), (new, of_new)]) = cx.state.running_joint_voter_counts(stores) {
         let votes = [
             ("old", format!("{old}/{of_old}").into()),
             ("new", format!("{new}/{of_new}").into()),
         ];
-        return cx.tr(
-            if quorum {
-                "fate-joint"
-            } else {
-                "fate-no-joint"
-            },
-            votes,
-        );
+        return cx.tr(key("fate-joint", "fate-no-joint"), votes);
     }
-    let args = || {
-        [
-            (
-                "votes",
-                cx.state.count_running_voters(stores).to_string().into(),
-            ),
-            ("voters", cx.state.voter_count().to_string().into()),
-        ]
-    };
-    match quorum {
-        true => cx.tr("fate-quorum", args()),
-        false => cx.tr("fate-no-quorum", args()),
-    }
+    let votes = cx.state.count_running_voters(stores);
+    let args = [
+        ("votes", votes.to_string().into()),
+        ("voters", cx.state.voter_count().to_string().into()),
+    ];
+    cx.tr(key("fate-quorum", "fate-no-quorum"), args)
 }
 
 /// Renders the legend for the stage's lines and shapes, with the number of messages in flight.
@@ -331,12 +310,8 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
 
 /// Renders the number of in-flight messages that belong to regions other than the shown one.
 fn render_other_region_message_count(cx: ViewContext<'_>) -> Html {
-    let Some(frame) = cx
-        .state
-        .frame
-        .as_ref()
-        .filter(|frame| frame.regions.len() > 1)
-    else {
+    let frame = cx.state.frame.as_ref();
+    let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
         return Html::default();
     };
     let of_others = |message: &&MessageFrame| message.region != frame.region.id;

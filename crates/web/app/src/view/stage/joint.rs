@@ -15,7 +15,7 @@ use crate::{
     },
     update::{Msg, NetworkMsg, RegionMsg},
     view::{
-        context::{ViewContext, bool_attr, term_class},
+        context::{ViewContext, bool_attr, join_store_names, term_class},
         explanation,
         stage::{gauge, header::on_click},
     },
@@ -23,11 +23,6 @@ use crate::{
 
 /// The locale keys for the names of the old and the new voter set.
 const VOTER_SET_KEYS: [&str; 2] = ["joint-old", "joint-new"];
-
-fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
-    let names: Vec<String> = stores.map(|store| store.to_string()).collect();
-    names.join(" ")
-}
 
 /// Renders a band behind each voter set that connects its adjacent stores.
 pub fn render_voter_set_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {

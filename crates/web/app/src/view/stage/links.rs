@@ -62,18 +62,14 @@ pub fn render_background(geometry: &Geometry) -> Html {
 /// Renders one link for each pair of stores.
 pub fn render_links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let stores = cx.state.stores();
-    let mut lines = Vec::new();
+    let (mut lines, mut labels) = (Vec::new(), Vec::new());
     for (at, a) in stores.iter().enumerate() {
         for b in &stores[at + 1..] {
             lines.push(render_link(cx, geometry, *a, *b));
+            labels.extend(render_override_labels(cx, geometry, *a, *b));
         }
     }
-    let own = stores.iter().enumerate().flat_map(|(at, a)| {
-        let pairs = stores[at + 1..].iter();
-        pairs.flat_map(move |b| render_override_labels(cx, geometry, *a, *b))
-    });
-    let own: Html = own.collect();
-    html! { <><g class="links">{ for lines }</g>{ own }</> }
+    html! { <><g class="links">{ for lines }</g>{ for labels }</> }
 }
 
 /// The distance from a link to its label, in pixels. It keeps the label clear of moving messages.

@@ -15,7 +15,6 @@ use yew::prelude::*;
 use crate::{
     platform::measure,
     state::{
-        State,
         geometry::{COMPACT_LAYOUT_THRESHOLD, Point},
         is_alive,
         message::{name, parse_name},
@@ -140,7 +139,8 @@ fn pointer_listener(
 pub fn describe_stage(cx: ViewContext<'_>) -> String {
     let state = cx.state;
     let stores = state.stores().len();
-    let down = count_down_stores(state);
+    let all = state.frame.iter().flat_map(|frame| &frame.stores);
+    let down = all.filter(|store| !is_alive(&store.life)).count();
     let leader = describe_leader(cx);
     let cut = if state.active_partition().len() > 1 {
         cx.tr(
@@ -170,14 +170,4 @@ pub fn describe_leader(cx: ViewContext<'_>) -> String {
         ),
         None => cx.t("stage-no-leader"),
     }
-}
-
-fn count_down_stores(state: &State) -> usize {
-    state.frame.as_ref().map_or(0, |frame| {
-        frame
-            .stores
-            .iter()
-            .filter(|store| !is_alive(&store.life))
-            .count()
-    })
 }

@@ -12,7 +12,7 @@ use crate::{
     },
     update::{Msg, NetworkMsg},
     view::{
-        context::{ViewContext, bool_attr},
+        context::{ViewContext, bool_attr, join_store_names},
         stage::{
             dial::is_partitioned,
             header::{on_click, quorum_status},
@@ -69,7 +69,6 @@ pub fn render_preview(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 
 /// Renders one side of the partition: its stores, its vote count and whether it has a quorum.
 fn render_side_summary(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html {
-    let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
     let quorum = cx.state.has_quorum(stores);
     let leader = cx.state.leader().filter(|_| cx.state.joint().is_none());
     let leader = leader.map(|leader| leader.id);
@@ -90,7 +89,7 @@ fn render_side_summary(cx: ViewContext<'_>, stores: &[StoreId], style: Option<St
     let class = if quorum { "good" } else { "bad" };
     html! {
         <span class={classes!("wp-side", class)} data-testid="partition-side" {style}>
-            <b>{ names.join(" ") }</b><span>{ text }</span>
+            <b>{ join_store_names(stores.iter().copied()) }</b><span>{ text }</span>
         </span>
     }
 }

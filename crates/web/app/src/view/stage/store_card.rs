@@ -24,7 +24,7 @@ use crate::{
     },
     update::{Msg, StoreMsg},
     view::{
-        context::{ViewContext, bool_attr, term_class},
+        context::{ViewContext, bool_attr, store_id_attr, term_class},
         icons::{icon, role_icon},
         injected_bugs, ruler,
         stage::{dial::render_dial, joint},
@@ -123,12 +123,6 @@ fn render_violation_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Ht
     }
 }
 
-fn store_id_attr(store: Option<StoreId>) -> String {
-    store
-        .map(|store| store.get().to_string())
-        .unwrap_or_default()
-}
-
 /// The store's role as an attribute value, or `none` if the store has no peer of the shown region.
 fn role_name(store: &StoreFrame) -> &'static str {
     match store.peer {
@@ -138,7 +132,8 @@ fn role_name(store: &StoreFrame) -> &'static str {
     }
 }
 
-fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
+/// The store's role in the shown region, or its process state if it is not running.
+pub(crate) fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
     match frame {
         None => cx.t("life-starting"),
         Some(store) if is_alive(&store.life) && store.peer.is_none() => cx.t("role-none"),
@@ -182,7 +177,8 @@ fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFr
     }
 }
 
-fn store_icon(store: &StoreFrame) -> Html {
+/// The icon for the store's role in the shown region.
+pub(crate) fn store_icon(store: &StoreFrame) -> Html {
     match store.peer {
         Some(_) if is_learner(store) => icon("r-learner"),
         Some(_) => role_icon(store.role),
@@ -320,18 +316,9 @@ fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_write_rate_chart(cx: ViewContext<'_>, id: StoreId) -> Html {
-    let none = std::collections::VecDeque::new();
-    let samples = cx.state.feed.writes.get(&id).unwrap_or(&none);
-    let most = cx
-        .state
-        .feed
-        .writes
-        .values()
-        .flatten()
-        .copied()
-        .max()
-        .unwrap_or(1)
-        .max(8);
+    let writes = &cx.state.feed.writes;
+    let samples = writes.get(&id).into_iter().flatten();
+    let most = writes.values().flatten().copied().fold(8, u32::max);
     let bar = |(at, sample): (usize, &u32)| {
         let height = 1.0 + 11.0 * f64::from(*sample) / f64::from(most);
         html! {
@@ -341,7 +328,7 @@ fn render_write_rate_chart(cx: ViewContext<'_>, id: StoreId) -> Html {
     };
     html! {
         <svg class="bars" width="44" height="12" aria-hidden="true">
-            { for samples.iter().enumerate().map(bar) }
+            { for samples.enumerate().map(bar) }
         </svg>
     }
 }
