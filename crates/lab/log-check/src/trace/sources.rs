@@ -526,7 +526,7 @@ mod tests {
             function: String::new(),
             callers: callers.collect(),
         };
-        heuristic(&mut code, &[("raft.go".to_owned(), text.to_owned())].into().into());
+        heuristic(&mut code, &[("raft.go".to_owned(), text.to_owned())].into());
         code.line
     }
 
