@@ -266,15 +266,9 @@ impl Restored {
         Ok(())
     }
 
-    /// The position of the last entry, or `truncated` if there are no entries.
-    #[must_use]
-    pub fn last(&self) -> LogPosition {
-        self.entries.last().map_or(self.truncated, Entry::position)
-    }
-
     /// Persists a Ready, so that tests and examples can use this value as in-memory storage (etcd:
-    /// `MemoryStorage`). Returns `true` if existing entries were overwritten.
-    pub fn write(&mut self, ready: &Ready) -> bool {
+    /// `MemoryStorage`).
+    pub fn write(&mut self, ready: &Ready) {
         if let Some(hard_state) = ready.hard_state {
             self.hard_state = hard_state;
         }
@@ -288,14 +282,10 @@ impl Restored {
                 conf_state: Some(snapshot.conf_state.clone()),
             };
         }
-        let Some(first) = ready.entries.first() else {
-            return false;
-        };
-        let before = self.entries.len();
-        self.entries.retain(|entry| entry.index < first.index);
-        let overwrites = self.entries.len() < before;
-        self.entries.extend(ready.entries.iter().cloned());
-        overwrites
+        if let Some(first) = ready.entries.first() {
+            self.entries.retain(|entry| entry.index < first.index);
+            self.entries.extend(ready.entries.iter().cloned());
+        }
     }
 
     /// Deletes the entries up to `to`, like [`crate::RawNode::compact`].

@@ -505,6 +505,28 @@ mod tests {
     }
 
     #[test]
+    fn append_carries_entries_once_window_reopens() {
+        let limits = limits_with_small_window();
+        let mut progress = new_progress(1);
+        progress.on_append_acked(log_index(1), log_index(0));
+        progress.on_append_sent(Some(log_index(2)), 1_000);
+        progress.on_heartbeat_response(&limits);
+        assert!(progress.must_send_empty(&limits));
+        progress.on_append_acked(log_index(2), log_index(0));
+        assert!(!progress.must_send_empty(&limits));
+    }
+
+    #[test]
+    fn retransmission_backs_off_after_follower_was_up_to_date() {
+        let mut progress = new_progress(1);
+        progress.tick_retransmit_timer(false);
+        let due: Vec<u32> = (1..=23)
+            .filter(|_| progress.tick_retransmit_timer(true))
+            .collect();
+        assert_eq!(due, [1, 3, 7, 15, 23]);
+    }
+
+    #[test]
     fn window_is_limited_by_bytes() {
         let mut progress = new_progress(1);
         progress.on_append_acked(log_index(1), log_index(0));

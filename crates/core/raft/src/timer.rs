@@ -192,12 +192,23 @@ mod tests {
     /// `ENGINE_VERSION` if they change.
     const TIMEOUTS_FOR_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
 
+    /// A power of two has no bias to correct. Rejecting a sample anyway would change replays.
+    #[test]
+    fn power_of_two_bound_rejects_no_samples() {
+        let mut timer = Timer::new(7, 10, 1);
+        let mut rng = timer.rng.clone();
+        for _ in 0..100 {
+            assert_eq!(timer.random_below(4), rng.next_u32() >> 30);
+        }
+    }
+
     #[test]
     fn timer_fires_once_when_advanced_by_several_periods() {
         let mut timer = Timer::new(1, 10, 3);
         assert!(timer.advance(1_000, TimerMode::Heartbeat).heartbeat);
         assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 3);
         assert!(!timer.advance(2, TimerMode::Heartbeat).heartbeat);
+        assert_eq!(timer.heartbeat_elapsed(), 2);
         assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 1);
         assert!(timer.advance(u32::MAX, TimerMode::Election).election);
         assert_eq!(timer.elapsed(), 0);

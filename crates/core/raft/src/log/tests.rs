@@ -79,6 +79,27 @@ fn truncation_removes_prefix_hashes() {
 }
 
 #[test]
+fn prefix_hash_is_none_outside_the_log() {
+    let log = log_with_terms(&[2, 3]);
+    for index in [4, 8] {
+        assert_eq!(log.prefix_hash(log_index(index)), None, "index {index}");
+    }
+}
+
+#[test]
+fn out_of_range_truncation_and_compaction_are_ignored() {
+    let state = |log: &Log| (codec::hash_of(log), log.prefix_hash(log_index(7)));
+    let mut log = log_with_terms(&[2, 3]);
+    let before = state(&log);
+    for index in [4, 5, 8, 9] {
+        log.truncate_from(log_index(index));
+        assert_eq!(state(&log), before, "truncated from {index}");
+        log.compact(log_index(index));
+        assert_eq!(state(&log), before, "compacted to {index}");
+    }
+}
+
+#[test]
 fn prefix_hash_covers_every_entry_field() {
     let base = entry(1, 1);
     let others = [
@@ -128,6 +149,34 @@ fn persisted_index_is_clamped_to_last_index() {
 #[should_panic(expected = "cannot follow")]
 fn appending_with_a_gap_panics() {
     push_entry(&mut log_with_terms(&[2]), entry(8, 2));
+}
+
+#[test]
+fn state_hash_covers_entry_payloads() {
+    let mut other = entry(6, 2);
+    other.data = Bytes::from_static(b"x");
+    let hashes = [entry(6, 2), other].map(|entry| {
+        let mut log = log_with_terms(&[]);
+        push_entry(&mut log, entry);
+        codec::hash_of(&log)
+    });
+    assert_ne!(hashes[0], hashes[1]);
+}
+
+#[test]
+fn compaction_drops_earlier_batches_and_terms() {
+    let entries = [entry(7, 2), entry(8, 3), entry(9, 4)];
+    // Compact to the end of a batch, to the middle of a batch, and to the end of the log.
+    for (at, last) in entries.iter().enumerate() {
+        let mut log = log_with_terms(&[2, 2]);
+        log.push_batch(entries[1..].to_vec().into());
+        log.take_unwritten();
+        log.mark_persisted(log_index(9));
+        log.compact(last.index);
+        let rest = entries[at + 1..].to_vec();
+        let expected = Log::new(last.position(), 0, rest, Instrumented::TRACED);
+        assert_eq!(codec::hash_of(&log), codec::hash_of(&expected), "{log:?}");
+    }
 }
 
 #[test]

@@ -146,3 +146,21 @@ fn messages_that_depend_on_disk_state_are_delayed() {
         );
     }
 }
+
+#[test]
+fn only_stale_requests_get_a_response() {
+    let responds = should_respond_to_stale_message;
+    assert!(responds(MessageKind::Append) && !responds(MessageKind::AppendResponse));
+}
+
+#[test]
+fn transfer_blocks_proposals_until_it_times_out() {
+    assert!(may_propose(None) && !may_propose(Some(PeerId::new(2))));
+    assert!(should_abort_transfer(true) && !should_abort_transfer(false));
+}
+
+#[test]
+fn only_voters_count_toward_quorum() {
+    assert!(counts_toward_quorum(MemberKind::Voter));
+    assert!(!counts_toward_quorum(MemberKind::Learner));
+}

@@ -316,6 +316,16 @@ fn campaign_has_no_effect_on_leader() {
 }
 
 #[test]
+fn campaign_on_leader_does_not_delay_heartbeats() {
+    let mut node = new_node(1, 3, Restored::default());
+    node.set_timing(10, 3).expect("set_timing failed");
+    elect_leader(&mut node);
+    node.advance_ticks(2);
+    node.campaign();
+    assert_eq!(node.ticks_to_deadline(), 1);
+}
+
+#[test]
 fn non_member_responds_but_never_campaigns() {
     let outside = raft::Config {
         voters: vec![peer(2), peer(3)],
@@ -572,6 +582,14 @@ fn set_timing_changes_timeouts_at_runtime() {
     assert_eq!(drain_messages(&mut leader), []);
     leader.advance_ticks(1);
     assert_eq!(drain_messages(&mut leader).len(), 2);
+}
+
+#[test]
+fn set_timing_accepts_longest_election_timeout() {
+    let longest = u32::MAX / 2;
+    let mut node = new_node(1, 3, Restored::default());
+    assert_eq!(node.set_timing(longest, 1), Ok(()));
+    assert!(node.timer().timeout() >= longest);
 }
 
 #[test]

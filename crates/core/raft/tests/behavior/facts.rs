@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use raft::{Restored, Uninstrumented};
 use types::raft::{
-    CommitEvidence, ConfState, EntryBrief, EntryKind, ProgressKind, RaftFact, Role, RoleReason,
-    VoteVerdict,
+    AppendRefusal, CommitEvidence, ConfState, EntryBrief, EntryKind, ProgressKind, RaftFact, Role,
+    RoleReason, VoteVerdict,
 };
 
 use super::group::{
@@ -12,6 +12,7 @@ use super::group::{
     heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
     restored_log, start_instrumented, term,
 };
+use crate::harness::{acknowledge_log, elect};
 
 fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
     EntryBrief {
@@ -57,6 +58,12 @@ fn startup_reports_persisted_state() {
             },
         ]
     );
+}
+
+#[test]
+fn startup_reports_no_commit_if_nothing_is_committed() {
+    let facts = drain_facts(&mut new_node(1, 3, restored_log(&[1, 1])));
+    assert_eq!(facts.last(), Some(&RaftFact::Durable { to: index(2) }));
 }
 
 #[test]
@@ -122,6 +129,30 @@ fn candidate_reports_each_received_vote() {
 }
 
 #[test]
+fn joint_candidate_reports_granted_votes_per_voter_set() {
+    let restored = Restored {
+        conf_state: Some(ConfState {
+            voters: [1, 4, 5].map(peer).to_vec(),
+            outgoing: [1, 2, 3].map(peer).to_vec(),
+            ..ConfState::default()
+        }),
+        ..Restored::default()
+    };
+    let mut node = new_node(1, 3, restored);
+    node.campaign();
+    drain_facts(&mut node);
+    for (from, granted, expected) in [(2, false, [(1, 3), (1, 3)]), (4, true, [(1, 3), (2, 3)])] {
+        node.step(message(from, 1, 1, request_vote_response(granted)))
+            .expect("step failed");
+        let counts = match drain_facts(&mut node).pop() {
+            Some(RaftFact::VoteCounted { joint, .. }) => joint.map(|count| [count.old, count.new]),
+            other => panic!("{other:?}"),
+        };
+        assert_eq!(counts, Some(expected), "response from {from}");
+    }
+}
+
+#[test]
 fn commit_reports_match_index_of_each_voter() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
@@ -153,6 +184,55 @@ fn commit_reports_match_index_of_each_voter() {
             },
         ]
     );
+}
+
+#[test]
+fn joint_commit_reports_replica_count_per_voter_set() {
+    let restored = Restored {
+        conf_state: Some(ConfState {
+            voters: [1, 4, 5].map(peer).to_vec(),
+            outgoing: [1, 2, 3].map(peer).to_vec(),
+            ..ConfState::default()
+        }),
+        ..Restored::default()
+    };
+    let mut node = new_node(1, 3, restored);
+    elect(&mut node, &[2, 4]);
+    drain_facts(&mut node);
+    acknowledge_log(&mut node, &[2, 3, 4]);
+    let counts = match drain_facts(&mut node).pop() {
+        Some(RaftFact::Committed {
+            evidence: CommitEvidence::Quorum { joint, .. },
+            ..
+        }) => joint.map(|count| [count.old, count.new]),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(counts, Some([(3, 3), (2, 3)]));
+}
+
+#[test]
+fn refused_append_reports_conflicting_or_last_entry() {
+    for (at, own) in [(2, position(2, 1)), (5, position(3, 1))] {
+        let mut node = new_node(1, 3, restored_log(&[1, 1, 1]));
+        let (leader, prev) = (peer(2), position(at, 2));
+        node.step(message(2, 1, 2, append(prev, vec![], 0)))
+            .expect("step failed");
+        let reason = AppendRefusal::Mismatch { prev, own };
+        let expected = RaftFact::AppendRefused { leader, reason };
+        assert_eq!(drain_facts(&mut node).pop(), Some(expected));
+    }
+}
+
+#[test]
+fn repeated_commit_and_compaction_report_no_facts() {
+    let mut node = new_node(1, 3, restored_log(&[1, 1]));
+    for is_repeated in [false, true] {
+        node.step(message(2, 1, 1, heartbeat(1)))
+            .expect("step failed");
+        assert_eq!(drain_facts(&mut node).is_empty(), is_repeated);
+        node.compact(index(1)).expect("compact failed");
+        assert_eq!(drain_facts(&mut node).is_empty(), is_repeated);
+    }
 }
 
 #[test]
@@ -263,6 +343,16 @@ fn role_changes_are_reported_with_reason() {
     node.step(message(3, 1, 1, heartbeat(0)))
         .expect("step failed");
     assert_eq!(reasons(&mut node), [], "nothing changed");
+}
+
+#[test]
+fn take_facts_removes_facts_from_next_ready() {
+    let mut node = new_node(1, 3, Restored::default());
+    node.campaign();
+    let expected = node.clone().ready().expect("no Ready").facts;
+    assert!(!expected.is_empty());
+    assert_eq!(node.take_facts(), expected);
+    assert_eq!(node.ready().expect("no Ready").facts, []);
 }
 
 #[test]

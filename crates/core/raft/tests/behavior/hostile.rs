@@ -14,6 +14,7 @@ use super::group::{
     RawNode, append, append_matched, drain_messages, elect_leader, entry, hard_state, heartbeat,
     index, message, new_node, position, request_vote, request_vote_response, restored_log,
 };
+use crate::harness::{heartbeat_response, heartbeat_with_round, snapshot_body};
 
 /// A follower in term 3 with entries of terms 1, 1 and 3. The first two are committed.
 fn follower_in_term_3() -> RawNode {
@@ -62,6 +63,40 @@ fn append_conflicting_with_commit_is_rejected() {
         let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
         assert!(
             matches!(error, StepError::CommittedOverwritten { .. }),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn vote_or_snapshot_conflicting_with_commit_is_rejected() {
+    let (last, commit, granted) = (position(3, 3), position(2, 2), false);
+    for body in [
+        MessageBody::PreVote { last, commit },
+        MessageBody::PreVoteResponse { granted, commit },
+        MessageBody::RequestVote {
+            last,
+            transfer: false,
+            commit,
+        },
+        MessageBody::RequestVoteResponse { granted, commit },
+        snapshot_body(commit, &[1, 2, 3]),
+    ] {
+        let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
+        assert!(
+            matches!(error, StepError::CommittedOverwritten { .. }),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn snapshot_at_impossible_position_is_rejected() {
+    for last in [position(9, 5), position(9, 0), position(0, 1)] {
+        let body = snapshot_body(last, &[1, 2, 3]);
+        let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
+        assert!(
+            matches!(error, StepError::ImpossibleSnapshot { .. }),
             "{error}"
         );
     }
@@ -123,6 +158,8 @@ fn out_of_range_terms_and_indexes_are_rejected() {
         (4, append(position(0, 0), vec![], huge)),
         (4, append_matched(huge)),
         (4, heartbeat(huge)),
+        (4, heartbeat_with_round(0, huge)),
+        (4, heartbeat_response(0, 0, u64::MAX)),
         (0, heartbeat(0)),
     ] {
         let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, term_num, body));

@@ -641,3 +641,38 @@ fn follower_behind_compacted_log_gets_no_appends() {
         assert!(drain_messages(&mut node).is_empty());
     }
 }
+
+#[test]
+fn injected_rule_makes_deposed_leader_send_entries() {
+    static ANY_TERM: Rules = Rules {
+        may_send_entries: |_, _| true,
+        ..CORRECT
+    };
+    let mut node = idle_leader();
+    node.set_rules(&ANY_TERM);
+    node.step(message(3, 1, 2, heartbeat(0)))
+        .expect("step failed");
+    assert_eq!(node.role(), Role::Follower);
+    let expected = message(1, 2, 2, append(position(1, 1), vec![], 1));
+    assert!(drain_messages(&mut node).contains(&expected));
+}
+
+#[test]
+fn deposed_leader_sends_appends_only_with_injected_rule() {
+    static KEEPS_SENDING: Rules = Rules {
+        may_send_entries: |_, _| true,
+        ..CORRECT
+    };
+    for (rules, appends) in [(&CORRECT, 0), (&KEEPS_SENDING, 2)] {
+        let mut group = Group::with_rules(3, rules);
+        group.campaign(1);
+        group.isolate(1);
+        group.sent.clear();
+        group
+            .node_mut(1)
+            .step(message(2, 1, 2, heartbeat(0)))
+            .expect("step failed");
+        group.settle();
+        assert_eq!(group.count_sent_messages(MessageKind::Append), appends);
+    }
+}

@@ -10,6 +10,7 @@ use super::group::{
     message, new_node, peer, position, request_vote, request_vote_response, restored_log,
     start_instrumented, term,
 };
+use crate::harness::restored_snapshot;
 
 #[test]
 fn restart_restores_term_vote_and_log() {
@@ -245,6 +246,17 @@ fn inconsistent_restored_state_is_rejected() {
         ..Restored::default()
     };
     assert!(matches!(start_error(huge), ConfigError::TooLarge { .. }));
+}
+
+#[test]
+fn restored_term_and_index_may_reach_but_not_exceed_limit() {
+    let max = raft::MAX_TERM_OR_INDEX;
+    let validate = |last| restored_snapshot(last, &[1]).validate();
+    assert_eq!(validate(position(max, max)), Ok(()));
+    for last in [position(max + 1, 1), position(1, max + 1)] {
+        let (term, index) = (last.term, last.index);
+        assert_eq!(validate(last), Err(ConfigError::TooLarge { term, index }));
+    }
 }
 
 #[test]

@@ -153,6 +153,29 @@ fn only_first_response_from_voter_counts() {
 }
 
 #[test]
+fn candidate_discards_votes_when_stepping_down() {
+    for leader_term in [1, 2] {
+        let mut node = new_node(1, 3, Restored::default());
+        node.campaign();
+        drain_messages(&mut node);
+        assert_eq!(node.votes().len(), 1);
+        node.step(message(2, 1, leader_term, heartbeat(0)))
+            .expect("step failed");
+        assert_eq!(node.votes().len(), 0, "leader of term {leader_term}");
+    }
+}
+
+#[test]
+fn unsent_vote_survives_leader_contact_in_same_term() {
+    let mut node = voter_with_state(1, 0, &[]);
+    for body in [request_vote(position(0, 0)), heartbeat(0)] {
+        node.step(message(2, 1, 1, body)).expect("step failed");
+    }
+    let vote = message(1, 2, 1, request_vote_response(true));
+    assert!(drain_messages(&mut node).contains(&vote));
+}
+
+#[test]
 fn injected_rule_replaces_correct_rule() {
     static NO_WAIT: Rules = Rules {
         is_own_vote_durable: |_, _| true,
@@ -162,13 +185,50 @@ fn injected_rule_replaces_correct_rule() {
         rules: &NO_WAIT,
         trace: false,
     };
-    let mut node = start_instrumented(config(1, 1), Restored::default(), instrumentation);
+    let at_startup = start_instrumented(config(1, 1), Restored::default(), instrumentation);
+    let mut while_running = new_node(1, 1, Restored::default());
+    while_running.set_rules(&NO_WAIT);
+    for mut node in [at_startup, while_running] {
+        node.campaign();
+        assert_eq!(
+            node.role(),
+            Role::Leader,
+            "the vote should count before it is persisted"
+        );
+    }
+}
+
+#[test]
+fn injected_rule_counts_vote_from_earlier_campaign() {
+    static ANY_TERM: Rules = Rules {
+        is_vote_current: |_, _| true,
+        ..CORRECT
+    };
+    let mut node = new_node(1, 3, Restored::default());
+    node.set_rules(&ANY_TERM);
     node.campaign();
-    assert_eq!(
-        node.role(),
-        Role::Leader,
-        "the vote should count before it is persisted"
-    );
+    node.campaign();
+    drain_messages(&mut node);
+    node.step(message(2, 1, 1, request_vote_response(true)))
+        .expect("step failed");
+    assert_eq!(node.role(), Role::Leader);
+}
+
+#[test]
+fn injected_rule_keeps_votes_while_following_later_leader() {
+    static ANY_TERM: Rules = Rules {
+        is_vote_current: |_, _| true,
+        ..CORRECT
+    };
+    let mut node = new_node(1, 3, Restored::default());
+    node.set_rules(&ANY_TERM);
+    node.campaign();
+    drain_messages(&mut node);
+    for _ in 0..2 {
+        node.step(message(2, 1, 2, heartbeat(0)))
+            .expect("step failed");
+        assert_eq!((node.role(), node.votes().len()), (Role::Follower, 1));
+    }
 }
 
 #[test]

@@ -407,3 +407,16 @@ mod forget_leader {
         assert_eq!(network.count_sent_messages(MessageKind::RequestVote), 4);
     }
 }
+
+#[test]
+fn leader_sends_nothing_when_it_loses_quorum() {
+    let mut network = Network::with_config(3, with_check_quorum);
+    network.campaign(1);
+    network.isolate(1);
+    network.tick(1, ELECTION_TICKS);
+    assert_eq!(network.node(1).role(), Role::Leader);
+    network.sent.clear();
+    network.tick(1, ELECTION_TICKS);
+    assert_eq!(network.node(1).role(), Role::Follower);
+    assert_eq!(network.sent, []);
+}

@@ -3,12 +3,12 @@
 use bytes::Bytes;
 use raft::progress::{Progress, ProgressState};
 use raft::{Config, Limits, ProposeError, RawNode, Restored};
-use types::raft::{Entry, Message, MessageBody};
+use types::raft::{Entry, Message, MessageBody, MessageKind};
 
 use crate::harness::{
     Network, acknowledge_log, append, append_matched, append_rejected, config, drain_messages,
-    elect, elect_and_commit, heartbeat, heartbeat_response, index, message, peer, position, start,
-    step,
+    elect, elect_and_commit, heartbeat, heartbeat_response, index, message, peer, position,
+    restored_log, start, step,
 };
 
 /// Limits that are small enough to reach with a few proposals.
@@ -296,6 +296,24 @@ fn full_window_does_not_block_other_followers() {
     assert_eq!(network.commit_indexes(), [21; 3]);
 }
 
+#[test]
+fn heartbeat_bypasses_large_in_flight_appends() {
+    use MessageKind::{Append, Heartbeat};
+    for (bytes, expected) in [(4_096, vec![Append]), (4_097, vec![Append, Heartbeat])] {
+        let config = Config {
+            heartbeat_as_append: true,
+            ..config(1, 2)
+        };
+        let mut node = start(config, Restored::default());
+        elect_and_commit(&mut node, &[2]);
+        propose_one_by_one(&mut node, 1, bytes);
+        node.advance_ticks(1);
+        let sent = drain_messages(&mut node);
+        let kinds: Vec<_> = sent.iter().map(|m| m.body.kind()).collect();
+        assert_eq!(kinds, expected, "{bytes} bytes in flight");
+    }
+}
+
 mod uncommitted {
     use super::*;
 
@@ -325,6 +343,17 @@ mod uncommitted {
     fn empty_proposal_is_accepted_at_uncommitted_limit() {
         let mut node = leader_at_uncommitted_limit();
         propose_bytes(&mut node, 0).expect("propose failed");
+    }
+
+    #[test]
+    fn new_leader_accepts_full_limit_despite_inherited_entries() {
+        let config = Config {
+            limits: SMALL_LIMITS,
+            ..config(1, 2)
+        };
+        let mut node = start(config, restored_log(&[1]));
+        elect(&mut node, &[2]);
+        propose_bytes(&mut node, SMALL_LIMITS.uncommitted_bytes).expect("propose failed");
     }
 
     #[test]

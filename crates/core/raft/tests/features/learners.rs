@@ -1,12 +1,12 @@
 //! Tests for learners, which are non-voting members (thesis, section 4.2.1).
 
-use raft::{RawNode, Restored, TransferError};
+use raft::{CORRECT, Instrumented, RawNode, Restored, Rules, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge_log, add_learner, add_voter, append_matched, drain_messages, drain_readys,
-    elect, elect_and_commit, index, message, new_node, peer, peers, position, remove_member,
-    request_vote, request_vote_response, step, term,
+    Network, acknowledge_log, add_learner, add_voter, append_matched, config, drain_messages,
+    drain_readys, elect, elect_and_commit, index, message, new_node, peer, peers, position,
+    remove_member, request_vote, request_vote_response, step, term,
 };
 
 fn restored_with_learners(voters: &[u64], learners: &[u64]) -> Restored {
@@ -54,6 +54,36 @@ fn learner_ack_does_not_count_toward_commit() {
     assert_eq!(node.commit(), index(1));
     acknowledge_log(&mut node, &[2]);
     assert_eq!(node.commit(), index(2));
+}
+
+/// The injected bug adds learner 4 to the incoming voters, but not outgoing voter 3.
+#[test]
+fn injected_quorum_rule_affects_only_learners() {
+    static COUNTS_LEARNERS: Rules = Rules {
+        counts_toward_quorum: |_| true,
+        ..CORRECT
+    };
+    let instrumentation = Instrumented {
+        rules: &COUNTS_LEARNERS,
+        trace: false,
+    };
+    for (acks, commit) in [(vec![2], 1), (vec![3], 0), (vec![3, 4], 1)] {
+        let restored = Restored {
+            conf_state: Some(ConfState {
+                voters: peers(&[1, 2]),
+                outgoing: peers(&[1, 2, 3]),
+                learners: peers(&[4]),
+                ..ConfState::default()
+            }),
+            ..Restored::default()
+        };
+        let mut node = RawNode::with_instrumentation(config(1, 1), restored, instrumentation)
+            .expect("failed to start");
+        elect(&mut node, &[2]);
+        drain_messages(&mut node);
+        acknowledge_log(&mut node, &acks);
+        assert_eq!(node.commit(), index(commit), "acks from {acks:?}");
+    }
 }
 
 #[test]

@@ -197,6 +197,36 @@ fn peer_withholds_vote_after_startup() {
 }
 
 #[test]
+fn refusal_period_only_allows_repeating_same_term_vote() {
+    for (voted, granted) in [(0, false), (3, true)] {
+        let restored = Restored {
+            hard_state: crate::harness::hard_state(1, voted, 0),
+            ..Restored::default()
+        };
+        let mut node = start(with_lease(config(2, 3)), restored);
+        step(&mut node, 3, 1, request_vote(position(0, 0)));
+        let response = message(2, 3, 1, request_vote_response(granted));
+        assert_eq!(drain_messages(&mut node), [response], "voted for {voted}");
+    }
+}
+
+#[test]
+fn injected_lease_rule_receives_drift_margin() {
+    static CHECKS_MARGIN: raft::Rules = raft::Rules {
+        holds_lease: |check| check.margin_us == 50_000,
+        ..raft::CORRECT
+    };
+    let (config, untraced) = (with_lease(config(1, 3)), raft::Instrumented::default());
+    let mut node = RawNode::with_instrumentation(config, Restored::default(), untraced)
+        .expect("failed to start");
+    node.set_rules(&CHECKS_MARGIN);
+    node.set_clock(LEASE.refusal_us);
+    elect_and_commit(&mut node, &[2, 3]);
+    node.read_index(ReadId(7)).expect("read failed");
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
+}
+
+#[test]
 fn peer_does_not_campaign_while_withholding_vote() {
     let mut node = node_with_lease(2);
     node.set_clock(5_000_000);
@@ -354,8 +384,11 @@ fn oldest_unacked_heartbeat_rounds_are_dropped() {
         step(&mut node, 3, 1, append_matched(1));
         drain_messages(&mut node);
     }
-    step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
+    // Only the last 64 rounds, 136 to 199, are tracked.
+    step(&mut node, 2, 1, heartbeat_response(1, 1, 135));
     assert_eq!(node.lease_until_us(), None);
+    step(&mut node, 2, 1, heartbeat_response(1, 1, 136));
+    assert_eq!(node.lease_until_us(), Some(5_000_136 + LEASE.duration_us));
     step(&mut node, 2, 1, heartbeat_response(1, 1, 199));
     assert_eq!(node.lease_until_us(), Some(5_000_199 + LEASE.duration_us));
 }
@@ -393,6 +426,19 @@ fn lease_longer_than_refusal_period_is_rejected() {
         Restored::default(),
     );
     assert_eq!(result.err(), Some(ConfigError::LeaseTooLong { lease }));
+}
+
+/// Without clock drift, the lease needs no safety margin.
+#[test]
+fn lease_equal_to_refusal_period_is_accepted() {
+    let config = Config {
+        lease: Some(Lease {
+            duration_us: 1_000_000,
+            refusal_us: 1_000_000,
+        }),
+        ..config(1, 3)
+    };
+    assert_eq!(config.validate(), Ok(()));
 }
 
 /// No other leader can be elected while the old leader holds a lease, however often the other peers

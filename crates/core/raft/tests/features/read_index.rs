@@ -77,6 +77,7 @@ fn read_waits_for_first_commit_in_term() {
     request_read(&mut node, 7);
     let taken = drain_readys(&mut node);
     assert_eq!((taken.messages.len(), taken.reads.len()), (0, 0));
+    assert_eq!(node.waiting_read_count(), 1);
     node.advance_ticks(1);
     assert_eq!(
         drain_messages(&mut node)[0].body,
@@ -181,6 +182,18 @@ fn non_leader_ignores_forwarded_read() {
     let body = MessageBody::ReadIndex { id: ReadId(1) };
     step(&mut node, 3, 1, body);
     assert_eq!(drain_messages(&mut node), []);
+    assert_eq!(node.waiting_read_count(), 0);
+}
+
+#[test]
+fn confirmed_read_survives_step_down() {
+    let mut node = elected_leader();
+    request_read(&mut node, 7);
+    drain_messages(&mut node);
+    step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
+    step(&mut node, 3, 2, heartbeat(0));
+    assert_eq!(node.role(), Role::Follower);
+    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
 }
 
 #[test]
@@ -273,7 +286,9 @@ fn pending_reads_are_limited() {
     let body = MessageBody::ReadIndex { id: ReadId(4) };
     step(&mut node, 2, 1, body);
     drain_messages(&mut node);
+    assert_eq!(node.waiting_read_count(), 2);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
+    assert_eq!(node.waiting_read_count(), 0);
     assert_eq!(
         drain_readys(&mut node).reads,
         [read_state(1, 1), read_state(2, 1)]

@@ -91,6 +91,20 @@ mod leader_side {
     }
 
     #[test]
+    fn sent_or_failed_snapshot_cancels_queued_request() {
+        let (mut sent, mut failed) = (leader_with_compacted_log(), leader_with_compacted_log());
+        for node in [&mut sent, &mut failed] {
+            drain_messages(node);
+            step(node, 2, 2, heartbeat_response(0, 0, 0));
+        }
+        sent.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
+            .expect("send failed");
+        failed.report_snapshot(peer(2), false);
+        assert_eq!(drain_readys(&mut sent).snapshots_wanted, []);
+        assert_eq!(drain_readys(&mut failed).snapshots_wanted, []);
+    }
+
+    #[test]
     fn only_heartbeats_are_sent_during_snapshot() {
         let mut node = leader_with_snapshot_in_flight();
         node.propose("some data".into()).expect("propose failed");
@@ -337,6 +351,10 @@ mod forced {
         );
         step(&mut node, 3, 1, append_matched(3));
         drain_messages(&mut node);
+        // The no-op entry is applied, so the forced snapshot can no longer time out.
+        for _ in 0..40 {
+            node.advance_ticks(1);
+        }
         step(&mut node, 2, 1, heartbeat_response(2, 2, 0));
         assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
     }
@@ -380,6 +398,21 @@ mod follower_side {
         assert_eq!(node.log().last_index(), index(10));
         assert_eq!((node.commit(), node.leader()), (index(10), Some(peer(1))));
         assert_eq!(node.voters(), peers(&[1, 2, 4]));
+    }
+
+    #[test]
+    fn would_restore_snapshot_agrees_with_step() {
+        for (term_num, last, restores) in [
+            (2, position(10, 1), true),
+            (2, position(3, 1), false),
+            (1, position(10, 1), false),
+        ] {
+            let mut node = follower_with_log(&[1, 1, 1], 1);
+            let sent = message(1, 2, term_num, snapshot_body(last, VOTERS));
+            assert_eq!(node.would_restore_snapshot(&sent), Ok(restores), "{sent:?}");
+            node.step(sent).expect("step failed");
+            assert_eq!(node.log().truncated() == last, restores);
+        }
     }
 
     #[test]

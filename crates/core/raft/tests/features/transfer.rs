@@ -1,11 +1,14 @@
 //! Leadership transfer (thesis, section 3.10).
 
-use raft::{Config, Instrumentation, Instrumented, ProposeError, RawNode, Restored, TransferError};
-use types::raft::{MessageBody, MessageKind, Preset, Role, TransferEnd};
+use raft::{
+    CORRECT, Config, Instrumentation, Instrumented, ProposeError, RawNode, Restored, Rules,
+    TransferError,
+};
+use types::raft::{ConfState, MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
     Network, acknowledge_log, append, append_matched, config, drain_messages, elect,
-    elect_and_commit, heartbeat, index, message, new_node, peer, position, preset_config,
+    elect_and_commit, heartbeat, index, message, new_node, peer, peers, position, preset_config,
     remove_member, step, term,
 };
 
@@ -350,4 +353,66 @@ fn re_elected_leader_has_no_pending_transfer() {
     elect(&mut node, &[2]);
     assert_eq!(node.transferee(), None);
     node.propose("some data".into()).expect("propose failed");
+}
+
+#[test]
+fn injected_rule_accepts_proposals_during_transfer() {
+    static ALWAYS: Rules = Rules {
+        may_propose: |_| true,
+        ..CORRECT
+    };
+    let (config, disk) = (config(1, 3), Restored::default());
+    let mut node =
+        RawNode::with_instrumentation(config, disk, Instrumented::TRACED).expect("failed to start");
+    node.set_rules(&ALWAYS);
+    elect_and_commit(&mut node, &[2, 3]);
+    start_transfer(&mut node, 2);
+    assert_eq!(node.propose("some data".into()), Ok(position(2, 1)));
+}
+
+#[test]
+fn stalled_disk_transfers_to_voter_after_election_timeout() {
+    let restored = Restored {
+        conf_state: Some(ConfState {
+            learners: peers(&[2]),
+            ..ConfState::from_voters(peers(&[1, 3, 4]))
+        }),
+        ..Restored::default()
+    };
+    let mut node = new_node(1, 4, restored);
+    elect_and_commit(&mut node, &[3]);
+    node.propose("some data".into()).expect("propose failed");
+    // The leader never persists this Ready, so the followers commit the entry without it.
+    assert!(node.ready().is_some());
+    acknowledge_log(&mut node, &[2, 3, 4]);
+    assert_eq!(node.commit(), index(2));
+    node.advance_ticks(ELECTION_TICKS - 1);
+    assert_eq!(node.transferee(), None);
+    node.advance_ticks(1);
+    assert_eq!(node.transferee(), Some(peer(3)));
+}
+
+#[test]
+fn follower_ignores_forwarded_transfer_request() {
+    let mut network = Network::new(3);
+    network.campaign(1);
+    let transferee = peer(3);
+    network.inject_message(3, 2, 1, MessageBody::TransferLeader { transferee });
+    assert_eq!(network.node(1).role(), Role::Leader);
+}
+
+#[test]
+fn injected_rule_keeps_transfer_past_timeout() {
+    static NEVER_ABORTS: Rules = Rules {
+        should_abort_transfer: |_| false,
+        ..CORRECT
+    };
+    let starts = (1..=3).map(|id| (config(id, 3), Restored::default()));
+    let mut network = Network::with_instrumentation(starts.collect(), Instrumented::TRACED);
+    network.node_mut(1).set_rules(&NEVER_ABORTS);
+    network.campaign(1);
+    network.isolate(3);
+    network.transfer_leader(1, 3);
+    network.tick(1, ELECTION_TICKS);
+    assert_eq!(network.node(1).transferee(), Some(peer(3)));
 }

@@ -110,6 +110,7 @@ fn vote_rejection_advances_commit_if_log_matches() {
             vote_rejection(commit.index.get(), commit.term.get()),
         );
         assert_eq!(node.commit(), index(learned), "{commit}");
+        assert_eq!(node.role(), Role::Candidate, "{commit}");
         assert_eq!(drain_readys(&mut node).committed.len() as u64, learned);
     }
 }
@@ -178,6 +179,20 @@ fn candidate_cannot_win_after_seeing_own_removal() {
             step(&mut node, voter, 2, request_vote_response(true));
         }
         assert_eq!(node.role(), Role::Follower, "{preset:?}");
+    }
+}
+
+#[test]
+fn candidate_steps_down_only_if_removed_or_demoted() {
+    for (change, expected) in [
+        (remove_member(1), Role::Follower),
+        (add_learner(1), Role::Follower),
+        (remove_member(3), Role::Candidate),
+    ] {
+        let mut node = new_node(1, 3, Restored::default());
+        node.campaign();
+        node.apply_conf_change(&change).expect("apply failed");
+        assert_eq!(node.role(), expected, "{change:?}");
     }
 }
 
