@@ -378,6 +378,36 @@ mod tests {
     }
 
     #[test]
+    fn split_and_clone_keep_size_and_hash_accurate() {
+        let load = |keys: &[&'static str]| {
+            let mut data = Data::default();
+            for key in keys {
+                data.load(CF, &static_bytes(key), static_bytes("123"));
+            }
+            data
+        };
+        let sums = |data: &Data| (data.bytes(), data.hash());
+        let mut left = load(&["a", "b", "c"]);
+        let right = left.split_off(&static_bytes("c"));
+        assert_eq!(sums(&left), sums(&load(&["a", "b"])));
+        assert_eq!(sums(&right), sums(&load(&["c"])));
+        assert_eq!(sums(&left.clone_without_dirty_keys()), sums(&left));
+    }
+
+    #[test]
+    fn range_delete_skips_column_families_without_rows() {
+        let (key, unbounded) = (static_bytes("a"), Bytes::new());
+        let mut data = Data::default();
+        data.load(CF, &key, static_bytes("1"));
+        assert_eq!(data.delete_range_ops(&key, &unbounded).len(), 1);
+        // The row stays on disk until the deletion is flushed.
+        data.delete(CF, &key);
+        assert_eq!(data.delete_range_ops(&key, &unbounded).len(), 1);
+        assert_eq!(data.flush().len(), 1);
+        assert!(data.delete_range_ops(&key, &unbounded).is_empty());
+    }
+
+    #[test]
     fn scan_respects_bounds_and_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c"] {

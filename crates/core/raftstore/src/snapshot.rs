@@ -143,7 +143,7 @@ mod tests {
             assert_eq!(header.chunk_count() as usize, lengths.len());
             for nth in 0..5 {
                 let is_chunk = |len: &usize| header.is_valid_chunk(nth, &vec![7; *len]);
-                let found: Vec<usize> = (1..6).filter(is_chunk).collect();
+                let found: Vec<usize> = (0..6).filter(is_chunk).collect();
                 let expected = lengths.get(nth as usize).copied();
                 assert_eq!(found, Vec::from_iter(expected), "{nth} of {bytes}");
             }
@@ -162,10 +162,11 @@ mod tests {
         let valid = header(9, 8);
         let read = |header: &Header| Header::decode(&header.encode());
         assert_eq!(read(&valid), Some(valid.clone()));
-        let changes: [fn(&mut Header); 5] = [
+        let changes: [fn(&mut Header); 6] = [
             |header| header.bytes = 0,
             |header| header.chunk_bytes = 0,
             |header| (header.bytes, header.chunk_bytes) = (u64::MAX, 1),
+            |header| (header.bytes, header.chunk_bytes) = (u32::MAX.into(), 1),
             |header| header.inline = Some(vec![7; 8].into()),
             |header| header.inline = Some(vec![7; 9].into()),
         ];

@@ -321,3 +321,37 @@ fn last_cycle_is_zero_only_for_empty_disk() {
     let rows = vec![encode(key, &content)];
     assert!(last_cycle(&DiskImage { rows }).is_err());
 }
+
+#[test]
+fn corrupt_row_error_names_the_row() {
+    let mut row = encode(RowKey::LastCycle, &Content::LastCycle(Cycle::new(4)));
+    row.value.crc ^= 1;
+    let Err(Stop::CorruptRow { reason, .. }) = decode(&row) else {
+        panic!("row should be corrupt");
+    };
+    assert!(reason.starts_with("last cycle: checksum"), "{reason}");
+}
+
+#[test]
+fn log_row_lists_distinct_terms_and_truncates_long_keys() {
+    let split = Proposal::Split(types::store::Split {
+        epoch: region().epoch,
+        key: "k".repeat(30).into(),
+        new_region: R1,
+        new_peers: vec![PeerId::new(3)],
+    });
+    let entries = vec![
+        entry(6, 6, EntryKind::NoOp, Vec::new()),
+        entry(7, 6, EntryKind::Normal, codec::encode(&split)),
+        entry(8, 7, EntryKind::NoOp, Vec::new()),
+    ];
+    let first = LogIndex::new(6);
+    let key = RowKey::RaftLog { region: R1, first };
+    let fields = fields(&encode(key, &Content::RaftLog(LogRun { entries })));
+    let commands = format!("no-op; split {R1} at {}…; no-op", "k".repeat(23));
+    for (name, text) in [("terms", "6, 7".to_owned()), ("commands", commands)] {
+        let field = fields.iter().find(|field| field.name == name);
+        let field = field.expect("field should exist");
+        assert_eq!(field.value, FieldValue::Text(text));
+    }
+}

@@ -109,7 +109,7 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 .collect();
             let name = match state.state {
                 PeerState::Normal => "Normal",
-                PeerState::Uninitialized => "Uninitialised",
+                PeerState::Uninitialized => "Uninitialized",
                 PeerState::Tombstone { .. } => "Tombstone",
                 PeerState::Applying => "Applying",
             };

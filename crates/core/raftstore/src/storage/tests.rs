@@ -204,3 +204,17 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn new_region_keeps_vote_only_from_a_later_term() {
+    let vote = Some(PeerId::new(2));
+    for (term, expected) in [(4, (5, None)), (5, (5, None)), (6, (6, vote))] {
+        let vote_state = HardState {
+            term: Term::new(term),
+            vote,
+            commit: LogIndex::ZERO,
+        };
+        let state = PeerStorage::new_region(R1, vote_state).hard_state();
+        assert_eq!((state.term.get(), state.vote), expected, "term {term}");
+    }
+}

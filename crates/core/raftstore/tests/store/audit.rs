@@ -347,3 +347,16 @@ fn summary_counts_rows_and_entries() {
     assert_eq!(region.applied, LogIndex::new(12));
     assert!(region.runs > 1);
 }
+
+#[test]
+fn compares_data_when_logs_have_unapplied_entries() {
+    let mut disks = healthy_disks();
+    for (_, image) in &mut disks {
+        edit_apply_state(image, |state| state.applied = state.applied.prev());
+        remove_row(image, &data_key("k5"));
+    }
+    assert_eq!(audit::check(&disks).findings, []);
+    remove_row(&mut disks[0].1, &data_key("k3"));
+    let findings = audit::check(&disks).findings;
+    assert!(matches!(&findings[0], Finding::DataDiffer { key, .. } if key == "k3"));
+}

@@ -367,3 +367,21 @@ fn deposed_leader_fails_all_overwritten_requests() {
     }
     env.assert_consistent();
 }
+
+#[test]
+fn retry_of_pending_large_command_adds_no_entry() {
+    let mut env = TestEnv::new(3);
+    env.write(R1, "a", "1");
+    let leader = env.wait_for_leader_of(R1);
+    let before = env.node(leader).view().last.index;
+    let [_, retry] = [900, 901].map(|seq| {
+        let mut attempt = request(seq, put("b", &"v".repeat(5_000)));
+        attempt.session = Some(1);
+        let id = attempt.id;
+        env.deliver(leader, Input::Request(attempt));
+        id
+    });
+    env.settle();
+    assert_eq!(env.node(leader).view().last.index, before.next());
+    assert_eq!(env.replies_to(retry)[0].result, Ok(CommandResult::Put));
+}

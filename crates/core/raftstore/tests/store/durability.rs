@@ -13,7 +13,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::harness::{R1, TICK_US, TestEnv, get, put, request};
+use crate::harness::{R1, TICK_US, TestEnv, config, get, put, request};
 
 fn written_keys(write: &DiskWrite) -> Vec<RowKey> {
     let keys = write.ops.iter().map(|op| match op {
@@ -426,4 +426,20 @@ fn new_leader_stops_election_timer() {
         .iter()
         .filter(|(id, fact)| id.get() == leader && matches!(fact.body, FactBody::TimerStopped));
     assert_eq!(reported.count(), 1);
+}
+
+#[test]
+fn flushed_store_wakes_only_for_ticks() {
+    // The flush delay is not a multiple of this tick length.
+    let mut options = config(1, 1, 1).options;
+    options.tick_us = 30_000;
+    let mut env = TestEnv::with_options(1, 1, options);
+    env.write(R1, "a", "1");
+    env.run_ms(2_000);
+    let first = env.node(1).wake_at().get();
+    for _ in 0..1_000 {
+        env.run_ms(1);
+        let delay = env.node(1).wake_at().get() - first;
+        assert_eq!(delay % options.tick_us, 0, "{delay}");
+    }
 }

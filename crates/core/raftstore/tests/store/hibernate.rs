@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use types::{
     id::{PeerId, RegionId, StoreId},
     io::{Input, StoreOptions},
-    raft::Term,
-    scheduler::OperatorStep,
-    store::{AdminCommand, PeerMeta},
+    raft::{Entries, LogPosition, MessageBody, Term},
+    scheduler::{OperatorStep, ToScheduler},
+    store::{AdminCommand, HibernateMessage, PeerMessage, PeerMeta, StoreMessage},
 };
 
-use crate::harness::{R1, TestEnv, config, to_bytes};
+use crate::harness::{R1, R2, TestEnv, config, to_bytes};
 
 /// Options that enable hibernation on any store with more than one peer.
 fn hibernation_options() -> StoreOptions {
@@ -61,6 +61,21 @@ impl TestEnv {
             self.run_ms(500);
             assert_eq!(self.wait_for_leader_of(region), store, "{region}");
         }
+    }
+
+    /// Delivers a hibernation message between two stores' peers of a region.
+    fn deliver_hibernate(&mut self, id: RegionId, from: u64, to: u64, body: HibernateMessage) {
+        let region = self.region_on(to, id);
+        let peer_on = |n| region.peer_on(StoreId::new(n)).expect("peer should exist");
+        let message = StoreMessage {
+            region: id,
+            epoch: region.epoch,
+            from: peer_on(from),
+            to: peer_on(to),
+            range: None,
+            body: PeerMessage::Hibernate(body),
+        };
+        self.deliver(to, Input::Message(message));
     }
 
     fn peer_terms(&self) -> BTreeMap<(StoreId, RegionId), Term> {
@@ -237,4 +252,91 @@ fn disabling_hibernation_wakes_all_regions() {
         assert_eq!(hibernating_peers(&env), []);
     }
     assert_eq!(env.peer_terms(), terms, "unexpected election");
+}
+
+#[test]
+fn hibernating_leader_sends_fewer_region_heartbeats() {
+    let (mut env, _) = hibernating_cluster(2);
+    env.to_scheduler.clear();
+    // Two intervals of 64 * 2 ticks.
+    env.run_ms(12_800);
+    let heartbeats = env.to_scheduler.iter().filter(|(_, message)| {
+        matches!(message, ToScheduler::Region(heartbeat) if heartbeat.region.id == R2)
+    });
+    assert_eq!(heartbeats.count(), 2);
+}
+
+#[test]
+fn region_hibernates_after_two_idle_election_timeouts() {
+    let (mut env, leader) = hibernating_cluster(2);
+    let follower = leader % 3 + 1;
+    // Hibernation requests are sent only with heartbeats, so send one on every tick.
+    let options = StoreOptions {
+        heartbeat_ticks: 1,
+        ..hibernation_options()
+    };
+    env.deliver(leader, Input::Options(options));
+    env.run_ms(5_000);
+    env.deliver_hibernate(R2, follower, leader, HibernateMessage::WakeUp);
+    env.deliver_hibernate(R2, leader, follower, HibernateMessage::WakeUp);
+    env.run_ms(950);
+    assert!(!hibernating_peers(&env).contains(&(follower, R2)));
+    env.run_ms(50);
+    assert!(hibernating_peers(&env).contains(&(follower, R2)));
+}
+
+#[test]
+fn follower_hibernates_only_for_leader_with_same_log() {
+    let (mut env, leader) = hibernating_cluster(1);
+    let follower = leader % 3 + 1;
+    let view = env.node(follower).view();
+    let term = view.hard_state.term;
+    for (from, last, agrees) in [
+        (follower % 3 + 1, view.last, false),
+        (leader, LogPosition::default(), false),
+        (leader, view.last, true),
+    ] {
+        env.deliver_hibernate(R1, from, follower, HibernateMessage::Ask { term, last });
+        let is_hibernating = env.node(follower).view().is_hibernating;
+        assert_eq!(is_hibernating, agrees, "S{from}, {last:?}");
+    }
+}
+
+#[test]
+fn empty_append_does_not_wake_follower() {
+    let (mut env, leader) = hibernating_cluster(1);
+    let follower = leader % 3 + 1;
+    let view = env.node(follower).view();
+    let (term, last) = (view.hard_state.term, view.last);
+    env.deliver_hibernate(R1, leader, follower, HibernateMessage::Ask { term, last });
+    let body = MessageBody::Append {
+        prev: last,
+        entries: Entries::default(),
+        commit: last.index,
+    };
+    let message = TestEnv::store_message(leader, follower, term.get(), body);
+    env.deliver(follower, Input::Message(message));
+    assert!(env.node(follower).view().is_hibernating);
+}
+
+#[test]
+fn store_crash_wakes_only_followers_of_that_store() {
+    let (mut env, leader) = hibernating_cluster(4);
+    let crashed = leader % 3 + 1;
+    let follower = crashed % 3 + 1;
+    let orphaned = RegionId::new(4);
+    env.transfer_leader_to(crashed, RegionId::new(3));
+    env.transfer_leader_to(crashed, orphaned);
+    env.run_ms(5_000);
+    assert!(hibernating_peers(&env).contains(&(follower, orphaned)));
+    env.crash(crashed, false);
+    for _ in 0..100 {
+        env.run_ms(10);
+        let asleep = hibernating_peers(&env);
+        assert!(asleep.contains(&(follower, R2)), "{asleep:?}");
+        if !asleep.contains(&(follower, orphaned)) {
+            return;
+        }
+    }
+    panic!("the follower did not wake");
 }

@@ -5,12 +5,15 @@ use types::{
     io::{Input, StoreOptions},
     raft::{LogIndex, LogPosition, Message, MessageBody, Preset, Role, Term},
     scheduler::{FromScheduler, OperatorStep, ToScheduler},
-    store::{AdminCommand, AdminRequest, PeerMessage, PeerMeta, Region, RegionEpoch, StoreMessage},
+    store::{
+        AdminCommand, AdminRequest, PeerMessage, PeerMeta, Region, RegionEpoch, ReplyError,
+        StoreMessage,
+    },
 };
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, TestEnv, config, peer, to_bytes, unwrap_raft};
+use crate::harness::{R1, TestEnv, config, get, peer, to_bytes, unwrap_raft};
 
 /// How long to wait so that every peer without a leader runs its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
@@ -329,6 +332,18 @@ fn uninitialized_peer_ignores_stale_removal_notice() {
     assert_eq!(env.stale_notice_count(4), 1);
 }
 
+#[test]
+fn uninitialized_peer_replies_region_not_found() {
+    let mut env = TestEnv::with_options(4, 3, base_options());
+    env.write(R1, "a", "1");
+    let heartbeat = env.first_heartbeat(peer_at(9, 4));
+    env.deliver(4, Input::Message(heartbeat));
+    env.run_ms(500);
+    assert!(env.node(4).peer(R1).is_some());
+    let error = ReplyError::RegionNotFound { region: R1 };
+    assert_eq!(env.call(4, get("a")).result, Err(error));
+}
+
 fn raft_message(
     from: PeerMeta,
     to: PeerMeta,
@@ -446,4 +461,24 @@ fn assert_last_peer_recovers(options: StoreOptions) {
     assert_eq!(env.region_on(leader, R1).peers, [peer(leader)]);
     assert_eq!(env.keys_on(leader, R1), ["a", "b"]);
     env.assert_consistent();
+}
+
+#[test]
+fn tombstone_needs_matching_peer_and_newer_epoch() {
+    let mut env = TestEnv::new(3);
+    env.write(R1, "a", "1");
+    for (to, conf_ver, survives) in [
+        (peer(2), 1, true),
+        (peer_at(9, 2), 2, true),
+        (peer(2), 2, false),
+    ] {
+        let mut message = TestEnv::store_message(1, 2, 0, MessageBody::TimeoutNow);
+        let committed = LogPosition::default();
+        message.to = to;
+        message.epoch.conf_ver = conf_ver;
+        message.body = PeerMessage::Tombstone { committed };
+        env.deliver(2, Input::Message(message));
+        let exists = env.node(2).peer(R1).is_some();
+        assert_eq!(exists, survives, "{to:?}, conf_ver {conf_ver}");
+    }
 }

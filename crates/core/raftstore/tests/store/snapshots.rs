@@ -359,8 +359,9 @@ fn log_is_retained_only_during_active_transfer() {
     env.count_chunks(|before, _| before < 3);
     let (last, _) = env.receive_chunks(3);
     let leader = env.wait_for_leader_of(R1);
-    for n in 0..30 {
-        let id = env.submit(leader, put(&format!("m{n}"), "v"));
+    // Overwrite one key, so that the retained entries grow larger than the region's data.
+    for _ in 0..30 {
+        let id = env.submit(leader, put("m", &"v".repeat(200)));
         env.run_ms(10);
         assert_eq!(env.replies_to(id).len(), 1);
     }

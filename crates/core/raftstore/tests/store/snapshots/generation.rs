@@ -1,9 +1,12 @@
 //! Tests that snapshots are generated incrementally while the region keeps serving requests.
 
+use std::{cell::RefCell, rc::Rc};
+
 use types::{
     id::StoreId,
     io::{Input, StoreOptions},
-    raft::{AppendResult, MessageBody},
+    raft::{AppendResult, LogPosition, MessageBody, Term},
+    store::{PeerMessage, TransferMessage},
     view::SnapshotState,
 };
 
@@ -83,4 +86,37 @@ fn generation_is_canceled_when_follower_catches_up() {
     env.deliver(leader, Input::Message(message));
     env.run_ms(10);
     assert_eq!(env.snapshot_state(leader), SnapshotState::Idle);
+}
+
+/// The requests come from a follower that is not the receiver of the snapshot.
+#[test]
+fn stray_chunk_requests_keep_generated_snapshot() {
+    let mut env = cluster_with_lagging_store(40);
+    env.count_chunks(|before, _| before < 3);
+    let (last, of) = env.receive_chunks(3);
+    let leader = env.wait_for_leader_of(R1);
+    let other = 3 - leader;
+    env.call(leader, put("late", "v"));
+    assert!(last.index < env.node(leader).view().applied);
+    let gone = Rc::new(RefCell::new(Vec::new()));
+    let inner = Rc::clone(&gone);
+    env.intercept = Some(Box::new(move |sent| {
+        let PeerMessage::Transfer { message, .. } = &sent.body else {
+            return true;
+        };
+        if sent.to.store == StoreId::new(other) {
+            inner.borrow_mut().push(*message == TransferMessage::Gone);
+        }
+        false
+    }));
+    let term = Term::new(last.term.get() + 1);
+    let wrong_term = LogPosition { term, ..last };
+    for (last, nth, lost) in [(wrong_term, 0, 0), (last, of, 0), (last, 0, 1)] {
+        let mut request = TestEnv::store_message(other, leader, 0, MessageBody::TimeoutNow);
+        let message = TransferMessage::Want { nth, lost };
+        request.body = PeerMessage::Transfer { last, message };
+        env.deliver(leader, Input::Message(request));
+        env.settle();
+    }
+    assert_eq!(*gone.borrow(), [true, true, false]);
 }
