@@ -139,9 +139,17 @@ fn peers_start_with_configured_timeouts() {
         election_ticks: 40,
         ..base_options()
     };
-    let view = TestEnv::with_options(3, 3, slow).node(1).view();
-    assert_eq!(view.heartbeat.1, 3);
+    let mut env = TestEnv::with_options(3, 3, slow);
+    let view = env.node(1).view();
     assert!((40..80).contains(&view.election.1), "{view:?}");
+
+    env.write(R1, "a", "1");
+    let leader = env.wait_for_leader_of(R1);
+    let ticks_since_heartbeat = (0..6).map(|_| {
+        env.run_ms(slow.tick_us / 1_000);
+        env.node(leader).view().heartbeat.0
+    });
+    assert_eq!(ticks_since_heartbeat.max(), Some(2));
 }
 
 #[test]
