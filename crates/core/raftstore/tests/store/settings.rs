@@ -144,12 +144,16 @@ fn peers_start_with_configured_timeouts() {
     assert!((40..80).contains(&view.election.1), "{view:?}");
 
     env.write(R1, "a", "1");
-    let leader = env.wait_for_leader_of(R1);
-    let ticks_since_heartbeat = (0..6).map(|_| {
-        env.run_ms(slow.tick_us / 1_000);
-        env.node(leader).view().heartbeat.0
-    });
-    assert_eq!(ticks_since_heartbeat.max(), Some(2));
+    let follower = peer(env.wait_for_leader_of(R1) % 3 + 1);
+    let heartbeats = Rc::new(RefCell::new(0));
+    let counter = Rc::clone(&heartbeats);
+    env.intercept = Some(Box::new(move |message| {
+        let is_heartbeat = matches!(unwrap_raft(message).body, MessageBody::Heartbeat { .. });
+        *counter.borrow_mut() += u32::from(is_heartbeat && message.to == follower);
+        true
+    }));
+    env.run_ms(30 * slow.tick_us / 1_000);
+    assert_eq!(*heartbeats.borrow(), 10);
 }
 
 #[test]
