@@ -470,7 +470,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
             }
         }
     }
-    bands.sort_unstable_by_key(|band| (band.term, band.store));
+    bands.sort_unstable_by_key(|band| (band.term, band.store, band.reaches_edge));
     bands
 }
 
