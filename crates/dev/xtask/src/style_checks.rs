@@ -72,7 +72,8 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
 /// Returns all violations in a working tree.
 fn find_problems(root: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
-    for file in find_sources(root, "rs")? {
+    let crates = find_sources(&root.join("crates"), "rs")?;
+    for file in [crates, find_sources(&root.join("tests"), "rs")?].concat() {
         let name = file.strip_prefix(root)?.display();
         for problem in check_lengths(&read_file(&file)?) {
             problems.push(format!("{name}:{problem}"));
@@ -152,13 +153,19 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
 fn check_css_classes(root: &Path) -> Result<Vec<String>> {
     let mut usages =
         read_file(&root.join("index.html"))? + &read_file(&root.join("www/icons.svg"))?;
-    for (dir, extension) in [
-        ("crates/web/app", "rs"),
-        ("crates/web/app-logic", "rs"),
-        ("crates/lab/lab-worker", "rs"),
-        ("www", "js"),
+    for dir in [
+        "crates/web/app",
+        "crates/web/app-logic",
+        "crates/lab/lab-worker",
     ] {
-        for file in find_sources(&root.join(dir), extension)? {
+        for file in find_sources(&root.join(dir), "rs")? {
+            usages.push_str(&read_file(&file)?);
+        }
+    }
+    // Scripts in subdirectories belong to other pages.
+    let www = root.join("www");
+    for file in find_sources(&www, "js")? {
+        if file.parent() == Some(&www) {
             usages.push_str(&read_file(&file)?);
         }
     }
