@@ -7,7 +7,7 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use crate::{Error, decode_and_free, log_post_error, memory, post_bytes};
+use crate::{Error, decode_and_free, log_post_error, post_bytes};
 
 thread_local! {
     static PANICKED: Cell<bool> = const { Cell::new(false) };
@@ -84,9 +84,8 @@ pub fn set_panic_hook(report: fn(&str)) {
     }));
 }
 
-/// Counts a received message, and returns whether to handle it. Returns `false` after a panic.
+/// Returns whether to handle a received message, which is `false` after a panic.
 pub(crate) fn accept_message() -> bool {
-    memory::count_message();
     !PANICKED.get()
 }
 

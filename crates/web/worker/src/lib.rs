@@ -29,9 +29,6 @@ pub mod wire;
 /// The engine's build ID: a hash of the sources of all crates that affect the outcome of a run.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
-/// Number of received messages after which a worker triggers a garbage collection.
-const MESSAGES_PER_GC: u32 = 600;
-
 /// The entry point of `cluster-worker`.
 pub fn start() {
     match port::worker_role().as_str() {

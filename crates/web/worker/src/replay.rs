@@ -53,7 +53,6 @@ fn report_progress(now: VirtualTime) {
 /// Starts the replay worker.
 pub(crate) fn run() {
     port::set_panic_hook(port::report_failure);
-    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let (mut checker, mut playback, mut memory) = (HistoryChecker::new(true), None, u32::MAX);
     CONDUCTOR.serve(move |message| {
         if let ToReplay::Begin { max_memory, .. } = message {

@@ -38,7 +38,6 @@ const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 /// Starts the store worker.
 pub(crate) fn run() {
     port::set_panic_hook(port::report_failure);
-    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let worker = Rc::new(StoreWorker::default());
     CONDUCTOR.serve(move |message| worker.on_message(message));
 }

@@ -17,8 +17,6 @@ use crate::{
 /// The `window` property that holds the worker started by `early.js`.
 const EARLY_WORKER_PROPERTY: &str = "conductor";
 const WORKER_SCRIPT: &str = "worker.js";
-/// Number of messages between garbage collections. Rendering a message allocates about 250 KB.
-const MESSAGES_PER_GC: u32 = 30;
 
 /// The connection to the conductor.
 pub struct Link {
@@ -36,7 +34,6 @@ impl Link {
     /// responses to test hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
-        memory::collect_garbage_every(MESSAGES_PER_GC);
         Self {
             client: None,
             events,

@@ -59,7 +59,6 @@ fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
         let message = message.to_owned();
         PAGE.send(&FromConductor::Fatal { message });
     });
-    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let host = Rc::new_cyclic(|weak| ConductorWorker {
         pool: RefCell::new(WorkerPool::new(weak.clone(), is_simulated)),
         phase: RefCell::new(Phase::Waiting),
