@@ -7,6 +7,8 @@ pub const FILE: &str = include_str!("../../../../tests/golden/run-hashes.txt");
 /// Duration of each run.
 pub const VIRTUAL_SECONDS: u64 = 30;
 pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=100;
+/// The seed that runs a heavy workload instead of random faults, which never enable batching.
+const BATCHED_SEED: u64 = 100;
 
 const VERSION_PREFIX: &str = "engine version";
 
@@ -51,7 +53,10 @@ impl Golden {
     /// Computes the hashes of `seeds` with the current build.
     #[must_use]
     pub fn compute(seeds: impl Iterator<Item = u64>) -> Self {
-        let run = |seed| (seed, crate::run_hash(seed, VIRTUAL_SECONDS));
+        let run = |seed| match seed {
+            BATCHED_SEED => (seed, crate::runs::batched_run_hash(seed)),
+            _ => (seed, crate::run_hash(seed, VIRTUAL_SECONDS)),
+        };
         Self {
             version: cluster::ENGINE_VERSION,
             runs: seeds.map(run).collect(),

@@ -8,8 +8,10 @@ use cluster::{
     sim::{HostConfig, Simulation, SimulationConfig},
 };
 use types::{
+    action::Action,
     settings::Settings,
     time::{US_PER_MS, VirtualTime},
+    workload::Workload,
 };
 
 use crate::{FaultKind, FaultTiming, random_script};
@@ -98,6 +100,21 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
 #[must_use]
 pub fn run_hash(seed: u64, virtual_seconds: u64) -> u64 {
     simulate(seed, virtual_seconds).conductor().run_hash()
+}
+
+/// Returns the run hash of a cluster without faults after one second of a workload that is heavy
+/// enough to be batched.
+pub(crate) fn batched_run_hash(seed: u64) -> u64 {
+    let mut simulation = Simulation::<Server>::new(SimulationConfig::without_faults(seed));
+    simulation.run_ms(2_000);
+    let workload = Workload {
+        per_second: 1_000,
+        ..Workload::default()
+    };
+    let started = simulation.act(Action::Workload(Some(workload)));
+    started.expect("the workload is valid");
+    simulation.run_ms(1_000);
+    simulation.conductor().run_hash()
 }
 
 /// Like [`run_hash`], but also returns the hash of the final state.

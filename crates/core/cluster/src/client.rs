@@ -165,8 +165,8 @@ struct Scan {
 }
 
 impl Operation {
-    fn is_open(&self) -> bool {
-        self.frame.state == OperationState::Open
+    const fn is_open(&self) -> bool {
+        matches!(self.frame.state, OperationState::Open)
     }
 
     /// The backoff before the next attempt, in milliseconds.
@@ -241,9 +241,12 @@ impl Client {
 
     /// Whether this client belongs to the user's workload and has no open operation.
     pub(crate) fn is_finished(&self) -> bool {
+        self.is_user_workload() && self.oldest_open_operation().is_none()
+    }
+
+    fn is_user_workload(&self) -> bool {
         let generator = self.generator.as_ref();
         generator.is_some_and(OperationGenerator::is_user_workload)
-            && self.oldest_open_operation().is_none()
     }
 
     /// Starts recording this client's operations in the history. Workload clients always record.
@@ -673,6 +676,7 @@ impl Client {
             let latency_us = ctx.now.since(operation.frame.submitted);
             ctx.latency_us = generator.is_user_workload().then_some(latency_us);
         }
+        let is_resolved = !matches!(state, OperationState::Unknown { .. });
         if self.is_recorded && operation.frame.sendings > 0 {
             ctx.history.push(HistoryEvent::Returned {
                 client: self.id,
@@ -691,6 +695,10 @@ impl Client {
             .filter(|_| was_open && has_session(ctx))
         {
             self.send_with_deadline(next, ctx);
+        }
+        // The page does not list a workload's operations, and it may have a thousand clients.
+        if is_resolved && self.is_user_workload() {
+            self.evict_operation(id);
         }
         self.evict_finished_operations();
     }
@@ -713,13 +721,7 @@ impl Client {
         let command = generator.generate_command(self.id, event);
         if let Some(open_max) = generator.max_open_operations() {
             self.schedule_next_operation(ctx);
-            let states = self
-                .operations
-                .values()
-                .map(|operation| &operation.frame.state);
-            let open = states
-                .filter(|state| **state == OperationState::Open)
-                .count();
+            let open = self.operations.values().filter(|it| it.is_open()).count();
             if open as u64 >= u64::from(open_max) {
                 ctx.history.shed += 1;
                 return;
@@ -739,12 +741,14 @@ impl Client {
             return;
         };
         let older = self.operations.range(..*oldest_shown);
-        let finished = older.filter(|(_, operation)| operation.frame.state != OperationState::Open);
+        let finished = older.filter(|(_, operation)| !operation.is_open());
         let old: Vec<OperationId> = finished.map(|(id, _)| *id).collect();
-        for id in old {
-            self.operations.remove(&id);
-            self.unanswered.retain(|_, operation| *operation != id);
-        }
+        old.into_iter().for_each(|id| self.evict_operation(id));
+    }
+
+    fn evict_operation(&mut self, id: OperationId) {
+        self.operations.remove(&id);
+        self.unanswered.retain(|_, operation| *operation != id);
     }
 }
 

@@ -145,6 +145,21 @@ pub(crate) enum EventName {
 }
 
 impl Event {
+    /// Whether the queue delays the event until the next batch. Client events need no store, and
+    /// the user's actions take effect immediately. A [`Flight`] carries its arrival time, so its
+    /// sender applies [`Queue::batch_time`].
+    const fn is_batched(&self) -> bool {
+        matches!(
+            self,
+            Self::Wake { .. }
+                | Self::Durable { .. }
+                | Self::Request { .. }
+                | Self::ToScheduler { .. }
+                | Self::FromScheduler { .. }
+                | Self::FindRoute { .. }
+        )
+    }
+
     pub(crate) fn name(&self) -> EventName {
         match self {
             Self::Boot { store } => EventName::Boot(*store),
@@ -178,27 +193,37 @@ impl Event {
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Queue {
     next_order: u64,
+    /// If set, stores receive inputs only at multiples of this many microseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) batch_interval_us: Option<u64>,
     /// Sorted by key. Most events are removed from the front and inserted near the back.
     events: VecDeque<(Key, Event)>,
 }
 
 impl Queue {
-    /// Schedules an event.
+    /// Schedules an event. The returned key has the actual time, which batching may make later.
     ///
     /// # Panics
     ///
     /// Panics if `due` is not a whole millisecond.
     pub(crate) fn push(&mut self, due: VirtualTime, event: Event) -> Key {
         assert_eq!(due.get() % US_PER_MS, 0, "due time is not a whole ms");
+        let due = match event.is_batched() {
+            true => self.batch_time(due),
+            false => due,
+        };
         let order = self.next_order;
         self.next_order += 1;
         let key = Key { due, order };
-        // New events usually belong near the back, so search from there.
-        let mut after = self.events.iter().rev();
-        let after = after.position(|(other, _)| other.due <= due);
-        let index = after.map_or(0, |after| self.events.len() - after);
+        let index = self.events.partition_point(|(other, _)| other.due <= due);
         self.events.insert(index, (key, event));
         key
+    }
+
+    /// The first time at or after `due` at which stores receive inputs.
+    pub(crate) fn batch_time(&self, due: VirtualTime) -> VirtualTime {
+        let interval_us = self.batch_interval_us.unwrap_or(1);
+        VirtualTime::new(due.get().next_multiple_of(interval_us))
     }
 
     /// Removes an event if it is still queued.

@@ -33,7 +33,7 @@ pub static WORKLOAD_PARAMETERS: [WorkloadParameter; 5] = [
     WorkloadParameter {
         name: "per_second",
         place: |workload| &mut workload.per_second,
-        choices: &[1, 5, 10, 20, 50, 100, 200],
+        choices: &[1, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000],
     },
     WorkloadParameter {
         name: "write_percent",
@@ -53,7 +53,7 @@ pub static WORKLOAD_PARAMETERS: [WorkloadParameter; 5] = [
     WorkloadParameter {
         name: "clients",
         place: |workload| &mut workload.clients,
-        choices: &[1, 2, 4, 8, 16],
+        choices: &[1, 2, 4, 8, 16, 128, 1_024],
     },
 ];
 

@@ -1,6 +1,7 @@
 //! Integration tests that run the cluster in virtual time over many seeds.
 
 mod admin;
+mod batching;
 mod clients;
 mod corrupted_recordings;
 mod dialects;

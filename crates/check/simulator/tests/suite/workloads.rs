@@ -110,7 +110,7 @@ fn out_of_range_workload_is_rejected() {
         per_second: 0,
         ..Workload::default()
     };
-    let (name, min, max) = ("per_second".to_owned(), 1, 200);
+    let (name, min, max) = ("per_second".to_owned(), 1, 5_000);
     assert_eq!(
         sim.act(Action::Workload(Some(workload))),
         Err(Misuse::BadWorkload { name, min, max })

@@ -214,6 +214,7 @@ impl Conductor {
             }
         }
         self.reschedule_link_messages();
+        self.set_batching(self.queue.batch_interval_us.is_some());
     }
 
     /// The IDs of all stores, excluding the scheduler.

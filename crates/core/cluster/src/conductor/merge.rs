@@ -118,8 +118,9 @@ impl Conductor {
         match self.network.send(message, id, now, settings, &mut self.rng) {
             Sent::InFlight(first, second) => {
                 self.counter.on_sent(&first.frame, now, settings);
-                for flight in std::iter::once(first).chain(second) {
-                    let due = flight.frame.due;
+                for mut flight in std::iter::once(first).chain(second) {
+                    let due = self.queue.batch_time(flight.frame.due);
+                    flight.frame.due = due;
                     self.queue.push(due, Event::Message(flight));
                 }
             }
@@ -172,7 +173,7 @@ impl Conductor {
     pub(super) fn set_timer(&mut self, store: StoreId, wake_at: Option<StoreTime>, event: EventId) {
         let now = self.now;
         let slot = self.slots.get_mut(&store).expect("unknown store");
-        let due = wake_at.map(|at| wake_time(&slot.clock, now, at));
+        let due = wake_at.map(|at| self.queue.batch_time(wake_time(&slot.clock, now, at)));
         if slot.timer.map(|timer| timer.key.due) == due {
             return;
         }

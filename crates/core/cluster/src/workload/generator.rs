@@ -7,6 +7,7 @@ use serde::Serialize;
 use types::{
     event::EventId,
     id::ClientId,
+    settings::Settings,
     store::{Change, ColumnFamily, Command, CommandResult},
     time::VirtualTime,
     workload::Workload,
@@ -15,9 +16,11 @@ use types::{
 use super::{ClientLoop, KeyChoice, WorkloadPlan};
 use crate::rng::Rng;
 
-/// The maximum number of open operations per client in the user's workload. Higher concurrency
-/// would keep the linearizability checker from reaching a verdict.
-const MAX_OPEN_OPERATIONS: u32 = 3;
+/// The highest rate of one stream of the user's workload, in operations per second.
+const MAX_STREAM_RATE: u32 = 10;
+/// The maximum number of open operations per stream. At [`MAX_STREAM_RATE`], it sustains the rate
+/// as long as the latency is well below 300 ms.
+const MAX_OPEN_PER_STREAM: u32 = 3;
 /// The maximum number of key-value pairs that a generated scan requests.
 const MAX_SCAN_PAIRS: u64 = 8;
 /// The maximum number of changes in a batch.
@@ -28,6 +31,13 @@ const MAX_CACHED_KEYS: usize = 64;
 const MAX_CACHED_VALUE_BYTES: usize = 1_024;
 /// The weight of the first key in the Zipf distribution. The n-th key has this weight divided by n.
 const ZIPF_FIRST_KEY_WEIGHT: u64 = 1_000_000;
+
+/// The number of independent streams of operations that each client of the user's workload runs.
+/// Streams let a client start more than one operation per millisecond.
+pub(crate) const fn streams_per_client(workload: Workload) -> u32 {
+    let rate_per_client = workload.per_second.div_ceil(workload.clients);
+    rate_per_client.div_ceil(MAX_STREAM_RATE)
+}
 
 /// The key distribution, shared by all clients of a workload.
 #[derive(Debug, Clone)]
@@ -101,26 +111,29 @@ impl OperationGenerator {
     /// Creates the generator for one client of the user's workload. `workload` must be valid.
     pub(crate) fn for_user_workload(
         workload: Workload,
-        seed: u64,
+        settings: &Settings,
         segment: u32,
         id: ClientId,
     ) -> Self {
+        let streams = streams_per_client(workload);
+        // A session runs one operation at a time, so more open operations would only wait longer.
+        let concurrent_streams = if settings.has_sessions() { 1 } else { streams };
         let plan = WorkloadPlan {
             clients: workload.clients,
             keys: workload.keys,
             client_loop: ClientLoop::Open {
-                open_max: MAX_OPEN_OPERATIONS,
+                open_max: MAX_OPEN_PER_STREAM * concurrent_streams,
             },
             // Think times are uniformly distributed between 1 ms and this maximum, so that all
-            // clients together average `per_second` operations per second.
-            think_ms_max: 2_000 * workload.clients / workload.per_second - 1,
+            // streams together average `per_second` operations per second.
+            think_ms_max: 2_000 * workload.clients * streams / workload.per_second - 1,
             put_permille: 10 * workload.write_percent,
             delete_permille: 0,
             ..WorkloadPlan::default()
         };
         Self {
             value_bytes: Some(workload.value_bytes),
-            ..Self::new(plan, KeyTable::new(&plan), seed, segment, id)
+            ..Self::new(plan, KeyTable::new(&plan), settings.seed, segment, id)
         }
     }
 

@@ -9,7 +9,7 @@ mod meter;
 pub use checker::HistoryChecker;
 pub use convert::decode_key;
 pub use convert::{Converted, InvalidHistory};
-pub(crate) use generator::{KeyTable, OperationGenerator};
+pub(crate) use generator::{KeyTable, OperationGenerator, streams_per_client};
 pub use history::{History, HistoryEvent, MAX_HISTORY_LENGTH};
 pub(crate) use meter::LoadMeter;
 

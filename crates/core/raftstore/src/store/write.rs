@@ -16,6 +16,9 @@ use crate::{peer::Peer, refused::Refused, rows::Content, storage};
 pub const FORCED_FLUSH_KEYS: u64 = 4_096;
 /// The size of dirty data, in bytes, that forces a flush. Works like `FORCED_FLUSH_KEYS`.
 pub const FORCED_FLUSH_BYTES: u64 = 4 << 20;
+/// The number of a peer's applied but unflushed entries that forces a flush. A steady workload on
+/// fewer than `FORCED_FLUSH_KEYS` keys would otherwise never flush, so the log on disk would grow.
+const FORCED_FLUSH_ENTRIES: u64 = 16_384;
 
 /// The maximum number of dirty keys in a small flush. A small flush adds little latency, so it is
 /// included in any disk write.
@@ -69,13 +72,16 @@ impl Store {
     /// | --- | --- | --- |
     /// | small ([`MAX_SMALL_FLUSH_KEYS`]) | yes | yes, after [`FLUSH_DELAY_US`] |
     /// | medium | no | yes |
-    /// | large ([`FORCED_FLUSH_KEYS`]) | yes | yes |
+    /// | large ([`FORCED_FLUSH_KEYS`] or [`FORCED_FLUSH_ENTRIES`]) | yes | yes |
     ///
     /// If other rows must be written anyway, a small amount of dirty data is included without
     /// delay.
     fn decide_flush_for_next_write(&mut self) -> Option<bool> {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
+            if peer.applied.since(peer.storage.apply_state().applied) >= FORCED_FLUSH_ENTRIES {
+                return Some(true);
+            }
             is_urgent |= peer.storage.needs_urgent_write();
             has_rows |= peer.storage.has_queued_rows();
         }
