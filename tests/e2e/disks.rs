@@ -9,23 +9,28 @@ use cluster::{ExternalInput, Recording};
 use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use tests::harness::{
-    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel, target_dir,
-    until,
+    Database, Fixture, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel,
+    target_dir, until,
 };
 use types::action::Action;
 use types::disk::Table;
-use types::frame::{ProcessStatus, StoreFrame};
+use types::frame::{Frame, ProcessStatus, StoreFrame};
 use types::id::{Cycle, StoreId};
 use types::raft::Role;
 use types::settings::Settings;
 use types::store::{ColumnFamily, Command};
 use types::view::RowView;
+use types::workload::Workload;
 
 use crate::rows::to_stored_row;
 use crate::writer::{Writer, scan_all};
 
 /// The number of acknowledged writes between two crashes.
 const WRITES_BETWEEN_CRASHES: usize = 3;
+/// The number of store crashes.
+const CRASH_COUNT: usize = 4;
+/// The number of writes that the workload must complete before the browser is killed.
+const WRITES_BEFORE_KILL: u64 = 1_000;
 
 /// A row as the inspector shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -160,51 +165,91 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
     .await
 }
 
-/// Submits all puts at once, and waits until each is acknowledged.
-async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
-    let mut ids = Vec::new();
-    for (key, value) in pairs {
-        let put = Command::put(key.clone(), value.clone());
-        ids.push(page.submit(put, None).await?);
-    }
-    for id in ids {
-        page.wait_for_result(id).await?;
-    }
-    Ok(())
+#[tokio::test]
+async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
+    kill_browser_under_load(1).await
 }
 
 #[tokio::test]
-async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
+#[ignore = "slow: restarts the browser 20 times"]
+async fn acknowledged_writes_survive_twenty_browser_kills() -> Result<()> {
+    kill_browser_under_load(20).await
+}
+
+/// Kills the browser with SIGKILL under full load, and reopens the same profile.
+///
+/// The workload overwrites its keys, so its writes are checked through the log, which must keep
+/// every committed entry. A second client writes unique keys, which are read back at the end.
+async fn kill_browser_under_load(kill_count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let profile = Profile::new()?;
-        let options = Options {
-            profile: Some(profile.path()),
-            ..Options::default()
+        let workload = Workload {
+            clients: 16,
+            per_second: 5_000,
+            write_percent: 100,
+            ..Workload::default()
         };
-        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
-        page.open().await?;
-        page.wait_for_leader().await?;
-        let pairs: Vec<(String, String)> = (0..20)
-            .map(|n| (format!("key-{n}"), format!("value-{n}")))
-            .collect();
-        put_all(&page, &pairs).await?;
-        let before = page.frame().await?;
-        page.session.kill_browser().await?;
-
-        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
-        page.open().await?;
-        page.wait_for_leader().await?;
-        let after = page.frame().await?;
-        ensure!(
-            after.event.segment == before.event.segment + 1,
-            "{}",
-            after.event
-        );
-        let values = scan_all(&page).await?;
-        ensure!(values == BTreeMap::from_iter(pairs), "{values:?}");
-        Ok(())
+        let (mut acknowledged, mut workload_writes) = (Vec::new(), 0);
+        let mut page = open_profile(&fixture, &profile).await?;
+        for round in 0..kill_count {
+            page.act(Action::Workload(Some(workload))).await?;
+            let writer = Writer::start(&page, &format!("w{round}-")).await?;
+            page.wait_for_frame("the workload is at full load", |frame| {
+                (frame.load.done >= WRITES_BEFORE_KILL).then_some(())
+            })
+            .await?;
+            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
+            let (keys, before) = writer.kill_browser().await?;
+            acknowledged.extend(keys);
+            workload_writes += before.load.done;
+            page = open_profile(&fixture, &profile).await?;
+            let recovered = check_recovered_log(&page, &before).await;
+            recovered.with_context(|| format!("after kill {}", round + 1))?;
+        }
+        log_line(&format!(
+            "{workload_writes} workload writes and {} unique keys acknowledged over {kill_count} \
+             kills",
+            acknowledged.len()
+        ));
+        check_acknowledged_writes(&fixture, &page, acknowledged).await
     })
     .await
+}
+
+/// Starts a browser with `profile`, opens a cluster of three stores and waits for its leader.
+async fn open_profile(fixture: &Fixture, profile: &Profile) -> Result<Page> {
+    let options = Options {
+        profile: Some(profile.path()),
+        ..Options::default()
+    };
+    let session = fixture.browser(&options).await?;
+    let page = Page::new(session, &fixture.page_url("&stores=3"));
+    page.open().await?;
+    page.wait_for_leader().await?;
+    Ok(page)
+}
+
+/// Checks that a reopened cluster has every entry that was committed in the frame `before`. A write
+/// is acknowledged only after it is committed, so this covers all writes acknowledged by then.
+async fn check_recovered_log(page: &Page, before: &Frame) -> Result<()> {
+    ensure!(before.checks.broken.is_none(), "{:?}", before.checks);
+    let event = page.frame().await?.event;
+    ensure!(event.segment == before.event.segment + 1, "{event}");
+    let commits = before.stores.iter().map(|store| store.commit);
+    let committed = commits.max().context("no stores")?;
+    // The leader appends its no-op directly after the entries that it has recovered.
+    let no_op = until("the leader has appended its no-op", TIMEOUT, || async {
+        let leader = page.wait_for_leader().await?;
+        let mut entries = leader.entries.iter();
+        let first = entries.find(|entry| entry.term == leader.term);
+        Ok(first.map(|entry| entry.index))
+    })
+    .await?;
+    ensure!(
+        no_op > committed,
+        "entry {committed} was committed, but the new leader appended at {no_op}"
+    );
+    Ok(())
 }
 
 /// Crashes the leader or a follower while the cluster runs, and returns that store.
@@ -270,28 +315,18 @@ async fn count_aborted_transactions(
     Ok(count)
 }
 
-#[tokio::test]
-async fn acknowledged_writes_survive_crashes() -> Result<()> {
-    crash_while_writing(4).await
-}
-
-#[tokio::test]
-#[ignore = "slow: more crashes"]
-async fn acknowledged_writes_survive_twenty_crashes() -> Result<()> {
-    crash_while_writing(20).await
-}
-
 /// Crashes stores while a client writes, and checks that no acknowledged write is lost. At least
 /// half of the crashes happen during a transaction.
-async fn crash_while_writing(crash_count: usize) -> Result<()> {
+#[tokio::test]
+async fn acknowledged_writes_survive_crashes() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture
             .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
             .await?;
         page.wait_for_leader().await?;
-        let writer = Writer::start(&page).await?;
+        let writer = Writer::start(&page, "w").await?;
         let mut crashes = Vec::new();
-        for round in 0..crash_count {
+        for round in 0..CRASH_COUNT {
             writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
             let is_leader = round % 3 == 0;
             let store = match round % 2 {
@@ -314,7 +349,7 @@ async fn crash_while_writing(crash_count: usize) -> Result<()> {
             count_aborted_transactions(&page, &crashes).await?
         ));
         ensure!(
-            open >= crash_count / 2,
+            open >= CRASH_COUNT / 2,
             "only {open} crashes hit an open transaction"
         );
 
@@ -322,32 +357,45 @@ async fn crash_while_writing(crash_count: usize) -> Result<()> {
         let name = "client_timeout_ms".to_owned();
         let value = Settings::default().client_timeout_ms;
         page.act(Action::Set { name, value }).await?;
-        page.wait_for_convergence().await?;
-        let values = scan_all(&page).await?;
-        for key in &acknowledged {
-            let value = values
-                .get(key)
-                .with_context(|| format!("{key} was acknowledged but lost"))?;
-            ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
-        }
-        page.pause_when_converged().await?;
-        let disks = page.disk_images().await?;
-        let file = target_dir("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
-        std::fs::write(&file, types::export::encode(&disks))?;
-        let writes = acknowledged.into_iter().map(|key| Acknowledged {
-            cf: ColumnFamily::Default,
-            value: Some(Bytes::from(format!("v-{key}"))),
-            key: key.into(),
-        });
-        let report = audit::check_acknowledged(&disks, &writes.collect::<Vec<_>>());
-        ensure!(report.stores.len() == 5, "{} disks", report.stores.len());
-        ensure!(
-            report.is_clean(),
-            "{}: {:#?}",
-            file.display(),
-            report.findings
-        );
-        Ok(())
+        check_acknowledged_writes(&fixture, &page, acknowledged).await
     })
     .await
+}
+
+/// Checks that every key that a [`Writer`] acknowledged can be read and is on the disks.
+async fn check_acknowledged_writes(
+    fixture: &Fixture,
+    page: &Page,
+    acknowledged: Vec<String>,
+) -> Result<()> {
+    let stores = page.wait_for_convergence().await?.stores.len();
+    let values = scan_all(page).await?;
+    for key in &acknowledged {
+        let value = values
+            .get(key)
+            .with_context(|| format!("{key} was acknowledged but lost"))?;
+        ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
+    }
+    page.pause_when_converged().await?;
+    let disks = page.disk_images().await?;
+    let file = target_dir("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
+    std::fs::write(&file, types::export::encode(&disks))?;
+    let writes = acknowledged.into_iter().map(|key| Acknowledged {
+        cf: ColumnFamily::Default,
+        value: Some(Bytes::from(format!("v-{key}"))),
+        key: key.into(),
+    });
+    let report = audit::check_acknowledged(&disks, &writes.collect::<Vec<_>>());
+    ensure!(
+        report.stores.len() == stores,
+        "{} disks",
+        report.stores.len()
+    );
+    ensure!(
+        report.is_clean(),
+        "{}: {:#?}",
+        file.display(),
+        report.findings
+    );
+    Ok(())
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use tests::harness::{Page, TIMEOUT, until};
+use types::frame::Frame;
 use types::store::{Command, CommandResult};
 
 /// Number of concurrent writes.
@@ -12,7 +13,7 @@ const MAX_IN_FLIGHT: u32 = 8;
 /// Maximum pairs returned per scan.
 const SCAN_LIMIT: u32 = 200;
 
-/// Script that writes unique keys in a loop until `window.e2eWriter.stop` is set.
+/// Script that writes unique keys with the prefix `a[1]` until `window.e2eWriter.stop` is set.
 const WRITE_LOOP: &str = r"
     const writer = window.e2eWriter = { stop: false, pending: {}, count: 0, error: null, sent: 0 };
     writer.acknowledged = [];
@@ -35,7 +36,7 @@ const WRITE_LOOP: &str = r"
         }
     };
     const submit = async () => {
-        const key = 'w' + String(writer.sent).padStart(6, '0');
+        const key = a[1] + String(writer.sent).padStart(6, '0');
         writer.sent += 1;
         const command = { Put: { key: bytes(key), value: bytes('v-' + key) } };
         const text = JSON.stringify({ Submit: { command, via: null } });
@@ -60,9 +61,10 @@ pub(crate) struct Writer<'p> {
 }
 
 impl<'p> Writer<'p> {
-    /// Starts the client.
-    pub(crate) async fn start(page: &'p Page) -> Result<Self> {
-        let _: Value = page.eval_async(WRITE_LOOP, &[json!(MAX_IN_FLIGHT)]).await?;
+    /// Starts the client. All of its keys start with `prefix`.
+    pub(crate) async fn start(page: &'p Page, prefix: &str) -> Result<Self> {
+        let args = [json!(MAX_IN_FLIGHT), json!(prefix)];
+        let _: Value = page.eval_async(WRITE_LOOP, &args).await?;
         Ok(Self { page })
     }
 
@@ -84,6 +86,17 @@ impl<'p> Writer<'p> {
             || async { Ok((self.acknowledged_count().await? >= before + more).then_some(())) },
         )
         .await
+    }
+
+    /// Kills the browser while the client is writing. Returns the acknowledged keys and the last
+    /// frame.
+    pub(crate) async fn kill_browser(self) -> Result<(Vec<String>, Frame)> {
+        // Use one script and parse the frame later, so that the stores have as little time as
+        // possible to persist a write that they acknowledged too early.
+        let script = "return [window.e2eWriter.acknowledged, window.playground.frame()]";
+        let (keys, frame): (Vec<String>, String) = self.page.eval(script, &[]).await?;
+        self.page.session.kill_browser().await?;
+        Ok((keys, serde_json::from_str(&frame)?))
     }
 
     /// Stops the client, waits for its pending writes, and returns the acknowledged keys.
