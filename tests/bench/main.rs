@@ -1,6 +1,8 @@
 //! Benchmarks of the built page in Chromium. They are written as exclusive tests, so they run one
 //! at a time. `cargo xtask figures` runs them and prints the results next to their targets.
 
+mod load;
+mod memory;
 mod page;
 mod transfer;
 
@@ -10,32 +12,49 @@ use tests::harness::{Fixture, log_line, target_dir};
 
 /// A named benchmark result.
 struct Measurement {
-    name: &'static str,
+    name: String,
     value: f64,
     unit: &'static str,
+    /// The same measurement of the floor, if there is one.
+    floor: Option<f64>,
 }
 
 impl Measurement {
-    const fn ms(name: &'static str, value: f64) -> Self {
+    fn ms(name: &str, value: f64) -> Self {
         Self::new(name, value, "ms")
     }
 
-    const fn new(name: &'static str, value: f64, unit: &'static str) -> Self {
-        Self { name, value, unit }
+    fn new(name: &str, value: f64, unit: &'static str) -> Self {
+        Self {
+            name: name.to_owned(),
+            value,
+            unit,
+            floor: None,
+        }
+    }
+
+    fn with_floor(mut self, floor: f64) -> Self {
+        self.floor = Some(floor);
+        self
+    }
+
+    fn to_json(&self) -> Value {
+        json!({
+            "name": self.name,
+            "value": (self.value * 10.0).round() / 10.0,
+            "unit": self.unit,
+            "reference": self.floor,
+            "ratio": self.floor.map(|floor| self.value / floor),
+        })
     }
 }
 
 /// Prints the measurements and saves them to a file. `suffix` distinguishes the file from those of
 /// other benchmarks.
 fn save_measurements(fixture: &Fixture, suffix: &str, figures: &[Measurement]) -> Result<()> {
-    let list: Vec<Value> = figures
-        .iter()
-        .map(|Measurement { name, value, unit }| {
-            let value = (value * 10.0).round() / 10.0;
-            json!({ "name": name, "value": value, "unit": unit, "reference": null, "ratio": null })
-        })
-        .collect();
-    for Measurement { name, value, unit } in figures {
+    let list: Vec<Value> = figures.iter().map(Measurement::to_json).collect();
+    for figure in figures {
+        let (name, value, unit) = (&figure.name, figure.value, figure.unit);
         log_line(&format!(
             "{}: {name}: {value:.1} {unit}",
             fixture.kind.name()

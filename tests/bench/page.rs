@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -12,7 +13,7 @@ use tests::harness::{
     Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED_DISKS, Server, Session, build_lab,
     build_patched_lab, by, choose_file, run_exclusive,
 };
-use types::{action::Action, frame::ProcessStatus, store::Command, workload::Workload};
+use types::{action::Action, frame::ProcessStatus, store::Command};
 
 use crate::{Measurement, save_measurements};
 
@@ -224,10 +225,8 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
     .await
 }
 
-/// The CPU and rendering cost of a page during a measurement.
+/// The rendering cost of a page during a measurement.
 struct PageCost {
-    /// CPU usage of all processes, in percent of one core.
-    load: f64,
     /// Main thread time per drawn frame, in milliseconds.
     frame: f64,
     /// Frames drawn per second.
@@ -244,7 +243,7 @@ impl PageCost {
             session.metrics().await?,
             page.eval(GET_FRAME_COUNT, &[]).await?,
         );
-        let load = session.cpu_usage(SAMPLE_WINDOW).await;
+        tokio::time::sleep(SAMPLE_WINDOW).await;
         let (after, last): (_, f64) = (
             session.metrics().await?,
             page.eval(GET_FRAME_COUNT, &[]).await?,
@@ -255,7 +254,6 @@ impl PageCost {
         };
         let seconds = value("Timestamp").max(f64::MIN_POSITIVE);
         Ok(Self {
-            load,
             frame: value("TaskDuration") * 1_000.0 / (last - first).max(1.0),
             frames: (last - first) / seconds,
             layouts: value("LayoutCount") / seconds,
@@ -264,8 +262,11 @@ impl PageCost {
     }
 }
 
+/// A browser and the server that it loads the page from.
+pub(crate) type Browser = (Arc<Session>, Server);
+
 /// Starts Chromium with background throttling enabled, and a dedicated HTTP server.
-async fn start_chromium(fixture: &Fixture) -> Result<(Arc<Session>, Server)> {
+pub(crate) async fn start_chromium(fixture: &Fixture) -> Result<Browser> {
     let options = Options {
         throttle_background: true,
         ..Options::default()
@@ -274,13 +275,15 @@ async fn start_chromium(fixture: &Fixture) -> Result<(Arc<Session>, Server)> {
     Ok((session, fixture.serve(Hosting::default()).await?))
 }
 
-/// Opens a cluster with the default settings, and waits for its leader.
-async fn open_cluster(
+/// Opens a new cluster with the default settings, and waits for its leader.
+pub(crate) async fn open_cluster(
     fixture: &Fixture,
-    (session, server): &(Arc<Session>, Server),
+    (session, server): &Browser,
     stores: u32,
 ) -> Result<Page> {
-    let cluster = fixture.cluster_name(&format!("n{stores}"));
+    static OPENED: AtomicU32 = AtomicU32::new(0);
+    let number = OPENED.fetch_add(1, Ordering::Relaxed);
+    let cluster = fixture.cluster_name(&format!("n{number}"));
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
@@ -288,11 +291,11 @@ async fn open_cluster(
     Ok(page)
 }
 
-const fn cpu_percent(name: &'static str, value: f64) -> Measurement {
+pub(crate) fn cpu_percent(name: &str, value: f64) -> Measurement {
     Measurement::new(name, value, "% of a core")
 }
 
-const fn per_second(name: &'static str, value: f64) -> Measurement {
+pub(crate) fn per_second(name: &str, value: f64) -> Measurement {
     Measurement::new(name, value, "per second")
 }
 
@@ -314,7 +317,7 @@ async fn measure_idle_cost_memory_and_seeks() -> Result<()> {
     .await
 }
 
-/// Measures the CPU and rendering cost of a visible page while the cluster only sends heartbeats.
+/// Measures the rendering cost of a visible page while the cluster only sends heartbeats.
 async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measurement>> {
     tokio::time::sleep(Duration::from_secs(10)).await;
     let long: Vec<f64> = page.eval_async(GET_LONG_TASKS, &[]).await?;
@@ -325,7 +328,6 @@ async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measure
     let five = PageCost::sample(page, session).await?;
     let longest = long.iter().copied().fold(0.0, f64::max);
     Ok(vec![
-        cpu_percent("CPU, idle", idle.load),
         per_second("layouts, idle", idle.layouts),
         Measurement::new("frames", five.frames, "per second, more is better"),
         Measurement::ms("main thread per frame, 5 stores", five.frame),
@@ -362,7 +364,7 @@ async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
     Ok(figures)
 }
 
-fn percentile_95(mut times: Vec<f64>) -> f64 {
+pub(crate) fn percentile_95(mut times: Vec<f64>) -> f64 {
     times.sort_by(f64::total_cmp);
     times[(times.len() * 95 / 100).min(times.len() - 1)]
 }
@@ -383,7 +385,7 @@ async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
 }
 
 #[tokio::test]
-async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
+async fn measure_paused_hidden_and_log_check_cost() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
         let session = &browser.0;
@@ -399,15 +401,11 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
         tokio::time::sleep(Duration::from_secs(12)).await;
         let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
-        let page = open_cluster(&fixture, &browser, 9).await?;
-        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
-        let nine = PageCost::sample(&page, session).await?;
         let mut figures = vec![
             per_second("layouts, paused", cost.layouts),
             per_second("style recalculations, paused", cost.styles),
             cpu_percent("CPU, paused", paused),
             cpu_percent("CPU, hidden", hidden),
-            Measurement::ms("main thread per frame, 9 stores", nine.frame),
         ];
         let page = open_cluster(&fixture, &browser, 5).await?;
         for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
@@ -415,67 +413,6 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
             figures.push(Measurement::ms(name, read));
         }
         save_measurements(&fixture, "-rest", &figures)
-    })
-    .await
-}
-
-/// Number of memory samples, taken one second apart to average out garbage collection.
-const MEMORY_SAMPLES: u64 = 20;
-/// Number of consecutive garbage collections. Some objects are freed only after their referrers.
-const GC_PASSES: usize = 3;
-
-async fn measure_mean_memory(session: &Session) -> f64 {
-    let mut sum = 0.0;
-    for _ in 0..MEMORY_SAMPLES {
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        sum += session.page_memory().unwrap_or_default();
-    }
-    sum / MEMORY_SAMPLES as f64
-}
-
-/// Returns the memory retained after garbage collection, in MB. Growth indicates a leak.
-async fn measure_retained_memory(session: &Session) -> Result<f64> {
-    let mut min = f64::MAX;
-    for _ in 0..GC_PASSES {
-        session.collect_garbage().await?;
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        min = min.min(session.page_memory().unwrap_or_default());
-    }
-    Ok(min)
-}
-
-#[tokio::test]
-async fn measure_ten_minute_workload() -> Result<()> {
-    run_exclusive(|fixture| async move {
-        let browser = start_chromium(&fixture).await?;
-        let (session, page) = (&browser.0, open_cluster(&fixture, &browser, 5).await?);
-        let workload = Workload {
-            per_second: 50,
-            write_percent: 100,
-            ..Workload::default()
-        };
-        page.act(Action::Workload(Some(workload))).await?;
-        let started = Instant::now();
-        let until = |seconds| Duration::from_secs(seconds).saturating_sub(started.elapsed());
-        tokio::time::sleep(until(110)).await;
-        let early = measure_mean_memory(session).await;
-        let early_retained = measure_retained_memory(session).await?;
-        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
-        let frames = PageCost::sample(&page, session).await?.frames;
-        tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
-        let late = measure_mean_memory(session).await;
-        let frame = page.frame().await?;
-        let done = frame.load.done as f64;
-        let late_retained = measure_retained_memory(session).await?;
-        let figures = [
-            Measurement::new("workload, writes in ten minutes", done, "more is better"),
-            Measurement::new("workload, memory after two minutes", early, "MB"),
-            Measurement::new("workload, memory after ten minutes", late, "MB"),
-            Measurement::new("workload, retained after two minutes", early_retained, "MB"),
-            Measurement::new("workload, retained after ten minutes", late_retained, "MB"),
-            Measurement::new("workload, frames", frames, "per second, more is better"),
-        ];
-        save_measurements(&fixture, "-workload", &figures)
     })
     .await
 }

@@ -134,11 +134,11 @@ async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
         let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
             Measurement::ms("16 MB snapshot, transfer time", stats.ms),
-            Measurement {
-                name: "16 MB snapshot, throughput",
-                value: megabytes / (stats.ms / 1e3),
-                unit: "MB/s",
-            },
+            Measurement::new(
+                "16 MB snapshot, throughput",
+                megabytes / (stats.ms / 1e3),
+                "MB/s",
+            ),
         ];
         save_measurements(&fixture, "-snapshot", &figures)
     })

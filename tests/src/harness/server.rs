@@ -211,8 +211,9 @@ impl Site {
         };
         let file = format!("{file}{index}");
         let path = match file.rsplit('/').next() {
-            // The page loads this test-only module when its URL has `?hooks=1`.
-            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => {
+            // The page loads this test-only module when its URL has `?hooks=1`. A build of
+            // another version must include its own copy, because the message format may differ.
+            Some(name @ ("hooks.js" | "hooks_bg.wasm")) if !self.dist.join(&file).exists() => {
                 super::repo_root().join(HOOKS_DIR).join(name)
             }
             _ => self.dist.join(&file),

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
@@ -23,8 +24,8 @@ const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
-/// The target values of all measurements, in display order.
-const GOALS: [(&str, f64); 39] = [
+/// The target values of the measurements that have one.
+const GOALS: &[(&str, f64)] = &[
     (INITIAL_DOWNLOAD_LABEL, 480.0),
     (DEFERRED_DOWNLOAD_LABEL, 378.0),
     (REQUEST_COUNT_LABEL, 40.0),
@@ -32,13 +33,12 @@ const GOALS: [(&str, f64); 39] = [
     ("cluster open", 700.0),
     ("leader seen", 1_400.0),
     ("restart of a crashed store", 100.0),
-    ("CPU, idle", 40.0),
+    ("idle, CPU", 20.0),
     ("CPU, paused", 1.0),
     ("CPU, hidden", 2.0),
     ("frames", 30.0),
     ("frames, during student tests", 30.0),
     ("main thread per frame, 5 stores", 4.0),
-    ("main thread per frame, 9 stores", 6.0),
     ("layouts, idle", 10.0),
     ("layouts, paused", 0.0),
     ("style recalculations, paused", 0.0),
@@ -47,12 +47,15 @@ const GOALS: [(&str, f64); 39] = [
     ("memory, at the start", 120.0),
     ("memory, after writes", 120.0),
     ("memory, after seeks", 120.0),
-    ("workload, writes in ten minutes", 29_000.0),
-    ("workload, memory after two minutes", 120.0),
-    ("workload, memory after ten minutes", 120.0),
-    ("workload, retained after two minutes", 120.0),
-    ("workload, retained after ten minutes", 120.0),
-    ("workload, frames", 30.0),
+    ("full load, writes", 2_000.0),
+    ("full load, click to paint", 100.0),
+    ("1,000 keys, writes", 2_000.0),
+    ("1,000 keys, click to paint", 100.0),
+    ("9 stores, 1 region, click to paint", 100.0),
+    ("9 stores, 10 regions, click to paint", 100.0),
+    ("9 stores, 100 regions, click to paint", 100.0),
+    ("memory growth", 0.0),
+    ("memory growth, after GC", 0.0),
     ("first seek", 400.0),
     ("seek within the last ten seconds", 100.0),
     ("random seek", 400.0),
@@ -66,6 +69,9 @@ const GOALS: [(&str, f64); 39] = [
     ("a log of 100 MB", 10_000.0),
 ];
 
+/// The targets that are multiples of the floor.
+const RELATIVE_GOALS: &[(&str, f64)] = &[("200/s, CPU", 2.0)];
+
 /// The measurements whose goals are also hard limits.
 const LIMITED: [&str; 2] = [INITIAL_DOWNLOAD_LABEL, DEFERRED_DOWNLOAD_LABEL];
 
@@ -76,11 +82,17 @@ const REQUEST_COUNT_LABEL: &str = "requests";
 /// Options of `figures`.
 #[derive(Debug, Args)]
 pub(crate) struct Figures {
-    /// Measure the existing build in `dist/`.
+    /// Run only these benchmarks: a module of `tests/bench`, such as `load` or `memory`, or a
+    /// single benchmark, such as `load::measure_scale`.
+    filter: Option<String>,
+    /// Measure the `quick` build instead of the release build.
+    #[arg(long, requires = "filter")]
+    quick: bool,
+    /// Measure the existing build. To measure a build in another directory, set `E2E_DIST`.
     #[arg(long)]
     no_build: bool,
     /// Check the measurements from the last test run against their limits.
-    #[arg(long)]
+    #[arg(long, conflicts_with = "filter")]
     check: bool,
 }
 
@@ -90,9 +102,9 @@ pub(crate) struct Figure {
     pub(crate) name: String,
     pub(crate) value: f64,
     pub(crate) unit: String,
-    /// The baseline or target value, if any.
+    /// The same measurement of the baseline, which is raft-rs or the floor.
     pub(crate) reference: Option<f64>,
-    /// Improvement factor over the reference. Higher is better.
+    /// For the core, the improvement factor over raft-rs. For the page, `value / reference`.
     pub(crate) ratio: Option<f64>,
 }
 
@@ -106,20 +118,24 @@ struct FetchedPaths {
 /// Measures the page, prints the results with their targets, and saves them. With `--check`, skips
 /// the benchmarks and fails if a size exceeds its limit.
 pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
-    if !options.check {
-        run_benchmarks(options, steps)?;
-    }
-    let mut figures = steps.run("sizes", |_| measure_sizes(&page::dist_dir()))?;
+    let mut figures: Vec<Figure> = Vec::new();
+    let mut outcome: Result<()> = Ok(());
+    let mut site = page::dist_dir();
     // `--check` uses the results of a normal test run, which include no timings.
     if !options.check {
-        for suffix in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
-            figures.extend(load_saved_json::<Vec<Figure>>(&format!(
-                "chromium{suffix}"
-            ))?);
+        site = build_site(options, steps)?;
+        let mut command = benchmark_command(options.filter.as_deref(), steps)?;
+        for name in saved_benchmark_names()? {
+            std::fs::remove_file(exec::report_dir("bench")?.join(format!("{name}.json")))?;
+        }
+        // If one benchmark fails, the results of the others are still printed.
+        outcome = steps.run_command("measure", command.env("E2E_DIST", &site));
+        for name in saved_benchmark_names()? {
+            figures.extend(load_saved_json::<Vec<Figure>>(&name)?);
         }
     }
-    for figure in &mut figures {
-        figure.reference = find_goal(&figure.name);
+    if options.filter.is_none() && outcome.is_ok() {
+        figures.extend(steps.run("sizes", |_| measure_sizes(&site))?);
     }
     let path = save_figures("figures", &figures)?;
     println!(
@@ -127,6 +143,8 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
         format_table(&figures),
         path.display()
     );
+    outcome?;
+    ensure!(!figures.is_empty(), "no benchmark matches the filter");
     let exceeded = describe_exceeded_limits(&figures);
     if options.check {
         ensure!(
@@ -138,21 +156,59 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-fn run_benchmarks(options: &Figures, steps: &mut Steps) -> Result<()> {
+/// Builds the page if needed, and the test hooks. Returns the directory to measure.
+fn build_site(options: &Figures, steps: &mut Steps) -> Result<PathBuf> {
+    let quick = page::Trunk::prepare(page::Profile::Quick, steps)?;
+    quick.build_test_hooks(steps)?;
+    if let Some(dir) = std::env::var_os("E2E_DIST") {
+        // Cargo runs the benchmarks in another working directory.
+        return std::path::absolute(dir).context("E2E_DIST is not a valid path");
+    }
+    if options.quick {
+        let dir = exec::report_dir("page/quick")?;
+        if !options.no_build {
+            quick.build(&dir, steps)?;
+        }
+        return Ok(dir);
+    }
     if !options.no_build {
         page::build_release(steps)?;
     }
-    page::Trunk::prepare(page::Profile::Quick, steps)?.build_test_hooks(steps)?;
+    Ok(page::dist_dir())
+}
+
+fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command> {
     let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
-    let go = go_tests::prepare(steps)?;
-    let mut command = test::e2e_command(["--test", "e2e"]);
+    let mut command = test::e2e_command(["--bench", "page"]);
     chromium.configure(&mut command);
-    go_tests::add_to_path(go.as_deref(), &mut command)?;
-    // The filters select the benchmarks, and the test that records the requests of a first visit.
-    command.args(["--bench", "page", "--", "--include-ignored"]);
-    command.args(["::measure_", "budgets::first_visit"]);
-    command.env("E2E_TOOLS", engine_tools::build(steps)?);
-    steps.run_command("measure", &mut command)
+    // Only the `page` benchmarks run student programs.
+    if filter.is_none_or(|filter| filter.starts_with("page")) {
+        let go = go_tests::prepare(steps)?;
+        go_tests::add_to_path(go.as_deref(), &mut command)?;
+        command.env("E2E_TOOLS", engine_tools::build(steps)?);
+    }
+    match filter {
+        Some(name) if name.contains("::") => command.args(["--", name]),
+        Some(module) => command.arg("--").arg(format!("{module}::")),
+        // Also run the test that records the requests of a first visit.
+        None => command.args(["--test", "e2e", "--", "::measure_", "budgets::first_visit"]),
+    };
+    command.args(["--include-ignored", "--nocapture"]);
+    Ok(command)
+}
+
+/// Returns the names under which the page's benchmarks have saved their measurements.
+fn saved_benchmark_names() -> Result<BTreeSet<String>> {
+    let mut names = BTreeSet::new();
+    for entry in std::fs::read_dir(exec::report_dir("bench")?)? {
+        let file = entry?.file_name().to_string_lossy().into_owned();
+        if let Some(name) = file.strip_suffix(".json")
+            && name.starts_with("chromium")
+        {
+            names.insert(name.to_owned());
+        }
+    }
+    Ok(names)
 }
 
 /// Saves measurements to `target/bench/NAME.json` and returns the path.
@@ -225,13 +281,13 @@ impl Figure {
     }
 }
 
-fn find_goal(name: &str) -> Option<f64> {
-    let found = GOALS.iter().find(|(known, _)| *known == name);
+fn find_goal(goals: &[(&str, f64)], name: &str) -> Option<f64> {
+    let found = goals.iter().find(|(known, _)| *known == name);
     found.map(|(_, goal)| *goal)
 }
 
 fn find_limit(name: &str) -> Option<f64> {
-    find_goal(name).filter(|_| LIMITED.contains(&name))
+    find_goal(GOALS, name).filter(|_| LIMITED.contains(&name))
 }
 
 /// Describes the measurements that exceed their limits.
@@ -247,14 +303,27 @@ fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
 }
 
 fn format_table(figures: &[Figure]) -> String {
-    let mut lines = vec![format!("{:46}{:>9}{:>9}{:>9}", "", "now", "goal", "limit")];
-    for (name, goal) in GOALS {
-        let Some(figure) = figures.iter().find(|figure| figure.name == name) else {
-            continue;
-        };
-        let limit = find_limit(name).map_or_else(String::new, |limit| limit.to_string());
-        let (value, unit) = (figure.value, &figure.unit);
-        lines.push(format!("{name:46}{value:>9.1}{goal:>9}{limit:>9}  {unit}"));
+    let row = |name: &str, cells: [String; 5], unit: &str| {
+        let cells = cells.map(|cell| format!("{cell:>9}")).concat();
+        format!("{name:46}{cells}  {unit}")
+    };
+    let cell = |value: Option<f64>, decimals: usize| {
+        value.map_or_else(String::new, |value| format!("{value:.decimals$}"))
+    };
+    let headings = ["now", "floor", "ratio", "goal", "limit"];
+    let mut lines = vec![row("", headings.map(str::to_owned), "")];
+    for figure in figures {
+        let name = figure.name.as_str();
+        let relative = find_goal(RELATIVE_GOALS, name).zip(figure.reference);
+        let relative = relative.map(|(factor, floor)| factor * floor);
+        let cells = [
+            cell(Some(figure.value), 1),
+            cell(figure.reference, 1),
+            cell(figure.ratio, 2),
+            cell(find_goal(GOALS, name).or(relative), 0),
+            cell(find_limit(name), 0),
+        ];
+        lines.push(row(name, cells, &figure.unit));
     }
     lines.join("\n")
 }
@@ -284,6 +353,21 @@ mod tests {
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();
         assert_eq!(columns, ["stage", "drawn", "612.3", "350", "ms"]);
+    }
+
+    #[test]
+    fn table_shows_floor_ratio_and_relative_goal() {
+        let text = format_table(&[Figure {
+            reference: Some(40.0),
+            ratio: Some(1.5),
+            ..Figure::new("200/s, CPU", 60.0, "%")
+        }]);
+        let line = text.lines().nth(1).expect("table should have a row");
+        let columns: Vec<&str> = line.split_whitespace().collect();
+        assert_eq!(
+            columns,
+            ["200/s,", "CPU", "60.0", "40.0", "1.50", "80", "%"]
+        );
     }
 
     #[test]
