@@ -38,3 +38,52 @@ async fn workload_survives_election_and_can_be_stopped() {
     page.click(&by("tab-data")).await;
     assert!(page.text(&by("pair")).starts_with("k0"));
 }
+
+/// Returns the number in a graph's label.
+fn graph_value(page: &Page, id: &str, unit: &str) -> u64 {
+    let text = page.text(&by(id));
+    let number = text.strip_suffix(unit).and_then(|it| it.parse().ok());
+    number.unwrap_or_else(|| panic!("{id} shows {text:?}"))
+}
+
+#[wasm_bindgen_test]
+async fn graphs_show_percentiles_and_batch_size() {
+    let mut page = Page::with_leader("").await;
+    for name in ["disk_ms_max", "disk_ms_min"] {
+        let name = name.to_owned();
+        page.act(Action::Set { name, value: 100 }).await;
+    }
+    let workload = Workload {
+        per_second: 100,
+        clients: 16,
+        ..Workload::default()
+    };
+    page.act(Action::Workload(Some(workload))).await;
+    page.run_ms(2_000).await;
+    let rate = graph_value(&page, "load-rate", "/s");
+    let p50 = graph_value(&page, "load-p50", " ms");
+    let p99 = graph_value(&page, "load-p99", " ms");
+    let batch = graph_value(&page, "load-batch", "");
+    assert!((50..150).contains(&rate), "{rate}");
+    assert!(100 <= p50 && p50 < p99, "{p50}, {p99}");
+    assert!((5..20).contains(&batch), "{batch}");
+    assert_eq!(
+        page.find_all(&format!("{} path", by("load-graph"))).len(),
+        4
+    );
+}
+
+#[wasm_bindgen_test]
+async fn graphs_report_backpressure_without_quorum() {
+    const WARNING: &str = ".ld-name.is-warning";
+    let mut page = Page::with_leader("").await;
+    page.act(Action::Workload(Some(Workload::default()))).await;
+    page.run_ms(2_000).await;
+    assert!(!page.has_element(WARNING));
+    for store in page.followers() {
+        page.act(Action::Crash { store }).await;
+    }
+    page.run_until(|frame| frame.load.samples.last()?.has_backpressure().then_some(()))
+        .await;
+    assert!(page.text(WARNING).starts_with("backpressure"));
+}

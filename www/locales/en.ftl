@@ -497,8 +497,8 @@ present-list = { $rest } and { $last }
 # First screen
 
 theme-label = Theme
-slow = runs at { $reached }
-slow-explained = This computer is busy, so the speed is { $reached } instead of { $asked }.
+slow = overloaded: { $reached }
+slow-explained = This computer cannot keep up, so the speed is { $reached } instead of { $asked }. Lower the speed or the workload rate.
 stage-writes = Every write goes to the leader first
 stage-writes-more = It commits once { $quorum } of { $voters } disks have it.
 stage-waits = No writes without a leader

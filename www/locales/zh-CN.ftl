@@ -457,8 +457,8 @@ present-list = { $rest } 和 { $last }
 # 首屏
 
 theme-label = 主题
-slow = 实际 { $reached }
-slow-explained = 这台电脑很忙：时间只能以 { $reached } 的速度前进，达不到 { $asked }。
+slow = 过载：{ $reached }
+slow-explained = 这台电脑跟不上：时间只能以 { $reached } 的速度前进，达不到 { $asked }。请降低速度或负载的每秒操作数。
 stage-writes = 每次写入都先到 Leader
 stage-writes-more = { $voters } 块磁盘中有 { $quorum } 块存下它，写入就成功。
 stage-waits = 没有 Leader，就无法写入

@@ -560,6 +560,7 @@ impl Conductor {
         call: impl FnOnce(&mut Client, &mut ClientContext<'_>) -> T,
     ) -> Option<T> {
         let client = self.clients.get_mut(&id)?;
+        let shed_before = self.history.shed;
         let mut ctx = ClientContext {
             now: self.now,
             segment: self.event.segment,
@@ -581,6 +582,7 @@ impl Conductor {
                 ..UntilEvent::Operation.anywhere()
             });
         }
+        self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
         Some(result)
     }
 }

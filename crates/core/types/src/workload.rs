@@ -99,15 +99,38 @@ pub const SAMPLE_INTERVAL_US: u64 = 500_000;
 /// none even at a low frame rate.
 pub const MAX_FRAME_SAMPLES: usize = 32;
 
-/// The throughput and latency of a workload over one sampling interval.
+/// The throughput, latency and batch size of a workload over one sampling interval.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadSample {
     /// The sample begins at virtual time `number` * [`SAMPLE_INTERVAL_US`].
     pub number: u64,
     /// The number of operations acknowledged during the sample.
     pub done: u32,
-    /// The mean latency of the acknowledged operations in microseconds, or 0 if there were none.
-    pub latency_us: u64,
+    /// The number of operations that clients did not send because too many were in flight.
+    pub shed: u64,
+    /// The median latency of the acknowledged operations in microseconds, or 0 if there were none.
+    pub p50_us: u64,
+    /// The 99th percentile of the same latencies.
+    pub p99_us: u64,
+    /// The number of log entries appended, summed over all stores.
+    pub entries: u64,
+    /// The number of disk writes that contained log entries, summed over all stores.
+    pub log_writes: u64,
+}
+
+impl LoadSample {
+    /// The mean number of log entries per disk write, rounded, or `None` if no store wrote entries.
+    #[must_use]
+    pub const fn batch_size(&self) -> Option<u64> {
+        (self.entries + self.log_writes / 2).checked_div(self.log_writes)
+    }
+
+    /// Whether clients shed more than a fifth of the operations. A few are shed whenever the random
+    /// arrivals come in a burst, which is not worth reporting.
+    #[must_use]
+    pub const fn has_backpressure(&self) -> bool {
+        self.shed * 4 > self.done as u64
+    }
 }
 
 /// The workload's state and statistics, as part of a [`Frame`](crate::frame::Frame).

@@ -31,7 +31,7 @@ fn load_samples_reflect_elections_and_latency() {
     crash(&mut sim, leader);
     sim.run_ms(10_000);
     let samples = frame(&mut sim).load.samples;
-    let slowest = |samples: &[LoadSample]| samples.iter().map(|one| one.latency_us).max();
+    let slowest = |samples: &[LoadSample]| samples.iter().map(|one| one.p50_us).max();
     assert!(calm[1..].iter().all(|sample| sample.done > 0), "{calm:?}");
     assert!(samples.iter().any(|sample| sample.done == 0), "{samples:?}");
     assert!(samples.last().is_some_and(|sample| sample.done > 10));
@@ -41,6 +41,21 @@ fn load_samples_reflect_elections_and_latency() {
     let slow = frame(&mut sim).load.samples;
     assert!(slowest(&slow[slow.len() - 3..]) > slowest(&calm).map(|us| 2 * us));
     check_replay(&mut sim);
+}
+
+#[test]
+fn load_samples_report_backpressure_without_quorum() {
+    let (mut sim, _) = cluster_with_leader(2);
+    act(&mut sim, Action::Workload(Some(Workload::default())));
+    sim.run_ms(3_000);
+    let calm = frame(&mut sim).load.samples;
+    assert!(!calm.last().expect("no sample").has_backpressure());
+    let stores = sim.conductor().stores();
+    let groups = stores.map(|store| vec![store]).collect();
+    act(&mut sim, Action::Partition { groups });
+    sim.run_ms(3_000);
+    let samples = frame(&mut sim).load.samples;
+    assert!(samples.iter().any(LoadSample::has_backpressure));
 }
 
 #[test]

@@ -8,6 +8,7 @@ use types::{
     frame::LoggedOperation,
     id::{Incarnation, StoreId},
     io::{Output, Stop},
+    raft::RaftFact,
     scheduler::ToScheduler,
     store::{Reply, StoreMessage},
     time::{ClockRate, StoreTime},
@@ -17,6 +18,7 @@ use types::{
 
 use super::{Conductor, machines::wake_time};
 use crate::{
+    fault_counts::writes_entries,
     network::{Sent, sample_client_latency},
     queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
@@ -82,6 +84,9 @@ impl Conductor {
                     region,
                     at,
                 });
+            }
+            if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
+                self.meter.sample_at(self.now).entries += entries.len() as u64;
             }
             self.projection.on_fact(store, &clock, self.now, fact);
         }
@@ -166,6 +171,7 @@ impl Conductor {
     fn start_write(&mut self, store: StoreId, write: &DiskWrite) {
         let (cycle, due) = (write.cycle, self.sample_write_completion_time());
         self.counter.on_write(write, due.since(self.now));
+        self.meter.sample_at(self.now).log_writes += u64::from(writes_entries(write));
         let slot = self.slots.get_mut(&store).expect("unknown store");
         slot.start_write(cycle, due, &mut self.queue);
     }
