@@ -551,6 +551,9 @@ scene-snapshot-next = Press play: S3 installs the snapshot, and its log continue
 scene-region-split = Region split
 scene-region-split-text = A region has split in two at key m. Each half has its own log and leader.
 scene-region-split-next = Press play: each region gets a write.
+scene-batching = Batching
+scene-batching-text = Each disk write takes 50 ms, so a store completes at most 20 per second. At 10 operations per second, most writes contain one entry.
+scene-batching-next = Press play: the rate rises to 2,000 per second.
 
 # Run until
 until-menu = Run until…

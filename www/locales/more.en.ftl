@@ -368,6 +368,7 @@ scene-figure-8-after = S5 returns, wins term 9 and overwrites juice with milk. H
 scene-joint-after = S4 and S5 catch up. Both majorities have the entry, so the change completes. S1 is no longer a member, and the new voters elect a leader.
 scene-snapshot-after = S3 installs the snapshot, and its log continues from there.
 scene-region-split-after = Each region handles its write with its own leader and log.
+scene-batching-after = Entries that arrive during a disk write share the next one. Each store still writes at most 20 times per second, but batch size and throughput grow.
 until-leader = Run until a leader is elected
 until-vote = Run until a store votes
 until-commit = Run until an entry commits

@@ -356,6 +356,7 @@ scene-figure-8-after = S5 回来，赢得任期 9，用 milk 替换了 juice。�
 scene-joint-after = S4 和 S5 赶上。两个多数派都有了这个条目，变更完成。S1 不再是成员，新成员选出 Leader。
 scene-snapshot-after = S3 装入快照，它的日志从快照之后开始。
 scene-region-split-after = 每个 Region 用自己的 Leader 和日志接受写入。
+scene-batching-after = 写盘期间到达的条目会合并到下一次写入。每个节点每秒仍最多写盘 20 次，但批大小和吞吐量不断增长。
 until-leader = 运行到选出 Leader
 until-vote = 运行到有节点投票
 until-commit = 运行到有条目提交

@@ -38,6 +38,7 @@ builder-figure-8 = Figure 8 of the paper
 builder-joint = Joint consensus
 builder-snapshot = Snapshot
 builder-region-split = Region split
+builder-batching = Batching
 builder-custom = Your own
 builder-moment = A moment from your cluster
 builder-new = A new cluster

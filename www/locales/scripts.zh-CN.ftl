@@ -38,6 +38,7 @@ builder-figure-8 = 论文图 8
 builder-joint = 联合共识
 builder-snapshot = 快照
 builder-region-split = Region 分裂
+builder-batching = 批处理
 builder-custom = 自己的
 builder-moment = 自己集群的某个时刻
 builder-new = 新集群

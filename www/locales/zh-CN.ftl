@@ -511,6 +511,9 @@ scene-snapshot-next = 按播放：S3 装入快照，日志从快照之后开始�
 scene-region-split = Region 分裂
 scene-region-split-text = 一个 Region 在键 m 处变成了两个，各有自己的日志和 Leader。
 scene-region-split-next = 按播放：两个 Region 各收到一次写入。
+scene-batching = 批处理
+scene-batching-text = 每次磁盘写入耗时 50 ms，所以每个节点每秒最多写盘 20 次。每秒 10 个操作时，大多数写入只包含一个条目。
+scene-batching-next = 按播放：负载升至每秒 2000 个操作。
 
 # 运行到
 until-menu = 运行到…

@@ -38,7 +38,7 @@ pub use run::{Run, RunError, run};
 pub use script::{Script, ScriptStep};
 
 /// The built-in scenes as pairs of ID and file contents, in menu order.
-pub const SCENES: [(&str, &str); 9] = [
+pub const SCENES: [(&str, &str); 10] = [
     (
         "election",
         include_str!("../../../../www/scenarios/election.toml"),
@@ -74,6 +74,10 @@ pub const SCENES: [(&str, &str); 9] = [
     (
         "region-split",
         include_str!("../../../../www/scenarios/region-split.toml"),
+    ),
+    (
+        "batching",
+        include_str!("../../../../www/scenarios/batching.toml"),
     ),
 ];
 

@@ -200,6 +200,25 @@ after = ["put k = 2", "run 1 s"]"#,
     assert_eq!(different, [""; 0]);
 }
 
+/// Checks the claims in the scene's captions, which script conditions cannot express.
+#[test]
+fn batching_scene_grows_batches_not_disk_writes() {
+    let scenario = Scenario::built_in("batching").expect("missing scene");
+    let settings = scenario.settings(&Changes::new());
+    let mut run = Run::new(settings.expect("invalid settings"), RULE_REGISTRIES);
+    let [slow, fast] = [&scenario.before, &scenario.after].map(|script| {
+        for line in script {
+            run.execute(line).expect("the script failed");
+        }
+        *run.frame().load.samples.last().expect("no sample")
+    });
+    assert!(matches!(slow.batch_size(), Some(1 | 2)), "{slow:?}");
+    assert!(fast.batch_size() > Some(80), "{fast:?}");
+    // A sample covers half a second on three stores.
+    assert!(fast.log_writes <= 3 * 10, "{fast:?}");
+    assert!(fast.done > 800 && !fast.has_backpressure(), "{fast:?}");
+}
+
 #[test]
 fn scene_ids_match_list_in_protocol_crate() {
     assert_eq!(SCENES.map(|(id, _)| id), protocol::SCENES);

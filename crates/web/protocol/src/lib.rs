@@ -185,7 +185,7 @@ pub enum ToConductor {
 }
 
 /// IDs of the built-in scenes, in display order.
-pub const SCENES: [&str; 9] = [
+pub const SCENES: [&str; 10] = [
     "election",
     "split-vote",
     "minority",
@@ -195,6 +195,7 @@ pub const SCENES: [&str; 9] = [
     "joint",
     "snapshot",
     "region-split",
+    "batching",
 ];
 
 /// A run to show instead of the live cluster, such as a recording, a scene or a bug demo.

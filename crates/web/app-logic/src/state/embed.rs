@@ -145,7 +145,7 @@ impl Setup {
             "scenario" | "scene" => {
                 let parse = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
-                    joint, snapshot, region-split, NAME.toml";
+                    joint, snapshot, region-split, batching, NAME.toml";
                 self.options.scenario = self.parse(name, text, parse, choices);
             }
             "at" => {

@@ -135,13 +135,18 @@ impl State {
         self.shows_recording() && self.scene.is_some_and(compares_logs)
     }
 
+    /// Whether the shown scene is about the workload graphs below the timeline.
+    pub(crate) fn is_workload_scene(&self) -> bool {
+        self.shows_recording() && self.scene == Some("batching")
+    }
+
     /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
-    /// scene or lesson needs the logs.
+    /// scene or lesson needs the logs or the graphs.
     #[must_use]
     pub fn is_dock_collapsed(&self) -> bool {
         let lesson = self.lessons.open.as_ref();
         let needs_logs = self.is_log_scene() || lesson.is_some_and(|view| view.lesson.logs);
-        let is_low = self.window.low && !needs_logs;
+        let is_low = self.window.low && !needs_logs && !self.is_workload_scene();
         self.dock.folded.unwrap_or(is_low)
     }
 

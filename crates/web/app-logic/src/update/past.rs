@@ -617,6 +617,8 @@ impl State {
             }
             if self.window.small && self.is_log_scene() {
                 self.dock.panel = Panel::Log;
+            } else if self.is_workload_scene() {
+                self.dock.panel = Panel::Timeline;
             }
         }
         if self.past.is_some()
